@@ -9,14 +9,14 @@ import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { ActionServices } from "./services.ts";
 
-/** What a check or an action may use. `signal` aborts at the step's timeout, or when the run is aborted. */
+/** The dependencies of a check or an action. `signal` aborts at the step's timeout, or when the run is aborted. */
 export type ActionContext = {
   readonly cluster: VaultCluster;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Everything besides the cluster. A service that is not configured is absent; see `requiredService`. */
   readonly services: ActionServices;
-  /** Set by `pastSlowAudit`: each request with a token gets a minute. */
+  /** Set by `tolerateSlowAudit`: each request with a token gets a minute. */
   readonly isAuditSlow?: boolean;
   /** For `perform`: the preconditions as they were approved. See `requireApproved`. */
   readonly approved?: readonly Precondition[] | undefined;
@@ -37,14 +37,14 @@ export type Check<N extends string = string, I extends z.ZodObject = z.ZodObject
   readonly summary: string;
   readonly input: I;
   readonly output: z.ZodObject;
-  /** What the read token must be allowed. Empty if the check needs no token; it then also works on a sealed cluster. */
+  /** The rules that the read token needs. Empty if the check needs no token; it then also works on a sealed cluster. */
   readonly policy: readonly PolicyRule[];
-  /** What a Role must permit; absent if it does not use Kubernetes. */
+  /** The Kubernetes permissions that it needs; absent if it does not use Kubernetes. */
   readonly kubernetes?: readonly KubernetesNeed[];
   /** Time limit; the default is 10 s. */
   readonly readWithinMs?: number;
   readonly read: (context: ActionContext, input: Values) => Promise<Values>;
-  /** What people read of a result if the step has no text of its own. Without it, they see every output. */
+  /** Summarises a result for a step that has no text of its own. Without it, every output is shown. */
   readonly sentence?: (result: Values, input: Values) => string;
 };
 
@@ -106,7 +106,7 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   readonly isInterruptible?: boolean;
   readonly input: I;
   readonly output: z.ZodObject;
-  /** What the read token must be allowed, for the preconditions and the probe. */
+  /** The rules that the read token needs for the preconditions and the probe. */
   readonly policy: readonly PolicyRule[];
   /**
    * The policy of the token that an approval mints: exactly what the call needs. A path that depends on the input ends
@@ -139,18 +139,18 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   /** Time limit for one probe, and the pause before the next. */
   readonly probeTimeoutMs: number;
   readonly probeEveryMs: number;
-  /** What a Role must permit for the preconditions, the call and the probe; absent if it does not use Kubernetes. */
+  /** The Kubernetes permissions for the preconditions, the call and the probe; absent if it does not use Kubernetes. */
   readonly kubernetes?: readonly KubernetesNeed[];
 };
 
 /** The redacted tail of a program's output. `cut`: earlier output was dropped. */
-type Printed = { readonly text: string; readonly cut: boolean };
+type ProgramOutput = { readonly text: string; readonly cut: boolean };
 
 /** `perform` throws this when a program fails, so that its output is shown. */
 export class ProgramFailure extends FailureError {
-  readonly printed: Printed;
+  readonly printed: ProgramOutput;
 
-  constructor(failure: Failure, printed: Printed) {
+  constructor(failure: Failure, printed: ProgramOutput) {
     super(failure);
     this.printed = printed;
   }
@@ -159,10 +159,10 @@ export class ProgramFailure extends FailureError {
 type CallResultSummary = {
   /** "answered 204", "ended with code 0". */
   readonly text: string;
-  readonly printed?: Printed;
+  readonly printed?: ProgramOutput;
 };
 
-type CheckOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
+type CheckDefinition<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
   Check<N, I>,
   "kind" | "output" | "read" | "sentence"
 > & {
@@ -173,7 +173,7 @@ type CheckOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = O
 
 const DEFAULT_LIMITS = { performWithinMs: 30_000, probeTimeoutMs: 10_000, probeEveryMs: 1000 } as const;
 
-type ActionOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
+type ActionDefinition<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
   Action<N, I>,
   "kind" | "output" | "explain" | "preconditions" | "perform" | "probe" | keyof typeof DEFAULT_LIMITS
 > &
@@ -187,7 +187,7 @@ type ActionOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = 
 
 /** Declares a check. Its input and output are validated, and it does not start if the signal has aborted. */
 export function defineCheck<N extends string, I extends z.ZodObject, O extends z.ZodObject>(
-  check: CheckOf<N, I, O>,
+  check: CheckDefinition<N, I, O>,
 ): Check<N, I> {
   const { sentence, ...declared } = check;
   const { name } = check;
@@ -206,7 +206,7 @@ export function defineCheck<N extends string, I extends z.ZodObject, O extends z
 
 /** Declares an action. Its input and output are validated, and it does not start if the signal has aborted. */
 export function defineAction<N extends string, I extends z.ZodObject, O extends z.ZodObject>(
-  action: ActionOf<N, I, O>,
+  action: ActionDefinition<N, I, O>,
 ): Action<N, I> {
   const { name } = action;
   return {

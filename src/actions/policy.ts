@@ -41,7 +41,7 @@ export function actionPolicies(sources: PolicySources): readonly ActionPolicy[] 
     .sort((left, right) => (left.action < right.action ? -1 : 1));
 }
 
-/** What these runbooks need from Kubernetes. A read-only installation needs only what their checks do. */
+/** The Kubernetes permissions that these runbooks need. A read-only installation needs only what their checks do. */
 export function kubernetesNeedsFor(
   sources: PolicySources,
   { readOnly }: { readonly readOnly: boolean },

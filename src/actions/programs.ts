@@ -4,12 +4,15 @@ import { stripVTControlCharacters } from "node:util";
 import type { Timers } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
-import type { ExecCommand, ExecCommands, ProcessEnd } from "./services.ts";
+import type { ExecCommand, ExecCommands, ProcessResult } from "./services.ts";
 
 /** `isProgram` tells whether sealwatch may execute a file. */
-type Machine = { readonly timers: Timers; readonly isProgram: (path: string) => Promise<boolean> };
+type ProcessDependencies = { readonly timers: Timers; readonly isProgram: (path: string) => Promise<boolean> };
 
-export function createExecCommands(commands: readonly ExecCommand[], { timers, isProgram }: Machine): ExecCommands {
+export function createExecCommands(
+  commands: readonly ExecCommand[],
+  { timers, isProgram }: ProcessDependencies,
+): ExecCommands {
   const isFor = (cluster: string) => (command: ExecCommand) => command.clusters?.includes(cluster) !== false;
   return {
     names: (cluster) => commands.filter(isFor(cluster)).map(({ name }) => name),
@@ -43,7 +46,13 @@ const GRACE_MS = 3000;
  * Runs a process without a shell, in its own process group, with no standard input. On timeout or abort the whole group
  * gets SIGTERM, then SIGKILL. Throws `refused` if it could not start, and `aborted` on abort.
  */
-export async function runProcess({ argv, directory, timeoutMs, timers, signal }: ProcessOptions): Promise<ProcessEnd> {
+export async function runProcess({
+  argv,
+  directory,
+  timeoutMs,
+  timers,
+  signal,
+}: ProcessOptions): Promise<ProcessResult> {
   const [program = "", ...args] = argv;
   if (signal.aborted) throw aborted(program);
   const child = spawn(program, args, {
@@ -54,10 +63,10 @@ export async function runProcess({ argv, directory, timeoutMs, timers, signal }:
     stdio: ["ignore", "pipe", "pipe"],
   });
   const tail = createOutputTail();
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece: Buffer) => tail.push(piece));
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk: Buffer) => tail.push(chunk));
   const stdout = createOutputTail();
-  child.stdout.on("data", (piece: Buffer) => stdout.push(piece));
-  const end = endGroup(child, timers);
+  child.stdout.on("data", (chunk: Buffer) => stdout.push(chunk));
+  const end = createGroupTerminator(child, timers);
   process.on("exit", end.now);
   let timedOut = false;
   const cancel = timers.after(timeoutMs, () => {
@@ -78,7 +87,7 @@ export async function runProcess({ argv, directory, timeoutMs, timers, signal }:
   }
 }
 
-type GroupEnd = {
+type GroupTerminator = {
   readonly begin: () => void;
   readonly finish: () => void;
   /** Kills the group at once, for when sealwatch itself exits. */
@@ -89,7 +98,7 @@ type GroupEnd = {
  * Child processes can outlive the program, so once `begin` was called the group is killed even if the program itself
  * has exited.
  */
-function endGroup(child: ChildProcess, timers: Timers): GroupEnd {
+function createGroupTerminator(child: ChildProcess, timers: Timers): GroupTerminator {
   let cancel: (() => void) | undefined;
   const send = (signal: NodeJS.Signals): void => {
     if (child.pid === undefined) return;
@@ -124,9 +133,9 @@ async function waitForExit(
   child: ChildProcess,
   program: string,
   timers: Timers,
-): Promise<Pick<ProcessEnd, "exitCode" | "endedBy">> {
-  const { promise, resolve, reject } = Promise.withResolvers<Pick<ProcessEnd, "exitCode" | "endedBy">>();
-  child.once("error", (error) => reject(cannotBegin(program, error)));
+): Promise<Pick<ProcessResult, "exitCode" | "endedBy">> {
+  const { promise, resolve, reject } = Promise.withResolvers<Pick<ProcessResult, "exitCode" | "endedBy">>();
+  child.once("error", (error) => reject(cannotStart(program, error)));
   let cancel = (): void => {};
   child.once("exit", (code, signal) => {
     const end = { exitCode: code ?? -1, endedBy: signal ?? "" };
@@ -140,7 +149,7 @@ async function waitForExit(
   return end;
 }
 
-function cannotBegin(program: string, error: Error): FailureError {
+function cannotStart(program: string, error: Error): FailureError {
   const { code = "unknown" } = error as NodeJS.ErrnoException;
   return new FailureError(
     {
@@ -161,7 +170,7 @@ function aborted(program: string): FailureError {
 }
 
 /** The output that would be captured from a program that writes this text. */
-export function capturedOutput(written: string): Pick<ProcessEnd, "output" | "cut" | "stdout"> {
+export function capturedOutput(written: string): Pick<ProcessResult, "output" | "cut" | "stdout"> {
   const tail = createOutputTail();
   tail.push(Buffer.from(written));
   const { text: output, cut } = tail.text();
@@ -170,7 +179,7 @@ export function capturedOutput(written: string): Pick<ProcessEnd, "output" | "cu
 
 /** Keeps the end of a process's output, in bounded memory. */
 type OutputTail = {
-  readonly push: (piece: Buffer) => void;
+  readonly push: (chunk: Buffer) => void;
   /** The last lines, with secrets redacted and control characters removed. `cut`: earlier output was dropped. */
   readonly text: () => { readonly text: string; readonly cut: boolean };
   /** Everything as it was written; empty if some of it was dropped. */
@@ -178,7 +187,7 @@ type OutputTail = {
 };
 
 /** More is buffered than shown, so that redaction sees a secret in full. */
-const HELD_BYTES = 64 * 1024;
+const BUFFER_BYTES = 64 * 1024;
 const SHOWN_CHARS = 8 * 1024;
 
 function createOutputTail(): OutputTail {
@@ -186,12 +195,12 @@ function createOutputTail(): OutputTail {
   let bytes = 0;
   let lost = false;
   return {
-    push: (piece) => {
-      pieces.push(piece);
-      bytes += piece.length;
-      if (bytes <= 2 * HELD_BYTES) return;
-      pieces = [Buffer.concat(pieces).subarray(-HELD_BYTES)];
-      bytes = HELD_BYTES;
+    push: (chunk) => {
+      pieces.push(chunk);
+      bytes += chunk.length;
+      if (bytes <= 2 * BUFFER_BYTES) return;
+      pieces = [Buffer.concat(pieces).subarray(-BUFFER_BYTES)];
+      bytes = BUFFER_BYTES;
       lost = true;
     },
     whole: () => (lost ? "" : Buffer.concat(pieces).toString("utf8")),
@@ -199,7 +208,7 @@ function createOutputTail(): OutputTail {
       const held = Buffer.concat(pieces).toString("utf8");
       // The first line may start in the middle of a secret, which redaction would not recognise.
       const whole = lost ? withoutFirstLine(held) : held;
-      const clean = redact(plain(whole));
+      const clean = redact(stripControlSequences(whole));
       if (clean.length <= SHOWN_CHARS) return { text: clean, cut: lost };
       return { text: withoutFirstLine(clean.slice(-SHOWN_CHARS)), cut: true };
     },
@@ -210,7 +219,7 @@ function createOutputTail(): OutputTail {
  * Replaces control sequences with a space instead of removing them: redaction would miss a secret that is joined to a
  * letter.
  */
-function plain(text: string): string {
+function stripControlSequences(text: string): string {
   return stripVTControlCharacters(text.replaceAll("\u001B", " \u001B"))
     .replaceAll(/\r\n?/gu, "\n")
     .replaceAll(/[^\P{C}\n\t]/gu, " ");

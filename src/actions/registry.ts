@@ -98,7 +98,7 @@ import { token } from "./checks/token.ts";
 import { upgradeOrder } from "./checks/upgrade-order.ts";
 import { versions } from "./checks/versions.ts";
 import { withBlindSpot } from "./shared/hidden-nodes.ts";
-import { ownCall } from "./own/own-call.ts";
+import { defineCustomCall } from "./own/custom-call.ts";
 
 const CHECKS = [
   answerTime,
@@ -210,7 +210,7 @@ export type Registry = { readonly checks: typeof checks; readonly actions: typeo
 
 /** The built-in checks and actions, and those under `calls`. Only built-in names have a dot, so none is replaced. */
 export function registryFor(calls: readonly Call[]): Registry {
-  const own = calls.map(ownCall);
+  const own = calls.map(defineCustomCall);
   return {
     checks: new Map([...checks, ...own.flatMap((each) => (each.kind === "check" ? [[each.name, each] as const] : []))]),
     actions: new Map([

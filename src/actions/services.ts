@@ -68,7 +68,7 @@ export type ExecCommand = {
 };
 
 /** `exitCode` is -1 if a signal terminated the program. `output` is the redacted tail of its output. */
-export type ProcessEnd = {
+export type ProcessResult = {
   readonly exitCode: number;
   /** The signal's name; empty after a normal exit. */
   readonly endedBy: string;
@@ -76,7 +76,7 @@ export type ProcessEnd = {
   readonly output: string;
   /** Earlier output was dropped. */
   readonly cut: boolean;
-  /** Standard output alone, NOT REDACTED, for reading fields of JSON; empty if it is too long to keep whole. */
+  /** Standard output alone, NOT REDACTED, for reading fields of JSON; empty if it is too long to keep in full. */
   readonly stdout?: string;
 };
 
@@ -90,13 +90,13 @@ export type ExecCommands = {
     command: ExecCommand,
     argv: readonly string[],
     options: { readonly signal: AbortSignal },
-  ) => Promise<ProcessEnd>;
+  ) => Promise<ProcessResult>;
   /** Runs the command's `verify`, which must change nothing. */
   readonly verify: (
     command: ExecCommand,
     argv: readonly string[],
     options: { readonly signal: AbortSignal },
-  ) => Promise<ProcessEnd>;
+  ) => Promise<ProcessResult>;
 };
 
 /** An HTTP request of a configured call, with its values filled in. THE BODY OF A DELIVERY HOLDS A SECRET. */
@@ -119,7 +119,7 @@ export type HttpCalls = {
   /** May change anything: ONLY for an approved call. */
   readonly change: HttpCalls["read"];
   /** Says which secret or CA file of the request cannot be read, without sending it. */
-  readonly findLack?: (request: HttpRequest) => Promise<string | undefined>;
+  readonly findUnreadableFile?: (request: HttpRequest) => Promise<string | undefined>;
 };
 
 export type NewestBackup = {
@@ -127,7 +127,7 @@ export type NewestBackup = {
   readonly found:
     | { readonly destination: string; readonly at: Timestamp; readonly isReported?: true; readonly intervalMs?: number }
     | undefined;
-  /** What was ignored or has failed, as text, each with its destination. */
+  /** Describes each ignored file or failure, with its destination. */
   readonly leftOut: readonly string[];
 };
 
@@ -140,7 +140,7 @@ export type BackupAge = {
 };
 
 /** Queries the KMS for each of a cluster's `kmsKeys` now. An unreadable key is a result; throws only `aborted`. */
-export type KeyServices = {
+export type KmsKeyReader = {
   readonly request: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
 };
 
@@ -239,7 +239,7 @@ export type Investigations = {
 /** Runs the diagnosis of a cluster. Never throws: what cannot be read is unknown. */
 export type PollCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Evaluation>;
 
-/** Where the configuration takes the token for reading from. What does not apply is empty. */
+/** The configured source of the read token. Fields that do not apply are empty. */
 export type TokenOrigin = {
   readonly kind: "none" | "token" | "approle" | "kubernetes" | "jwt" | "cert";
   /** The file or the variable of the token, or of the login's secret. */
@@ -268,7 +268,7 @@ export type ReadAccess = {
 /** Tries the token for reading on the active node. A refusal is a result; any other failure throws `FailureError`. */
 export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) => Promise<ReadAccess>;
 
-/** What checks and actions may use besides the cluster. */
+/** The services that checks and actions may use besides the cluster. */
 export type ActionServices = {
   readonly diagnose?: PollCluster;
   readonly lastProgress?: LastProgress;
@@ -280,7 +280,7 @@ export type ActionServices = {
   readonly http?: HttpCalls;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;
-  readonly keyServices?: KeyServices | undefined;
+  readonly keyServices?: KmsKeyReader | undefined;
   /** Undefined for a cluster without `kubernetes`. Sends nothing. */
   readonly workload?: ((cluster: string) => Workload | undefined) | undefined;
   readonly investigations?: Investigations;
@@ -293,10 +293,10 @@ export type ActionServices = {
   readonly runs?: RunHistory;
 };
 
-type Lack = { readonly task: string; readonly lack: string; readonly advice: string };
+type MissingService = { readonly task: string; readonly lack: string; readonly advice: string };
 
 /** Returns the service, or throws `refused` with `cannot <task>: <lack>; <advice>`. */
-export function requiredService<T>(service: T | undefined, { task, lack, advice }: Lack): T {
+export function requiredService<T>(service: T | undefined, { task, lack, advice }: MissingService): T {
   if (service !== undefined) return service;
   throw new FailureError({ reason: "refused", retryable: false, message: `cannot ${task}: ${lack}; ${advice}` });
 }

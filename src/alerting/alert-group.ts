@@ -6,14 +6,14 @@ import type { AlertFact, AlertGroup } from "../runs/runner/ports.ts";
 /** Alertmanager sends Go's zero time for a time that is not set. */
 const GO_ZERO_YEAR = "0001-";
 
-/** A longer text is cut: no card shows that much, and a word of megabytes overflows the stack of a pattern. */
-const MOST_CHARACTERS = 1_000_000;
+/** Longer text is truncated: no card shows that much, and a word of several megabytes overflows the regular expression stack. */
+const MAX_CHARACTERS = 1_000_000;
 
 /** Labels and annotations are untrusted and get stored, so anything that looks like a secret is redacted first. */
-const Clean = z
+const RedactedText = z
   .string()
-  .transform((text) => redact(text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text));
-const Texts = z.record(Clean, Clean);
+  .transform((text) => redact(text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text));
+const Texts = z.record(RedactedText, RedactedText);
 const Status = z.enum(["firing", "resolved"]);
 const Time = z.string().refine((text) => !Number.isNaN(Date.parse(text)), { error: "is not a time", abort: true });
 
@@ -26,8 +26,8 @@ const Alert = z.object({
   fingerprint: z.string().min(1, { abort: true }),
 });
 
-/** More than fit into the largest body as Alertmanager writes them. */
-const MOST_ALERTS = 50_000;
+/** More alerts than fit into the largest accepted body, in Alertmanager's format. */
+const MAX_ALERTS = 50_000;
 
 /**
  * Version 4 of https://prometheus.io/docs/alerting/latest/configuration/#webhook_config. Grafana Alerting sends the
@@ -35,11 +35,11 @@ const MOST_ALERTS = 50_000;
  */
 export const Payload = z.object({
   version: z.literal(["4", "1"]),
-  groupKey: z.string().min(1).pipe(Clean),
+  groupKey: z.string().min(1).pipe(RedactedText),
   status: Status,
   /** How many alerts of the group are not in this payload (`max_alerts` of the receiver). */
   truncatedAlerts: z.int().min(0).default(0),
-  alerts: z.array(Alert).min(1).max(MOST_ALERTS),
+  alerts: z.array(Alert).min(1).max(MAX_ALERTS),
 });
 
 export type Payload = z.infer<typeof Payload>;
@@ -71,8 +71,8 @@ const MAX_EARLIER_INCIDENTS = 5;
 export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, truncated: number): AlertGroup {
   if (known === undefined) return withTruncated(incoming, [], truncated);
   if (isLate(known, incoming)) return { ...known, lateFiringAt: incoming.receivedAt };
-  if (isEarlierEnd(known, incoming)) return known;
-  if (isSameEnd(known, incoming))
+  if (isStaleResolution(known, incoming)) return known;
+  if (isDuplicateResolution(known, incoming))
     return known.lateFiringAt === undefined ? known : { ...known, lateFiringAt: undefined };
   const { earlier, ...last } = known;
   const isNext = isNextIncident(known, incoming);
@@ -101,13 +101,13 @@ function isLate(known: AlertGroup, incoming: AlertGroup): boolean {
   return areKnownResolved(known, firingOf(incoming.alerts));
 }
 
-/** True if the other Alertmanager of a pair reports the end too, perhaps with the other Prometheus' times. */
-function isSameEnd(known: AlertGroup, incoming: AlertGroup): boolean {
+/** True if the other Alertmanager of a pair reports the resolution too, perhaps with the other Prometheus' times. */
+function isDuplicateResolution(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "resolved" || incoming.status !== "resolved") return false;
   return areKnownResolved(known, incoming.alerts);
 }
 
-/** True if a resolved group knows these outages: by their start, or because they began before the end that is known. */
+/** True if a resolved group already covers these alerts: they have the same start, or began before the stored resolution. */
 function areKnownResolved(known: AlertGroup, alerts: readonly AlertFact[]): boolean {
   const resolvedAlerts = new Map(known.alerts.map((alert) => [alert.fingerprint, alert]));
   return alerts.every(({ fingerprint, startsAt }) => {
@@ -118,8 +118,8 @@ function areKnownResolved(known: AlertGroup, alerts: readonly AlertFact[]): bool
   });
 }
 
-/** True if the end of one outage arrives after the start of the next, which it must not resolve. */
-function isEarlierEnd(known: AlertGroup, incoming: AlertGroup): boolean {
+/** True if the resolution of one outage arrives after the start of the next, which it must not resolve. */
+function isStaleResolution(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "firing" || incoming.status !== "resolved") return false;
   const last = Math.max(...incoming.alerts.map(({ startsAt, endsAt = Infinity }) => Math.max(startsAt, endsAt)));
   return firingOf(known.alerts).some(({ startsAt }) => startsAt > last);
@@ -149,7 +149,7 @@ function isNewIncident(known: AlertGroup, incoming: AlertGroup, truncated: numbe
   if (known.status !== "firing" || incoming.status !== "firing") return false;
   const starts = startsOf(known);
   const isNew = ({ fingerprint, startsAt }: AlertFact): boolean => {
-    // Two Alertmanagers that disagree on the start take turns, and must not get a card at each turn.
+    // Two Alertmanagers that disagree on the start time send alternately, which must not create a card each time.
     if (startsAt <= (known.incidentAt ?? 0)) return false;
     const start = starts.get(fingerprint);
     if (start === undefined) return startsAt > known.receivedAt;
@@ -172,7 +172,7 @@ function withTruncated(incoming: AlertGroup, before: readonly AlertFact[], trunc
   const stillFiring = firingOf(before)
     .filter(({ fingerprint }) => !listed.has(fingerprint))
     .toSorted((left, right) => right.startsAt - left.startsAt)
-    .slice(0, Math.min(truncated, MOST_ALERTS - incoming.alerts.length));
+    .slice(0, Math.min(truncated, MAX_ALERTS - incoming.alerts.length));
   const alerts = [...incoming.alerts, ...stillFiring];
   const startsAt = Math.min(...alerts.map((alert) => alert.startsAt));
   return { ...incoming, alerts, startsAt, notShown: truncated - stillFiring.length };

@@ -12,7 +12,7 @@ import {
   type ServiceOptions,
   type ServiceRequest,
 } from "../lib/wire/service-client.ts";
-import { createAccepts, type Accepts, type Matcher, type Silence } from "./silence.ts";
+import { createMatcherPredicate, type MatcherPredicate, type Matcher, type Silence } from "./silence.ts";
 
 const SECTION = "alertmanager.api";
 const CONNECT_MS = 2000;
@@ -28,7 +28,7 @@ export type AlertmanagerClientOptions = HttpSettings &
   };
 
 /** `unknown`: the request may have arrived, but no clear response came back. */
-type Creation =
+type CreateSilenceResult =
   | { readonly outcome: "made"; readonly id: string }
   | { readonly outcome: "not-made" | "unknown"; readonly why: string };
 
@@ -40,15 +40,15 @@ export type AlertmanagerClient = {
   /** Includes those that expired recently. */
   readonly list: () => Promise<readonly Silence[]>;
   /** Tries another address only if the last one certainly made no silence. */
-  readonly create: (silence: Omit<Silence, "id" | "state">) => Promise<Creation>;
+  readonly create: (silence: Omit<Silence, "id" | "state">) => Promise<CreateSilenceResult>;
   readonly expire: (id: string) => Promise<void>;
   /** Includes silenced and inhibited alerts. */
   readonly alerts: (matcher: string) => Promise<z.infer<typeof Alerts>>;
   /** Its configuration without the secrets, and the size of its cluster. */
   readonly status: () => Promise<z.infer<typeof Status>>;
-  /** Raises an alert as Prometheus does. An end that has passed resolves it. */
+  /** Raises an alert as Prometheus does. An `endsAt` in the past resolves it. */
   readonly post: (alert: z.infer<typeof Alert> & { readonly endsAt: number }) => Promise<void>;
-  readonly accepts: Accepts;
+  readonly accepts: MatcherPredicate;
   readonly close: () => void;
 };
 
@@ -77,7 +77,7 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
         method: "POST",
         path: "silences",
         body,
-        response: Created,
+        response: CreateSilenceResponse,
       });
       if ("value" in result) return { outcome: "made", id: result.value.silenceID };
       return { outcome: result.hadNoEffect ? "not-made" : "unknown", why: result.why };
@@ -92,7 +92,7 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
       const body = JSON.stringify([{ ...alert, startsAt: new Date(alert.startsAt), endsAt: new Date(alert.endsAt) }]);
       await demand({ what: "raise an alert", method: "POST", path: "alerts", body, response: z.unknown() });
     },
-    accepts: createAccepts(),
+    accepts: createMatcherPredicate(),
     close: client.close,
   };
 }
@@ -103,15 +103,15 @@ type Call<T> = Pick<ServiceRequest, "method" | "body"> & {
   readonly response: z.ZodType<T>;
 };
 
-type Failed = { readonly reason: FailureReason; readonly why: string; readonly hadNoEffect: boolean };
-type Result<T> = { readonly value: T } | Failed;
+type FailedAttempt = { readonly reason: FailureReason; readonly why: string; readonly hadNoEffect: boolean };
+type AttemptResult<T> = { readonly value: T } | FailedAttempt;
 
 /** Starts with the address that responded last, so that an unreachable member costs its timeout only once. */
 function createFailover(options: AlertmanagerClientOptions, client: ServiceClient) {
   let urls = options.urls.map((url) => url.replace(/\/+$/u, ""));
-  return async <T>(call: Call<T>): Promise<Result<T>> => {
+  return async <T>(call: Call<T>): Promise<AttemptResult<T>> => {
     const whys: string[] = [];
-    let last: Failed = { reason: "unreachable", why: "", hadNoEffect: true };
+    let last: FailedAttempt = { reason: "unreachable", why: "", hadNoEffect: true };
     for (const url of urls) {
       const result = await attempt(client, { url, timeoutMs: options.timeoutMs }, call);
       if ("value" in result) {
@@ -138,7 +138,7 @@ async function attempt<T>(
   client: ServiceClient,
   { url, timeoutMs }: Pick<ServiceRequest, "url" | "timeoutMs">,
   { method, path, body, response: answer }: Call<T>,
-): Promise<Result<T>> {
+): Promise<AttemptResult<T>> {
   const headers = { accept: "application/json", "content-type": "application/json" };
   const request = { method, url: `${url}/api/v2/${path}`, headers, timeoutMs, maxBytes: MAX_BYTES };
   return await client.send({ ...request, ...(body === undefined ? {} : { body }) }).then(
@@ -156,7 +156,7 @@ async function attempt<T>(
 const Id = z.string().regex(/^[\w-]{1,64}$/u);
 const Time = z.string().transform(Date.parse).pipe(z.number());
 /** Anyone who reaches Alertmanager can write these texts, and they get stored. */
-const Clean = z.string().default("").transform(redact);
+const RedactedText = z.string().default("").transform(redact);
 
 const Texts = z.record(z.string(), z.string());
 const Alert = z.object({ labels: Texts, annotations: Texts, startsAt: Time });
@@ -170,7 +170,7 @@ const Status = z
   .transform(({ config, cluster }) => ({ yaml: config.original, peers: cluster?.peers?.length ?? 0 }));
 
 const WireMatcher = z
-  .object({ name: Clean, value: Clean, isRegex: z.boolean(), isEqual: z.boolean().default(true) })
+  .object({ name: RedactedText, value: RedactedText, isRegex: z.boolean(), isEqual: z.boolean().default(true) })
   .transform(({ name, value, isRegex, isEqual }): Matcher => {
     if (isRegex) return { name, operator: isEqual ? "=~" : "!~", value };
     return { name, operator: isEqual ? "=" : "!=", value };
@@ -184,13 +184,13 @@ const Silences = z.array(
       matchers: z.array(WireMatcher),
       startsAt: Time,
       endsAt: Time,
-      createdBy: Clean,
-      comment: Clean,
+      createdBy: RedactedText,
+      comment: RedactedText,
     })
     .transform(({ status, ...silence }): Silence => ({ ...silence, state: status.state })),
 );
 
-const Created = z.object({ silenceID: Id });
+const CreateSilenceResponse = z.object({ silenceID: Id });
 
 function toWire({ matchers, startsAt, endsAt, createdBy, comment }: Omit<Silence, "id" | "state">): object {
   return {

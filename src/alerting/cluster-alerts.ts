@@ -1,14 +1,14 @@
-import type { Firing, FiringAlerts } from "../diagnosis/firing.ts";
+import type { FiringAlertSummary, FiringAlerts } from "../diagnosis/firing.ts";
 import { toFailure } from "../lib/failure.ts";
 import { cleaned } from "./firing-alerts.ts";
 import { alertText } from "./records/read-alerts.ts";
 
-export type ClusterAlert = Firing & { readonly cluster: string | undefined };
+export type ClusterAlert = FiringAlertSummary & { readonly cluster: string | undefined };
 
 /** Undefined if the source is not configured. */
 type SourceResult = PromiseSettledResult<readonly ClusterAlert[] | undefined>;
 
-/** Joins what the sources say into one list of a cluster's alerts and those about sealwatch itself. */
+/** Merges the sources' results into one list: a cluster's alerts and those about sealwatch itself. */
 export function mergeAlerts(
   results: readonly [listed: SourceResult, received: SourceResult, evaluated: SourceResult],
   cluster: string,

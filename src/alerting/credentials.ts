@@ -20,8 +20,8 @@ export async function refusalOf(request: Request, credentials: Credentials): Pro
   if (ofCertificate !== undefined) return ofCertificate;
   if (certificate !== undefined && token === undefined && basicAuth === undefined) return undefined;
   const header = request.get("authorization");
-  if (await holdsSecret(header ?? "", credentials)) return undefined;
-  const ways = waysOf(credentials);
+  if (await hasValidSecret(header ?? "", credentials)) return undefined;
+  const ways = configuredSchemes(credentials);
   const cures = ways.map(({ theirs, ours }) =>
     header === undefined
       ? `set http_config.${theirs} in Alertmanager`
@@ -32,20 +32,20 @@ export async function refusalOf(request: Request, credentials: Credentials): Pro
 
 /** The values of `WWW-Authenticate` for a refusal. */
 export function challengesOf(credentials: Credentials): string[] {
-  return waysOf(credentials).map(({ challenge }) => challenge);
+  return configuredSchemes(credentials).map(({ challenge }) => challenge);
 }
 
-const WAYS = [
+const AUTH_SCHEMES = [
   { ours: "token", theirs: "authorization", name: "the bearer token", challenge: "Bearer" },
   { ours: "basicAuth", theirs: "basic_auth", name: "the login", challenge: 'Basic realm="sealwatch webhook"' },
 ] as const;
 
-function waysOf(credentials: Credentials): readonly (typeof WAYS)[number][] {
-  return WAYS.filter(({ ours }) => credentials[ours] !== undefined);
+function configuredSchemes(credentials: Credentials): readonly (typeof AUTH_SCHEMES)[number][] {
+  return AUTH_SCHEMES.filter(({ ours }) => credentials[ours] !== undefined);
 }
 
 /** Reads only the secret of the scheme that was sent. An empty secret admits no one. */
-async function holdsSecret(header: string, { token, basicAuth }: Credentials): Promise<boolean> {
+async function hasValidSecret(header: string, { token, basicAuth }: Credentials): Promise<boolean> {
   const { scheme = "", given = "" } = /^(?<scheme>\w+) +(?<given>\S+) *$/u.exec(header)?.groups ?? {};
   if (scheme.toLowerCase() === "bearer" && token !== undefined) return isSame(given, (await token()).reveal());
   if (scheme.toLowerCase() !== "basic" || basicAuth === undefined) return false;

@@ -6,9 +6,9 @@ import type { AlertFact } from "../runs/runner/ports.ts";
 import type { StoreView } from "../runs/store/store.ts";
 import { matchRunbook } from "./match-runbook.ts";
 import { alertId, alertText } from "./records/read-alerts.ts";
-import { mutingOf, readGroupSilences, silencesKey } from "./records/silences.ts";
+import { silenceStatusOf, readGroupSilences, silencesKey } from "./records/silences.ts";
 
-/** An alert that Alertmanager last reported as firing. Its texts are foreign. */
+/** An alert that Alertmanager last reported as firing. Its texts are untrusted. */
 export type FiringAlert = {
   /** The key of its group. */
   readonly group: string;
@@ -17,7 +17,7 @@ export type FiringAlert = {
   readonly cluster: string | undefined;
   readonly node: string | undefined;
   readonly summary: string | undefined;
-  /** Its label of that name. */
+  /** The alert's `runbook` label. */
   readonly runbook?: string | undefined;
   readonly since: Timestamp;
   /** It is or was silenced, so it may have resolved without a notification. */
@@ -35,7 +35,7 @@ export async function readFiringAlerts(
 ): Promise<readonly FiringAlert[]> {
   const runbooks = [...catalog.values()].map(({ runbook, layer }) => ({ ...runbook, layer }));
   const groups = (await alerts.firing()).map(async (group) => {
-    const muting = mutingOf(group, readGroupSilences(await records.get(silencesKey(await alertId(group.key)))));
+    const muting = silenceStatusOf(group, readGroupSilences(await records.get(silencesKey(await alertId(group.key)))));
     return group.alerts
       .filter(({ status }) => status === "firing")
       .map(({ labels: given, annotations, startsAt, fingerprint }): FiringAlert => {

@@ -9,10 +9,10 @@ import { redact } from "../lib/secret.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import { nextGroup } from "./alert-group.ts";
 
-/** Alertmanager still reports an alert for a scrape, an evaluation and a `group_interval` after its end. */
-const TRAILS_MS = 120_000;
+/** Alertmanager still reports an alert for a scrape, an evaluation and a `group_interval` after it resolves. */
+const ALERTMANAGER_LAG_MS = 120_000;
 
-export type Raising = {
+export type RaiseAlertsOptions = {
   readonly store: AlertStore;
   readonly evaluation: Evaluation;
   /** The problems that may get a card. */
@@ -22,7 +22,12 @@ export type Raising = {
 };
 
 /** Raises, updates and resolves one cluster's own alerts. Returns the groups that have changed. */
-export async function raiseAlerts({ store, evaluation, urgent, unsilenced }: Raising): Promise<readonly AlertGroup[]> {
+export async function raiseAlerts({
+  store,
+  evaluation,
+  urgent,
+  unsilenced,
+}: RaiseAlertsOptions): Promise<readonly AlertGroup[]> {
   const firing = await store.firing();
   const fresh = urgent.map((found) => toAlert(found, evaluation)).filter((alert) => !hasCard(alert, firing));
   const added = Map.groupBy(fresh.length === 0 ? [] : await unsilenced(fresh), keyOf);
@@ -30,7 +35,7 @@ export async function raiseAlerts({ store, evaluation, urgent, unsilenced }: Rai
   const changed = new Map<string, AlertGroup>();
   for (const key of new Set([...added.keys(), ...open])) {
     await store.put(groupOf(key, added.get(key) ?? [], evaluation.at), (known, incoming) => {
-      const next = followGroup(known, incoming, evaluation);
+      const next = updateGroup(known, incoming, evaluation);
       if (next !== known) changed.set(key, next);
       return next;
     });
@@ -42,7 +47,7 @@ export function isOwnGroup({ alerts }: AlertGroup, cluster: string): boolean {
   return alerts.some(({ own, labels }) => own !== undefined && labels["vault_cluster"] === cluster);
 }
 
-/** A group of Alertmanager's from before the problem began does not count: its end may never have been sent. */
+/** An Alertmanager group from before the problem began does not count: its resolution may never have been sent. */
 function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
   return groups.some(({ alerts, receivedAt }) =>
     alerts
@@ -70,9 +75,9 @@ function toAlert(found: FoundProblem, evaluation: Evaluation): AlertFact {
   };
 }
 
-function followGroup(known: AlertGroup | undefined, added: AlertGroup, evaluation: Evaluation): AlertGroup {
+function updateGroup(known: AlertGroup | undefined, added: AlertGroup, evaluation: Evaluation): AlertGroup {
   const before = known?.status === "firing" ? known.alerts : [];
-  const alerts = new Map(before.map((alert) => [alert.fingerprint, followAlert(alert, evaluation)]));
+  const alerts = new Map(before.map((alert) => [alert.fingerprint, updateAlert(alert, evaluation)]));
   const resolvedAt = known?.status === "resolved" ? known.receivedAt : 0;
   for (const alert of added.alerts)
     if (alerts.get(alert.fingerprint)?.status !== "firing")
@@ -82,7 +87,7 @@ function followGroup(known: AlertGroup | undefined, added: AlertGroup, evaluatio
   return isSame ? known : nextGroup(known, next, 0);
 }
 
-function followAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
+function updateAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
   const { own, labels, annotations, fingerprint, status } = alert;
   if (own === undefined || status === "resolved") return alert;
   const now = evaluation.problems
@@ -105,7 +110,7 @@ function followAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
  * Returns the rest of the notification, or undefined if nothing is left.
  */
 export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Promise<AlertGroup | undefined> {
-  // An alert that has a card of its own must also end there.
+  // An alert that has a card of its own must also resolve there.
   const shown = (await store.get(incoming.key))?.alerts.filter(({ status }) => status === "firing");
   const staying = new Set(shown?.map(({ fingerprint }) => fingerprint));
   const free = incoming.alerts.filter(({ fingerprint }) => !staying.has(fingerprint));
@@ -113,7 +118,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
   for (const [key, alerts] of Map.groupBy(free, keyOf)) {
     const group = await store.get(key);
     if (group === undefined) continue;
-    const recent = group.alerts.filter(({ endsAt = Infinity }) => incoming.receivedAt - endsAt < TRAILS_MS);
+    const recent = group.alerts.filter(({ endsAt = Infinity }) => incoming.receivedAt - endsAt < ALERTMANAGER_LAG_MS);
     for (const alert of alerts) if (recent.some((own) => isSameIncident(own, alert))) joined.add(alert);
     await store.put(group, (known = group) => withJoined(known, alerts));
   }
@@ -122,7 +127,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
   return rest.length === 0 ? undefined : groupOf(incoming.key, rest, incoming.receivedAt);
 }
 
-/** Takes over Alertmanager's further labels and its link. */
+/** Copies Alertmanager's additional labels and its link. */
 function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGroup {
   const alerts = group.alerts.map((alert) => {
     const { own, status, labels, annotations } = alert;

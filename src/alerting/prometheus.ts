@@ -26,7 +26,7 @@ export type PrometheusOptions = HttpSettings &
   };
 
 export type PrometheusClient = PrometheusApi & {
-  /** A GET below `/api/v1/`; gives its `data`. */
+  /** A GET below `/api/v1/`; returns its `data`. */
   readonly read: <T>(path: string, data: z.ZodType<T>) => Promise<T>;
   readonly close: () => void;
 };
@@ -38,7 +38,7 @@ export function createPrometheusClient(options: PrometheusOptions): PrometheusCl
   const { timeoutMs, maxBytes = MAX_BYTES, environment, logger } = options;
   const base = options.url.replace(/\/+$/u, "");
   const client = createServiceClient(options, { section: "prometheus", environment, logger, advice: ADVICE });
-  const failure = ({ reason, why }: Explained, retryable = RETRYABLE.has(reason)): FailureError =>
+  const failure = ({ reason, why }: FailureExplanation, retryable = RETRYABLE.has(reason)): FailureError =>
     new FailureError({ reason, retryable, message: `cannot ask Prometheus at ${base}: ${why}` });
   const callApi = async <T>(
     path: string,
@@ -100,7 +100,7 @@ const QueryResponse = z.object({
   ]),
 });
 
-const Refusal = z.object({ status: z.literal("error"), errorType: z.string(), error: z.string() });
+const ErrorResponse = z.object({ status: z.literal("error"), errorType: z.string(), error: z.string() });
 
 /** Parses a successful response of `query` or `query_range`. Undefined for anything else, including a string result. */
 function parseSeries(json: unknown): readonly Series[] | undefined {
@@ -126,14 +126,16 @@ function toNumber(text: string): number {
   return Number(text.replace(/^(?<sign>[+-]?)Inf$/u, "$<sign>Infinity"));
 }
 
-type Explained = { readonly reason: FailureReason; readonly why: string };
+type FailureExplanation = { readonly reason: FailureReason; readonly why: string };
 
-const LOGIN = "check prometheus.token, basicAuth or headers";
+const LOGIN_ADVICE = "check prometheus.token, basicAuth or headers";
 
 /** The error types: https://prometheus.io/docs/prometheus/latest/querying/api/#format-overview. */
-function explainResponse(response: ServiceResponse): Explained {
-  const ifDenied = response.text.includes("no org id") ? "name the tenant in prometheus.headers: X-Scope-OrgID" : LOGIN;
-  const refusal = Refusal.safeParse(parseJson(response.text)).data;
+function explainResponse(response: ServiceResponse): FailureExplanation {
+  const ifDenied = response.text.includes("no org id")
+    ? "name the tenant in prometheus.headers: X-Scope-OrgID"
+    : LOGIN_ADVICE;
+  const refusal = ErrorResponse.safeParse(parseJson(response.text)).data;
   if (refusal === undefined || response.statusCode === 401 || response.statusCode === 403) {
     const ifNotFound = "prometheus.url must end before /api, and for Mimir with /prometheus";
     return explainStatus(response, { service: "Prometheus", urlKey: "prometheus.url", ifDenied, ifNotFound });

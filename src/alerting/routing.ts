@@ -1,6 +1,6 @@
 import { parse } from "yaml";
 import { z } from "zod";
-import { createAccepts, type Matcher } from "./silence.ts";
+import { createMatcherPredicate, type Matcher } from "./silence.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -45,7 +45,7 @@ function unquote(text: string): string {
   return text.slice(1, -1).replaceAll(/\\(.)/gu, (_escape, sign: string) => (sign === "n" ? "\n" : sign));
 }
 
-const WrittenMatcher = z
+const RawMatcher = z
   .string()
   .regex(MATCHER)
   .transform((text): Matcher => {
@@ -53,18 +53,18 @@ const WrittenMatcher = z
     return { name: unquote(name), operator: operator as Matcher["operator"], value: unquote(value) };
   });
 
-const WrittenRoute = z.object({
+const RawRoute = z.object({
   receiver: z.string().optional(),
   match: z.record(z.string(), z.string()).default({}),
   match_re: z.record(z.string(), z.string()).default({}),
-  matchers: z.array(WrittenMatcher).default([]),
+  matchers: z.array(RawMatcher).default([]),
   continue: z.boolean().default(false),
   group_wait: Duration.optional(),
   group_interval: Duration.optional(),
   routes: z.array(z.unknown()).default([]),
 });
 
-const Written = z.object({
+const RawConfig = z.object({
   route: z.unknown(),
   receivers: z.array(z.looseObject({ name: z.string(), webhook_configs: z.array(Webhook).default([]) })),
 });
@@ -72,7 +72,7 @@ const Written = z.object({
 /** Reads the configuration as Alertmanager's API shows it. Undefined if any route is not understood. */
 export function parseRouting(yaml: string): Routing | undefined {
   try {
-    const { route, receivers } = Written.parse(parse(yaml, { logLevel: "error" }));
+    const { route, receivers } = RawConfig.parse(parse(yaml, { logLevel: "error" }));
     return {
       root: toRoute(route, { receiver: "", groupWaitMs: 30_000, groupIntervalMs: 300_000 }),
       receivers: receivers.map((receiver) => ({
@@ -87,7 +87,7 @@ export function parseRouting(yaml: string): Routing | undefined {
 }
 
 function toRoute(value: unknown, parent: Pick<Route, "receiver" | "groupWaitMs" | "groupIntervalMs">): Route {
-  const written = WrittenRoute.parse(value);
+  const written = RawRoute.parse(value);
   const older = (operator: Matcher["operator"], values: Labels): Matcher[] =>
     Object.entries(values).map(([name, each]) => ({ name, operator, value: each }));
   const settings = {
@@ -104,7 +104,7 @@ function toRoute(value: unknown, parent: Pick<Route, "receiver" | "groupWaitMs" 
 }
 
 /** The routes that notify of an alert, found as Alertmanager finds them. */
-export function routesOf(route: Route, labels: Labels, accepts = createAccepts()): readonly Route[] {
+export function routesOf(route: Route, labels: Labels, accepts = createMatcherPredicate()): readonly Route[] {
   const valueOf = (name: string): string => (Object.hasOwn(labels, name) ? (labels[name] ?? "") : "");
   if (!route.matchers.every((matcher) => accepts(matcher, valueOf(matcher.name)))) return [];
   const found: Route[] = [];

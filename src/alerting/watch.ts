@@ -1,5 +1,5 @@
 import type { Evaluation } from "../diagnosis/evaluate.ts";
-import { followOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
+import { updateOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -8,7 +8,7 @@ import { holdLock, type RenewingLock, type TimedLock } from "../lib/timed-lock.t
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
 import { isOwnGroup, raiseAlerts } from "./own-alerts.ts";
-import { coversOwn } from "./silence.ts";
+import { coversOwnAlert } from "./silence.ts";
 
 /** The poll interval when no card depends on the result. */
 const QUIET_EVERY_MS = 15_000;
@@ -21,7 +21,7 @@ export type WatchedCluster = {
   readonly name: string;
   /** `isFresh`: bypass the response cache that polls share. */
   readonly poll: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Evaluation>;
-  /** When it was last diagnosed, for whomever. */
+  /** When any caller last diagnosed the cluster. */
   readonly polledAt: () => Promise<Timestamp | undefined>;
 };
 
@@ -57,7 +57,7 @@ export class Watch {
     this.#following = createPeriodicTask(async () => await this.#followClusters(), options.timers, WATCH_EVERY_MS);
   }
 
-  /** Each cluster keeps its own beat, so one that hangs delays no other's card. */
+  /** Each cluster has its own timer, so one that hangs does not delay the cards of the others. */
   start(): void {
     this.#following.start();
   }
@@ -115,7 +115,7 @@ export class Watch {
     const before = this.#last.get(name)?.onsets;
     const isFresh = posts && before !== undefined && needsFreshPoll(before, clock.now());
     const evaluation = await poll({ signal, isFresh });
-    const onsets = followOnsets(evaluation, before);
+    const onsets = updateOnsets(evaluation, before);
     this.#last.set(name, { at: evaluation.at, onsets });
     return [evaluation, onsets];
   }
@@ -150,7 +150,9 @@ export class Watch {
     if (silences === undefined) return alerts;
     try {
       const listed = await silences.list();
-      return alerts.filter(({ labels }) => !listed.some((silence) => coversOwn(silence, labels, silences.accepts)));
+      return alerts.filter(
+        ({ labels }) => !listed.some((silence) => coversOwnAlert(silence, labels, silences.accepts)),
+      );
     } catch (error) {
       logger.warn("posting a problem that may be silenced", { why: toFailure(error).message });
       return alerts;

@@ -36,8 +36,15 @@ export type AlertmanagerOptions = Credentials & {
 export function createAlertmanagerRouter(options: AlertmanagerOptions): Router {
   const router = express.Router();
   const body = express.text({ limit: MAX_BODY_BYTES, type: () => true });
-  const parts = { ...options, refuse: createRefuse(options) };
-  router.post("/alertmanager", authenticate(parts), body, parseBody(parts), receive(parts), createErrorHandler(parts));
+  const context = { ...options, refuse: createRefuse(options) };
+  router.post(
+    "/alertmanager",
+    authenticate(context),
+    body,
+    parseBody(context),
+    receive(context),
+    createErrorHandler(context),
+  );
   return router;
 }
 
@@ -47,7 +54,7 @@ export function createAlertmanagerRouter(options: AlertmanagerOptions): Router {
  */
 type Refuse = (response: Response, status: number, why: string, detail?: string) => void;
 
-type Parts = AlertmanagerOptions & { readonly refuse: Refuse };
+type WebhookContext = AlertmanagerOptions & { readonly refuse: Refuse };
 
 /** A refused sender gets no card, so refusals are logged, with a count since the last line of that kind. */
 function createRefuse({ clock, logger = silentLogger }: AlertmanagerOptions): Refuse {
@@ -66,20 +73,20 @@ function createRefuse({ clock, logger = silentLogger }: AlertmanagerOptions): Re
 }
 
 /** Runs before the body is read, so that unauthenticated clients cannot make us parse megabytes. */
-function authenticate(parts: Parts): RequestHandler {
+function authenticate(context: WebhookContext): RequestHandler {
   return async (request, response, next) => {
-    const refusal = await refusalOf(request, parts);
+    const refusal = await refusalOf(request, context);
     if (refusal === undefined) {
       response.locals["isAlertmanager"] = true;
       next();
       return;
     }
-    response.set("WWW-Authenticate", challengesOf(parts));
-    parts.refuse(response, 401, refusal);
+    response.set("WWW-Authenticate", challengesOf(context));
+    context.refuse(response, 401, refusal);
   };
 }
 
-function parseBody({ refuse }: Parts): RequestHandler {
+function parseBody({ refuse }: WebhookContext): RequestHandler {
   return (request, response, next) => {
     const text = typeof request.body === "string" ? request.body : "";
     request.body = parseJson(text);
@@ -88,7 +95,14 @@ function parseBody({ refuse }: Parts): RequestHandler {
   };
 }
 
-function receive({ store, clock, onGroup, hasOwnAlerts, refuse, logger = silentLogger }: Parts): RequestHandler {
+function receive({
+  store,
+  clock,
+  onGroup,
+  hasOwnAlerts,
+  refuse,
+  logger = silentLogger,
+}: WebhookContext): RequestHandler {
   return async (request, response) => {
     const receivedAt = clock.now();
     const parsed = parseUntrusted(Payload, request.body);
@@ -114,10 +128,10 @@ function receive({ store, clock, onGroup, hasOwnAlerts, refuse, logger = silentL
   };
 }
 
-type Notifying = Pick<AlertmanagerOptions, "store" | "onGroup"> & { readonly logger: Logger };
+type NotifyOptions = Pick<AlertmanagerOptions, "store" | "onGroup"> & { readonly logger: Logger };
 
 /** Passes on the stored state, not `group`: that is only what one notification said. */
-async function notify({ store, onGroup, logger }: Notifying, group: AlertGroup): Promise<void> {
+async function notify({ store, onGroup, logger }: NotifyOptions, group: AlertGroup): Promise<void> {
   try {
     await onGroup((await store.get(group.key)) ?? group);
   } catch (error) {
@@ -127,7 +141,7 @@ async function notify({ store, onGroup, logger }: Notifying, group: AlertGroup):
 }
 
 /** Alertmanager retries at once after a 5xx, and only with the next `group_interval` after a 4xx. */
-function createErrorHandler({ refuse, logger = silentLogger }: Parts): ErrorRequestHandler {
+function createErrorHandler({ refuse, logger = silentLogger }: WebhookContext): ErrorRequestHandler {
   return (error: unknown, _request, response, next) => {
     if (response.headersSent) {
       next(error);

@@ -1,4 +1,4 @@
-import { createBackupAge, type OpenBackupAge } from "../actions/adapters/backup-age.ts";
+import { createBackupAge, type ClosableBackupAge } from "../actions/adapters/backup-age.ts";
 import { createHttpCalls } from "../actions/adapters/http-calls.ts";
 import { createExecCommands } from "../actions/programs.ts";
 import type { ActionServices, ExecCommand, Investigations } from "../actions/services.ts";
@@ -107,7 +107,10 @@ function openInvestigations({ directory }: InvestigationsConfig): Investigations
   };
 }
 
-type DestinationServices = { readonly age: OpenBackupAge | undefined; readonly snapshots: SnapshotTarget | undefined };
+type DestinationServices = {
+  readonly age: ClosableBackupAge | undefined;
+  readonly snapshots: SnapshotTarget | undefined;
+};
 
 /** The backup destinations. When their configuration changes, they are rebuilt and the cached listings are dropped. */
 function createDestinations(config: ActionServicesConfig, environment: DestinationsEnvironment, logger: Logger) {
@@ -151,7 +154,7 @@ function openBackupAge(
   clusters: readonly WithBackups[],
   environment: DestinationsEnvironment,
   watches: readonly BackupWatch[] | undefined,
-): OpenBackupAge | undefined {
+): ClosableBackupAge | undefined {
   const destinations = clusters.flatMap(({ name: cluster, backups }) =>
     backups.map((backup) => {
       const destination = openDestinationClient(backup, environmentOf(cluster, environment));

@@ -1,15 +1,15 @@
-import { openWebAccess } from "../config/follow-web-config.ts";
+import { openWebAccess } from "../config/watch-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
-import { beginParts, beginSchedule, followSnapshots, rerenderAlerts } from "./begin-parts.ts";
+import { startSubsystems, startScheduler, syncSnapshotAgents, rerenderAlerts } from "./start-subsystems.ts";
 import type { Core } from "./core.ts";
-import { createLateRuns } from "./late-runs.ts";
+import { createLazyRunService } from "./lazy-runs.ts";
 import type { ConfigSettings } from "./load-settings.ts";
-import type { PartStatus } from "./parts.ts";
+import type { SubsystemStatus } from "./subsystems.ts";
 import { createReloadable } from "./reload.ts";
 import { createSlackRouter, startServer } from "./start-server.ts";
 import { holderName, systemClock } from "./system.ts";
-import { followConfig, openWatching, type ServeFlags } from "./watching.ts";
+import { applyConfig, openMonitoring, type ServeFlags } from "./monitoring.ts";
 
 export type AppOptions = {
   readonly settings: ConfigSettings;
@@ -22,16 +22,16 @@ export type AppOptions = {
 export type App = {
   /** The listening address, with the actual port. */
   readonly address: string;
-  readonly parts: () => readonly PartStatus[];
-  /** Resolves when every part has been ready once. */
-  readonly whole: () => Promise<WholeApp>;
+  readonly parts: () => readonly SubsystemStatus[];
+  /** Resolves when every subsystem has been ready once. */
+  readonly ready: () => Promise<ReadyApp>;
   /** Reloads the configuration and the runbooks; an invalid file changes nothing. */
   readonly reload: () => Promise<boolean>;
   /** Stops accepting work, suspends the runs, flushes messages and closes the store. */
   readonly stop: () => Promise<void>;
 };
 
-export type WholeApp = App & { readonly core: Pick<Core, "store" | "runs">; readonly slack: SlackBot | undefined };
+export type ReadyApp = App & { readonly core: Pick<Core, "store" | "runs">; readonly slack: SlackBot | undefined };
 
 /**
  * Starts the server. The exporter comes first and needs only the configuration; the other subsystems start once it is
@@ -47,9 +47,9 @@ export async function startApp(options: AppOptions): Promise<App> {
   }
 }
 
-/** Starts the server and waits until every part is ready. */
-export async function startWholeApp(options: AppOptions): Promise<WholeApp> {
-  return await (await startApp(options)).whole();
+/** Starts the server and waits until every subsystem is ready. */
+export async function startReadyApp(options: AppOptions): Promise<ReadyApp> {
+  return await (await startApp(options)).ready();
 }
 
 async function start({ settings, env, logger, flags }: AppOptions, cleanup: Cleanup): Promise<App> {
@@ -57,32 +57,32 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
   const webConfigFile = flags?.webConfigFile ?? config.exporter.webConfigFile;
   const web = webConfigFile === undefined ? undefined : await openWebAccess(webConfigFile, systemClock, logger);
   const reloadable = createReloadable(settings, env, logger, web);
-  const watching = openWatching({ config, reloadable, env, logger, flags });
-  const { clusters, parts, store, bot } = watching;
+  const monitoring = openMonitoring({ config, reloadable, env, logger, flags });
+  const { clusters, parts, store, bot } = monitoring;
   cleanup.add(clusters.close);
 
   const holder = holderName();
-  const runs = createLateRuns(watching, holder);
+  const runs = createLazyRunService(monitoring, holder);
   const reload = async (): Promise<boolean> => {
     const isGood = await reloadable.reload();
-    await followConfig(watching);
-    beginSchedule(served);
-    followSnapshots(served);
+    await applyConfig(monitoring);
+    startScheduler(context);
+    syncSnapshotAgents(context);
     await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     return isGood;
   };
-  const served = { ...watching, runs, reload, slackRouter: createSlackRouter() };
-  const { address, close } = await startServer(served, flags?.healthListen);
+  const context = { ...monitoring, runs, reload, slackRouter: createSlackRouter() };
+  const { address, close } = await startServer(context, flags?.healthListen);
   cleanup.add(parts.stop);
   cleanup.add(close);
   cleanup.add(async () => await parts.stop("slack"));
-  beginParts({ ...served, holder, address });
+  startSubsystems({ ...context, holder, address });
 
   const app: App = {
     address,
     parts: parts.status,
-    whole: async () => {
-      await parts.whole();
+    ready: async () => {
+      await parts.ready();
       return { ...app, core: { store: store.store, runs: await runs.begin() }, slack: bot.slack };
     },
     reload,

@@ -30,7 +30,11 @@ export type BackupWatches = {
   readonly follow: (clusters: readonly WithBackups[]) => void;
 };
 
-type Watched = { readonly cluster: string; readonly backup: Backup; readonly drillEveryMs: number | undefined };
+type WatchedDestination = {
+  readonly cluster: string;
+  readonly backup: Backup;
+  readonly drillEveryMs: number | undefined;
+};
 
 export function createBackupWatches(
   clusters: readonly WithBackups[],
@@ -38,7 +42,7 @@ export function createBackupWatches(
   logger: Logger = silentLogger,
   drills?: Pick<DrillRecords, "get">,
 ): BackupWatches {
-  const watches = createLiveList(({ cluster, backup, drillEveryMs }: Watched) => {
+  const watches = createLiveList(({ cluster, backup, drillEveryMs }: WatchedDestination) => {
     const destination = openDestinationClient(backup, environmentOf(cluster, environment));
     return createBackupWatch({
       cluster,

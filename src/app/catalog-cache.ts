@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import type { Config } from "../config/schema.ts";
-import type { LeftOut } from "../lib/finding.ts";
+import type { SkippedConfigPart } from "../lib/finding.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
 import { isRunbookFile, listFolders } from "../runbook/catalog/folders.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
 
 /** The settings needed to find and validate runbooks. */
-export type Configured = {
-  readonly leftOut?: readonly LeftOut[];
+export type RunbookSettings = {
+  readonly leftOut?: readonly SkippedConfigPart[];
   readonly config: Pick<Config, "runbooks" | "calls"> & { readonly access: Pick<Config["access"], "groups"> };
 };
 
@@ -21,11 +21,11 @@ let cache: { readonly fingerprint: string; readonly catalog: LoadedCatalog } | u
 
 /** Calls `load` only if a runbook file or a setting that the runbooks depend on has changed. */
 export async function cachedCatalog(
-  { config, leftOut = [] }: Configured,
-  load: (settings: Configured) => Promise<LoadedCatalog>,
+  { config, leftOut = [] }: RunbookSettings,
+  load: (settings: RunbookSettings) => Promise<LoadedCatalog>,
 ): Promise<LoadedCatalog> {
   const { runbooks, calls, access } = config;
-  const settings: Configured = { config: { runbooks, calls, access: { groups: access.groups } }, leftOut };
+  const settings: RunbookSettings = { config: { runbooks, calls, access: { groups: access.groups } }, leftOut };
   const fingerprint = await fingerprintOf(settings);
   if (cache !== undefined && cache.fingerprint === fingerprint) return cache.catalog;
   const catalog = await load(settings);
@@ -36,7 +36,7 @@ export async function cachedCatalog(
 }
 
 /** Hashes all of the catalog's inputs. Undefined if one is unreadable; the validation reports which. */
-async function fingerprintOf(settings: Configured): Promise<string | undefined> {
+async function fingerprintOf(settings: RunbookSettings): Promise<string | undefined> {
   const { directory = builtinRunbooks, directories: added = [] } = settings.config.runbooks;
   const listing = await listFolders({ directory, added });
   if (listing.unreadable.length > 0) return undefined;

@@ -13,7 +13,7 @@ type AlertSources = Pick<Config, "alertmanager" | "prometheus"> &
   Pick<OpenStoreOptions, "env"> & { readonly view: ViewStore };
 
 /** All sources are queried in parallel, and Slack waits 2.5 s for a status. */
-const WITHIN_MS = 1500;
+const TIMEOUT_MS = 1500;
 
 /** A cluster's firing alerts and those about sealwatch itself, from every source that is configured. Never throws. */
 export async function readClusterAlerts(sources: AlertSources, cluster: string): Promise<FiringAlerts> {
@@ -29,7 +29,7 @@ export async function readClusterAlerts(sources: AlertSources, cluster: string):
 async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly ClusterAlert[] | undefined> {
   if (alertmanager === undefined) return undefined;
   const reading = view(async (store) => await readFiringAlerts(store, new Map()));
-  const received = await abortable(reading, AbortSignal.timeout(WITHIN_MS), lateStore);
+  const received = await abortable(reading, AbortSignal.timeout(TIMEOUT_MS), lateStore);
   if (received === undefined) throw new FailureError({ reason: "not-found", retryable: false, message: NO_STORE });
   return received.map(({ name, severity, cluster, node, summary, runbook, since, mayHaveEnded }) => ({
     name,
@@ -53,7 +53,7 @@ async function queryAlertmanager(
   const api = alertmanager?.api;
   if (api === undefined) return undefined;
   const { openAlertmanager } = await import("./open-alertmanager.ts");
-  const client = openAlertmanager({ ...api, timeout: Math.ceil(WITHIN_MS / api.urls.length) }, { env });
+  const client = openAlertmanager({ ...api, timeout: Math.ceil(TIMEOUT_MS / api.urls.length) }, { env });
   try {
     const alerts = (await Promise.all(matchers.map(client.alerts))).flat();
     return alerts.map(({ labels, annotations, startsAt }) => ({
@@ -72,7 +72,7 @@ async function queryPrometheus(
 ): Promise<readonly ClusterAlert[] | undefined> {
   if (prometheus === undefined) return undefined;
   const { openPrometheus } = await import("./open-prometheus.ts");
-  const client = openPrometheus({ ...prometheus, timeout: WITHIN_MS }, { env }, silentLogger);
+  const client = openPrometheus({ ...prometheus, timeout: TIMEOUT_MS }, { env }, silentLogger);
   const query = matchers.map((matcher) => `ALERTS{alertstate="firing",${matcher}}`).join(" or ");
   try {
     return (await client.query(query, new AbortController())).map(({ labels }) => fromLabels(labels));

@@ -9,7 +9,7 @@ import { createVaultCluster, type ClusterDependencies } from "../vault/create-cl
 import { createDiscovery } from "../vault/discovery/create-discovery.ts";
 import type { NodeDiscovery } from "../vault/discovery/node-discovery.ts";
 import type { OneAddress } from "../vault/one-address/one-address.ts";
-import { steadyClock, systemChance, systemClock, systemTimers } from "./system.ts";
+import { monotonicClock, systemRandom, systemClock, systemTimers } from "./system.ts";
 
 /** How long callers wait for the first discovery of nodes. Nodes found later are added as they come. */
 const FIRST_DISCOVERY_MS = 2000;
@@ -18,7 +18,7 @@ const FIRST_DISCOVERY_MS = 2000;
  * A command polls only once, and finding the nodes behind one address takes a dozen requests in a row. Each has its own
  * timeout, so an address that hangs does not cost this long.
  */
-const ONLY_SURVEY_MS = 8000;
+const ONE_SHOT_DISCOVERY_MS = 8000;
 
 /**
  * A cluster that a reload removed stays open this long, so that an approved call can finish. The longest call, a
@@ -54,7 +54,7 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
   );
   const byName = new Map<string, VaultCluster>();
   const all: VaultCluster[] = [];
-  const leaving = new Map<Opened, () => void>();
+  const leaving = new Map<OpenedCluster, () => void>();
   let isDiscovering = false;
 
   const apply = (entries: readonly ClusterConfig[]) => {
@@ -64,7 +64,7 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
     for (const cluster of all) byName.set(cluster.name, cluster);
     return changes;
   };
-  const closeLater = (each: Opened): void => {
+  const closeLater = (each: OpenedCluster): void => {
     each.discovery?.stop();
     const cancel = systemTimers.after(CLOSE_DELAY_MS, () => {
       leaving.delete(each);
@@ -79,7 +79,10 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
     all,
     discover: async () => {
       isDiscovering = true;
-      await startDiscovery(opened.items, options.readIntervalMs === undefined ? ONLY_SURVEY_MS : FIRST_DISCOVERY_MS);
+      await startDiscovery(
+        opened.items,
+        options.readIntervalMs === undefined ? ONE_SHOT_DISCOVERY_MS : FIRST_DISCOVERY_MS,
+      );
     },
     follow: async (entries) => {
       const { came, went } = apply(entries);
@@ -94,9 +97,12 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
   };
 }
 
-type Opened = { readonly cluster: VaultCluster; readonly discovery: Pick<NodeDiscovery, "start" | "stop"> | undefined };
+type OpenedCluster = {
+  readonly cluster: VaultCluster;
+  readonly discovery: Pick<NodeDiscovery, "start" | "stop"> | undefined;
+};
 
-async function startDiscovery(clusters: readonly Opened[], surveyMs = FIRST_DISCOVERY_MS): Promise<void> {
+async function startDiscovery(clusters: readonly OpenedCluster[], surveyMs = FIRST_DISCOVERY_MS): Promise<void> {
   const lookups = clusters.map(async ({ cluster, discovery }) => {
     const timeoutMs = cluster.oneAddress === undefined ? FIRST_DISCOVERY_MS : surveyMs;
     if (discovery !== undefined) await finishesInTime(discovery.start(), { timers: systemTimers, timeoutMs });
@@ -104,12 +110,12 @@ async function startDiscovery(clusters: readonly Opened[], surveyMs = FIRST_DISC
   await Promise.all(lookups);
 }
 
-function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOptions): Opened {
+function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOptions): OpenedCluster {
   const about = withCluster(logger, config.name);
   const discovery = createDiscovery(config, {
     clock: systemClock,
     timers: systemTimers,
-    chance: systemChance,
+    chance: systemRandom,
     logger: about,
     env: options.env,
     cluster: () => cluster,
@@ -120,12 +126,12 @@ function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOpti
     ...options,
     discovery,
     report,
-    time: { clock: steadyClock, timers: systemTimers },
+    time: { clock: monotonicClock, timers: systemTimers },
   });
   return { cluster, discovery: cluster.oneAddress === undefined ? discovery : keepRefreshed(cluster.oneAddress) };
 }
 
-function keepRefreshed({ refresh }: OneAddress): Opened["discovery"] {
+function keepRefreshed({ refresh }: OneAddress): OpenedCluster["discovery"] {
   const controller = new AbortController();
   let cancel = (): void => {};
   const start = async (): Promise<void> => {
@@ -148,7 +154,7 @@ function withCluster(logger: Logger, cluster: string): Logger {
   };
 }
 
-/** What a cluster needs to log in (`clusters[].auth`). */
+/** The dependencies that a cluster needs to log in (`clusters[].auth`). */
 export function loginDependencies(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
@@ -156,7 +162,7 @@ export function loginDependencies(
   return {
     clock: systemClock,
     timers: systemTimers,
-    random: systemChance,
+    random: systemRandom,
     readSecret: async (source) => await readSecret(source, { env }),
     logger,
   };

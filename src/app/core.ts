@@ -16,8 +16,8 @@ import type { Store } from "../runs/store/store.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
-import { diagnosisServices, twiceIf } from "./diagnose.ts";
-import { briefly, openDiagnosis } from "./open-diagnosis.ts";
+import { diagnosisServices, pollTwiceIf } from "./diagnose.ts";
+import { waitBriefly, openDiagnosis } from "./open-diagnosis.ts";
 import { identifyAgain } from "./open-people.ts";
 import { openStore } from "./open-store.ts";
 import { createReadAccess } from "./read-access.ts";
@@ -27,7 +27,7 @@ import { holderName, systemClock, systemIds, systemTimers } from "./system.ts";
 /** The built-in checks and actions. `registryFor` adds those of a configuration. */
 export const declarations: Declarations = registryFor([]);
 
-/** What the server and the terminal share: the store, the clusters and the runs. */
+/** The services that the server and the terminal share: the store, the clusters and the runs. */
 export type Core = {
   readonly store: Omit<Store, "close">;
   readonly clusters: ReadonlyMap<string, VaultCluster>;
@@ -78,7 +78,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     store,
     clusters: clusters.byName,
     discover: async () => {
-      await Promise.all([clusters.discover(), briefly(memory.recall())]);
+      await Promise.all([clusters.discover(), waitBriefly(memory.recall())]);
       // The cluster lists no address of a node that is down.
       for (const { name, oneAddress } of clusters.all)
         oneAddress?.recall((await memory.load(name))?.last.layout?.value.survey);
@@ -132,7 +132,7 @@ export function openRuns(
     holder: options.holder ?? holderName(),
     ...registry,
     clusters,
-    services: joined(services, { ...diagnosing(diagnosis), restoreDrills, readAccess }),
+    services: mergeServices(services, { ...createDiagnosisServices(diagnosis), restoreDrills, readAccess }),
     catalog,
     ...(files === undefined ? {} : { files }),
     compile: (runbook, included) => compileProgram(runbook, included, registry, registry.actions),
@@ -159,16 +159,19 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
   return enabled ? role : undefined;
 }
 
-/** Without a memory, counters must be seen twice. */
-function diagnosing(diagnosis: Diagnosis): ActionServices {
+/** Without stored readings, counters must be polled twice. */
+function createDiagnosisServices(diagnosis: Diagnosis): ActionServices {
   const services = diagnosisServices(diagnosis, systemClock);
   return {
     ...services,
-    diagnose: twiceIf(({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"), services.diagnose),
+    diagnose: pollTwiceIf(
+      ({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"),
+      services.diagnose,
+    ),
   };
 }
 
 /** Copies property descriptors instead of spreading, so that the getters of `services` stay getters. */
-function joined(services: ActionServices, more: ActionServices): ActionServices {
+function mergeServices(services: ActionServices, more: ActionServices): ActionServices {
   return Object.defineProperties({ ...more }, Object.getOwnPropertyDescriptors(services));
 }

@@ -8,8 +8,8 @@ import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
-import type { Reader } from "../vault/response-cache.ts";
-import { briefly, openDiagnosis, type DiagnosisOptions } from "./open-diagnosis.ts";
+import type { ReaderKind } from "../vault/response-cache.ts";
+import { waitBriefly, openDiagnosis, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
 
@@ -21,7 +21,7 @@ export function createPollCluster(
   diagnosis: Diagnosis,
   clock: Clock,
   timeoutMs = POLL_TIMEOUT_MS,
-  reader: Reader = "view",
+  reader: ReaderKind = "view",
 ): PollCluster {
   return async (cluster, { signal }) =>
     await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
@@ -116,12 +116,12 @@ export function peekClusters(
       load: (name) => identities.get(name),
       save: (name, identity) => void identities.set(name, identity),
     },
-    recalled: briefly(Promise.all(unused)),
+    recalled: waitBriefly(Promise.all(unused)),
     list: async () => await (unused.pop() ?? peek()),
   };
 }
 
-export function twiceIf(isUndecided: (first: Evaluation) => boolean, poll: PollCluster): PollCluster {
+export function pollTwiceIf(isUndecided: (first: Evaluation) => boolean, poll: PollCluster): PollCluster {
   return async (cluster, options) => {
     const first = await poll(cluster, options);
     if (!isUndecided(first)) return first;

@@ -40,14 +40,14 @@ export async function readHardening(
   return await readCluster({ ...rest, ...limits, cluster, probes, active, network, ...TIME });
 }
 
-type Watched = Pick<HardeningOptions, "logger"> & {
+type HardeningDependencies = Pick<HardeningOptions, "logger"> & {
   readonly reloadable: Reloadable;
   readonly env: KubernetesLogin["env"];
 };
 
 /** For the collector `hardening`, which takes backups and drills from the watches of the collector `backup`. */
 export function hardeningOptions(
-  { reloadable, env, logger }: Watched,
+  { reloadable, env, logger }: HardeningDependencies,
   clusters: readonly VaultCluster[],
   backups: readonly BackupWatch[],
 ): HardeningOptions {

@@ -1,4 +1,4 @@
-import type { KeyServices } from "../actions/services.ts";
+import type { KmsKeyReader } from "../actions/services.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import type { KmsKey } from "../config/sections/kms-key.ts";
 import type { SecretSource } from "../config/sections/values.ts";
@@ -47,7 +47,7 @@ export function createKeyWatches(
 /** Applies to describing the key, and again to the round trip. A person waits for the result, and `doctor` exits within 30 s. */
 export const KMS_TIMEOUT_MS = 12_000;
 
-/** `config.clusters` is read for each question, because a reload may change the keys. */
+/** `config.clusters` is read for each request, because a reload may change the keys. */
 export function createKeyServices(
   config: { readonly clusters: readonly WithKeys[] },
   environment: SecretEnvironment,
@@ -55,7 +55,7 @@ export function createKeyServices(
     timeoutMs = KMS_TIMEOUT_MS,
     isStateOnly = false,
   }: { readonly timeoutMs?: number; readonly isStateOnly?: boolean } = {},
-): KeyServices {
+): KmsKeyReader {
   // An opened key keeps its login, so a step that watches does not log in at every poll.
   const opened = new WeakMap<KmsKey, Key>();
   const open = (settings: KmsKey): Key => {

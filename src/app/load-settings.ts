@@ -1,34 +1,34 @@
 import { registryFor } from "../actions/registry.ts";
 import type { Config } from "../config/schema.ts";
-import type { LeftOut } from "../lib/finding.ts";
+import type { SkippedConfigPart } from "../lib/finding.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
 import { loadCatalog, type CatalogSource, type LoadedCatalog } from "../runbook/catalog/load.ts";
-import { cachedCatalog, type Configured } from "./catalog-cache.ts";
+import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";
 
 /** The configuration and its file; most subcommands need no more. */
 export type ConfigSettings = {
   readonly file: string;
   readonly config: Config;
   /** Invalid parts of the file, which `config` omits. Default: none. */
-  readonly leftOut?: readonly LeftOut[];
+  readonly leftOut?: readonly SkippedConfigPart[];
 };
 
 /** The configuration and the runbooks, with the findings on broken ones. */
 export type Settings = ConfigSettings & LoadedCatalog;
 
 /** Never throws. Cached, because one command may need the runbooks several times. */
-export async function loadRunbooks(settings: Configured): Promise<LoadedCatalog> {
+export async function loadRunbooks(settings: RunbookSettings): Promise<LoadedCatalog> {
   return await cachedCatalog(settings, async () => await loadCatalog(catalogSource(settings)));
 }
 
 /** Loads one runbook and what it includes. If it is broken or missing, loads all, so that a name can be suggested. */
-export async function loadRunbook(settings: Configured, id: string): Promise<LoadedCatalog> {
+export async function loadRunbook(settings: RunbookSettings, id: string): Promise<LoadedCatalog> {
   const alone = await loadCatalog({ ...catalogSource(settings), only: [`${id}.yaml`] });
   return alone.runbooks.has(id) ? alone : await loadRunbooks(settings);
 }
 
 /** Where the runbooks are and which groups their gates may name. If `access` is invalid, any group is accepted. */
-export function catalogSource({ config, leftOut = [] }: Configured): CatalogSource {
+export function catalogSource({ config, leftOut = [] }: RunbookSettings): CatalogSource {
   const { directory = builtinRunbooks, directories: added = [] } = config.runbooks;
   const declarations = registryFor(config.calls);
   if (leftOut.some(({ section }) => section === "access")) return { directory, added, declarations };

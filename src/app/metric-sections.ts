@@ -4,14 +4,14 @@ import { compat } from "../exporter/compat.ts";
 import { PASSTHROUGH_FAMILIES } from "../exporter/native/passthrough.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../exporter/scrape-families.ts";
-import { createSelf } from "../exporter/self.ts";
+import { createSelfMetrics } from "../exporter/self.ts";
 import { RUN_FAMILIES } from "../runs/metrics/run-metrics.ts";
 import { SCHEDULE_FAMILIES } from "../runs/metrics/schedule-metrics.ts";
 import { SLACK_FAMILIES } from "../slack/metrics.ts";
 import { selfGauges } from "./metrics.ts";
-import { PART_FAMILY } from "./parts.ts";
+import { SUBSYSTEM_FAMILY } from "./subsystems.ts";
 
-/** Families that no collector gives: those of the scrape itself, of what is passed through, of the program. */
+/** Metric families that come from no collector: scrape, passthrough and process metrics. */
 export type MetricsSection = {
   readonly title: string;
   readonly help: string;
@@ -68,7 +68,7 @@ export async function metricsSections(): Promise<readonly MetricsSection[]> {
     {
       title: "The sealwatch process",
       help: "About sealwatch itself; without `vault_cluster`.",
-      families: [PART_FAMILY, ...(await ownFamilies())],
+      families: [SUBSYSTEM_FAMILY, ...(await ownFamilies())],
     },
   ];
 }
@@ -77,7 +77,7 @@ async function ownFamilies(): Promise<MetricsSection["families"]> {
   const good = { status: () => ({ successful: true, attemptedAt: 0, succeededAt: 0, findings: [] }) };
   const runbooks = { ...good, broken: () => [{ id: "x", file: "x.yaml", alerts: [], findings: [] }] };
   const gauges = selfGauges({ config: good, runbooks, web: good, leftOut: () => [] });
-  const families = await createSelf({ version: "", nodeVersion: "", gauges }).families();
+  const families = await createSelfMetrics({ version: "", nodeVersion: "", gauges }).families();
   return families.map(({ name, help, type, samples }) => ({
     name: name as `sealwatch_${string}`,
     help,

@@ -1,14 +1,14 @@
 import type { Router } from "express";
 import type { Config } from "../config/schema.ts";
-import type { Collector, Outcome } from "../exporter/collector.ts";
-import { createCollectorLife } from "../exporter/collector-life.ts";
+import type { Collector, CollectorOutcome } from "../exporter/collector.ts";
+import { createCollectorLifecycle } from "../exporter/collector-lifecycle.ts";
 import { exporterSetup, usedCollectors, type ExporterSetup } from "../exporter/modules.ts";
 import { createExporterPages } from "../exporter/pages.ts";
 import { createProbeHistory, type CallRecorder } from "../exporter/probe-history.ts";
 import { createMetricsRouter } from "../exporter/router.ts";
-import { createSelf, type Self, type SelfGauge, type SelfList } from "../exporter/self.ts";
+import { createSelfMetrics, type SelfMetrics, type SelfGauge, type SelfList } from "../exporter/self.ts";
 import type { LastGood } from "../lib/document/last-good.ts";
-import type { LeftOut } from "../lib/finding.ts";
+import type { SkippedConfigPart } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { ExposedFamily } from "../lib/metrics/family.ts";
 import { packageRevision, packageVersion } from "../lib/package/files.ts";
@@ -38,7 +38,7 @@ type ExporterOptions = {
   /** More of sealwatch's own metrics, read at every scrape. Must never reject. */
   readonly families?: () => Promise<readonly ExposedFamily[]>;
   /** Receives the outcomes of each scrape of whole clusters. */
-  readonly observe?: (outcomes: readonly Outcome[]) => void;
+  readonly observe?: (outcomes: readonly CollectorOutcome[]) => void;
   readonly logger: Logger;
 };
 
@@ -55,14 +55,14 @@ export function createExporter(options: ExporterOptions): Exporter {
   const { config, collectors, recorder, gauges, families, observe = () => {}, logger } = options;
   const history = createProbeHistory();
   const setup = cachedSetup(options);
-  const life = createCollectorLife(collectors, logger);
-  const self = createSelf({
+  const life = createCollectorLifecycle(collectors, logger);
+  const self = createSelfMetrics({
     version: packageVersion(),
     nodeVersion: process.version,
     revision: packageRevision(),
     gauges,
   });
-  const selfMetrics: Self = {
+  const selfMetrics: SelfMetrics = {
     families: async () => [...(await self.families()), ...((await families?.()) ?? [])],
   };
   return {
@@ -97,7 +97,7 @@ function cachedSetup({ config, compatMetrics, clusters, collectors }: ExporterOp
   };
 }
 
-type Reloaded = Pick<LastGood<unknown>, "status">;
+type ReloadStatusSource = Pick<LastGood<unknown>, "status">;
 
 export const MISCONFIGURED = {
   name: "sealwatch_misconfigured",
@@ -108,10 +108,10 @@ export const MISCONFIGURED = {
 /** Gauges about the last reloads and about invalid files. */
 export function selfGauges(
   reloadable: {
-    readonly config: Reloaded;
-    readonly runbooks: Reloaded & Pick<RunbookFiles, "broken">;
-    readonly web: Reloaded | undefined;
-    readonly leftOut: () => readonly LeftOut[];
+    readonly config: ReloadStatusSource;
+    readonly runbooks: ReloadStatusSource & Pick<RunbookFiles, "broken">;
+    readonly web: ReloadStatusSource | undefined;
+    readonly leftOut: () => readonly SkippedConfigPart[];
   },
   schedules: { readonly states: readonly ScheduleState[] } = { states: [] },
 ): readonly (SelfGauge | SelfList)[] {
@@ -134,7 +134,7 @@ function partOf({ id }: BrokenRunbook): string {
   return id === undefined ? "runbooks" : `runbook ${id}`;
 }
 
-function reloadGauges(what: "config" | "runbooks" | "web_config", part: Reloaded): readonly SelfGauge[] {
+function reloadGauges(what: "config" | "runbooks" | "web_config", part: ReloadStatusSource): readonly SelfGauge[] {
   const subject = what.replace("_", " ");
   return [
     {

@@ -1,4 +1,4 @@
-import type { KeyServices } from "../actions/services.ts";
+import type { KmsKeyReader } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
 import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
@@ -22,10 +22,10 @@ export type DiagnosisOptions = {
   readonly logger: Logger;
   readonly memories: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
   readonly view: ViewStore;
-  /** Only the server has watches. Any other process follows the memory that the server stores. */
+  /** Only the server has watches. Any other process reads the state that the server stores. */
   readonly watches?: { readonly backups: readonly BackupWatch[]; readonly keys: readonly KeyWatch[] };
   /** For a command that queries the keys anyway. */
-  readonly readKeys?: KeyServices["request"] | undefined;
+  readonly readKeys?: KmsKeyReader["request"] | undefined;
 };
 
 /** One diagnosis with one memory, for three kinds of caller. */
@@ -48,7 +48,7 @@ const RECALL_EVERY_MS = 15_000;
 export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const { config, memories: store, logger, watches } = options;
   const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
-  const diagnosis = createDiagnosis(watches === undefined ? following(memory) : memory);
+  const diagnosis = createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory);
   const [runsOf, keysOf] = [runSource(options), keySource(options)];
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
     withSources(diagnosis, ({ cluster: { name }, collectors }) => ({
@@ -76,8 +76,11 @@ export function withSources(diagnosis: Diagnosis, of: (reads: Reads) => Sources)
   return { ...diagnosis, poll: async (reads) => await diagnosis.poll({ ...reads, ...of(reads) }) };
 }
 
-function following(memory: StoredMemory): StoredMemory {
-  const recall = cachedRead(async () => await briefly(memory.recall()), { clock: systemClock, forMs: RECALL_EVERY_MS });
+function withPeriodicReload(memory: StoredMemory): StoredMemory {
+  const recall = cachedRead(async () => await waitBriefly(memory.recall()), {
+    clock: systemClock,
+    forMs: RECALL_EVERY_MS,
+  });
   return {
     ...memory,
     load: async (cluster) => {
@@ -88,7 +91,7 @@ function following(memory: StoredMemory): StoredMemory {
 }
 
 /** A subcommand goes on without a store that is missing, unreadable for this user, or slow. */
-export async function briefly(reading: Promise<unknown>): Promise<void> {
+export async function waitBriefly(reading: Promise<unknown>): Promise<void> {
   await abortable(reading, AbortSignal.timeout(RECALL_MS)).catch(() => undefined);
 }
 
@@ -116,7 +119,7 @@ function keySource({
       return config().clusters;
     },
   };
-  let services: KeyServices | undefined;
+  let services: KmsKeyReader | undefined;
   return (name, isFresh) => {
     if (!config().clusters.some((each) => each.name === name && (each.kmsKeys ?? []).length > 0)) return undefined;
     return async ({ signal, timeoutMs }) => {

@@ -1,6 +1,6 @@
 import type { Config } from "../config/schema.ts";
 import type { Oidc } from "../config/sections/access.ts";
-import { onceItWorks } from "../lib/cache.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
@@ -11,7 +11,7 @@ import { createFreshSlackDirectory } from "../people/identity/slack-cache.ts";
 import type { Sources } from "../people/lookup/identify.ts";
 import { createOnCall } from "../people/lookup/on-call.ts";
 import { createPeople, type People } from "../people/lookup/people.ts";
-import { steadyClock, systemClock } from "./system.ts";
+import { monotonicClock, systemClock } from "./system.ts";
 
 type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
   /** The current configuration: `access` follows reloads. */
@@ -23,7 +23,7 @@ type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
 /** Makes no request and loads nothing of Slack until a person has to be identified. */
 export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions): People {
   const { slack, signIn } = config();
-  const clocks = { clock: systemClock, steady: steadyClock };
+  const clocks = { clock: systemClock, steady: monotonicClock };
   return createPeople({
     ...more,
     env,
@@ -73,7 +73,7 @@ function openDirectory(
 
 /** Loads the JWT library with the first token. */
 function openIdTokens(oidc: Oidc, env: OpenPeopleOptions["env"]): IdTokens {
-  const open = onceItWorks(async () => {
+  const open = cacheFirstSuccess(async () => {
     const { createIdTokens } = await import("../people/identity/id-tokens.ts");
     return createIdTokens({ oidc, clock: systemClock, proxies: env });
   });

@@ -6,34 +6,36 @@ import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { ReadUserinfo } from "../people/identity/id-tokens.ts";
 import { createOidcClient, type OidcClient } from "../people/identity/oidc-client.ts";
-import { createSessions, type SessionMemory } from "../people/identity/sessions.ts";
-import { askedFirst } from "../people/lookup/on-call.ts";
+import { createSessions, type SessionStore } from "../people/identity/sessions.ts";
+import { groupsToAskFirst } from "../people/lookup/on-call.ts";
 import { findResponder } from "../people/lookup/people.ts";
 import type { Store } from "../runs/store/store.ts";
 import { createSignInLog } from "../web/sign-in/failure-log.ts";
 import { trustProxy } from "../web/sign-in/proxy.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
-import type { LateRuns } from "./late-runs.ts";
+import type { LazyRunService } from "./lazy-runs.ts";
 import { openPeople } from "./open-people.ts";
 import { systemClock } from "./system.ts";
-import type { Watching } from "./watching.ts";
+import type { MonitoringContext } from "./monitoring.ts";
 
-type Served = Pick<Watching, "env" | "logger" | "reloadable" | "store"> & { readonly runs: LateRuns };
+type SignInContext = Pick<MonitoringContext, "env" | "logger" | "reloadable" | "store"> & {
+  readonly runs: LazyRunService;
+};
 
 /** Makes no request. Secrets are read at each use, and `access` follows reloads. */
-export function openSignIn(served: Served, config: SignInConfig, publicUrl: string): SignIn {
-  const { env, logger, reloadable, store, runs } = served;
+export function openSignIn(context: SignInContext, config: SignInConfig, publicUrl: string): SignIn {
+  const { env, logger, reloadable, store, runs } = context;
   const { sessionKey, sessionLength: lengthMs, oidc, proxy, anonymous } = config;
   const access = (): Access => reloadable.config.current().access;
   const people = openPeople({ config: reloadable.config.current, env, logger });
   const reading = (source: SecretSource) => async () =>
-    await readSecret(source, { env }).catch(hiding("a secret cannot be read", logger));
+    await readSecret(source, { env }).catch(hideErrorDetails("a secret cannot be read", logger));
   const hideCaFile = (error: unknown): never => {
     const { caFile, certFile, keyFile, proxy: via } = access().oidc ?? {};
     const files = [caFile, certFile, keyFile, typeof via === "object" && "file" in via ? via.file : undefined];
     const file = files.find((each) => each !== undefined && String(error).includes(each));
     if (file === undefined) throw error;
-    return hiding(
+    return hideErrorDetails(
       `the provider's ${file === caFile ? "CA file" : "certificate or proxy"} cannot be used`,
       logger,
     )(error);
@@ -52,20 +54,22 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
     sessions: createSessions({
       readKey: reading(sessionKey),
       lengthMs,
-      memory: memoryIn(store.store, logger),
+      memory: createSessionStore(store.store, logger),
       clock: systemClock,
     }),
     provider: oidc && {
       begin: async (next) => await provider().begin(next).catch(hideCaFile),
       finish: async (response, pending) => await provider().finish(response, pending).catch(hideCaFile),
     },
-    proxy: proxy && logged(trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }), logger),
+    proxy:
+      proxy &&
+      withFailureLog(trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }), logger),
     verify: async (token, readUserinfo) =>
-      await people.verify(token, readUserinfo && warning(readUserinfo, logger)).catch(hideCaFile),
+      await people.verify(token, readUserinfo && withFailureWarning(readUserinfo, logger)).catch(hideCaFile),
     actorOf: people.byIdentity,
     findResponder: async (name) => await findResponder(people, name),
     onCall: async () => {
-      const first = askedFirst(access().groups);
+      const first = groupsToAskFirst(access().groups);
       return first.length === 0
         ? []
         : (await people.listed()).filter(({ groups }) => groups.some((group) => first.includes(group)));
@@ -80,7 +84,7 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
   };
 }
 
-function logged(proxy: NonNullable<SignIn["proxy"]>, logger: Logger): NonNullable<SignIn["proxy"]> {
+function withFailureLog(proxy: NonNullable<SignIn["proxy"]>, logger: Logger): NonNullable<SignIn["proxy"]> {
   const logFailure = createSignInLog(logger, systemClock);
   return async (request) =>
     await proxy(request).catch((error: unknown) => {
@@ -90,7 +94,7 @@ function logged(proxy: NonNullable<SignIn["proxy"]>, logger: Logger): NonNullabl
 }
 
 /** The sign-in may succeed without the endpoint, and then nothing else reports its failure. */
-function warning(readUserinfo: ReadUserinfo, logger: Logger): ReadUserinfo {
+function withFailureWarning(readUserinfo: ReadUserinfo, logger: Logger): ReadUserinfo {
   return async () =>
     await readUserinfo().catch((error: unknown) => {
       logger.warn("cannot read a person's claims", { why: toFailure(error).message });
@@ -105,8 +109,8 @@ function issuerOf({ oidc }: Access): NonNullable<Access["oidc"]> {
   throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
-function memoryIn({ records, inbox }: Pick<Store, "records" | "inbox">, logger: Logger): SessionMemory {
-  const hide = hiding("the store is unavailable", logger);
+function createSessionStore({ records, inbox }: Pick<Store, "records" | "inbox">, logger: Logger): SessionStore {
+  const hide = hideErrorDetails("the store is unavailable", logger);
   return {
     get: async (key) => await records.get(key).catch(hide),
     put: async (key, text) => await records.put(key, text).catch(hide),
@@ -115,7 +119,7 @@ function memoryIn({ records, inbox }: Pick<Store, "records" | "inbox">, logger: 
 }
 
 /** These failures name files and hosts, and reach visitors who are not signed in. So only the log gets the details. */
-function hiding(why: string, logger: Logger): (error: unknown) => never {
+function hideErrorDetails(why: string, logger: Logger): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof FailureError)) throw error;
     const { reason, retryable, message } = error;

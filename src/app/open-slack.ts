@@ -8,7 +8,7 @@ import type { Collector } from "../exporter/collector.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { Logger } from "../lib/logger.ts";
 import { readPersonalTokens } from "../people/identity/personal-tokens.ts";
-import { askedFirst } from "../people/lookup/on-call.ts";
+import { groupsToAskFirst } from "../people/lookup/on-call.ts";
 import type { People } from "../people/lookup/people.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
 import type { Gate } from "../runs/engine/run.ts";
@@ -24,11 +24,11 @@ import type { Core } from "./core.ts";
 import { createPollCluster } from "./diagnose.ts";
 import { openAlertmanager } from "./open-alertmanager.ts";
 import { openPeople } from "./open-people.ts";
-import { whyNoRuns, type Parts } from "./parts.ts";
+import { whyNoRuns, type Subsystems } from "./subsystems.ts";
 import type { Reloadable } from "./reload.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-export type SlackParts = {
+export type SlackDependencies = {
   readonly config: Pick<Config, "externalUrl" | "alertmanager" | "prometheus">;
   readonly slack: Slack;
   /** The bot's configuration, with its secrets resolved. */
@@ -42,12 +42,12 @@ export type SlackParts = {
   readonly watches: BackupWatches;
   readonly collectors: readonly Collector[];
   readonly metrics: SlackMetrics | undefined;
-  readonly parts: Pick<Parts, "status">;
+  readonly parts: Pick<Subsystems, "status">;
   /** The server's listening address. */
   readonly address: string;
 };
 
-export async function openSlack(parts: SlackParts): Promise<SlackBot> {
+export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
   const { config, slack, secrets, env, logger, core, clusters, reloadable, metrics, address } = parts;
   const people = openPeople({ config: reloadable.config.current, env, logger });
   return await startSlackBot({
@@ -81,17 +81,17 @@ export async function openSlack(parts: SlackParts): Promise<SlackBot> {
   });
 }
 
-function openSilencer({ config, env, logger }: SlackParts): Silencer | undefined {
+function openSilencer({ config, env, logger }: SlackDependencies): Silencer | undefined {
   const api = config.alertmanager?.api;
   return api && { ...openAlertmanager(api, { env }, logger), maxMs: api.maxSilence, refreshMs: api.refresh };
 }
 
-function storeParts({ runs, store }: SlackParts["core"]) {
+function storeParts({ runs, store }: SlackDependencies["core"]) {
   const { alerts, messages, records, outbox, inbox, timedLock } = store;
   return { runs, alerts, messages, records, outbox, inbox, lock: timedLock };
 }
 
-function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, logger }: SlackParts) {
+function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, logger }: SlackDependencies) {
   return createSlackInsight({
     clusters: clusters.all,
     poll: createPollCluster(diagnosis, systemClock, READ_TIMEOUT_MS),
@@ -121,7 +121,7 @@ export async function slackApprovers(
     people.slackIds({ role: plan.danger === "reversible" ? "responder" : "approver" }),
     ...groups.map(async (group) => await people.slackIds({ group })),
   ]);
-  const first = await Promise.all(askedFirst(configured).map(async (group) => await people.slackIds({ group })));
+  const first = await Promise.all(groupsToAskFirst(configured).map(async (group) => await people.slackIds({ group })));
   const called = groups.map((name) => userGroupOf(configured.find((group) => group.name === name)));
   return {
     people: withRole

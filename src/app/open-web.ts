@@ -4,7 +4,7 @@ import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { buildStatusView } from "../diagnosis/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { onceItWorks } from "../lib/cache.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createMeasure } from "../web/measure.ts";
@@ -13,22 +13,22 @@ import type { SignIn } from "../web/sign-in/sign-in.ts";
 import { mayReadDetails } from "../web/sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../web/sources.ts";
 import { createPollCluster } from "./diagnose.ts";
-import type { LateRuns } from "./late-runs.ts";
-import { partLines } from "./parts.ts";
+import type { LazyRunService } from "./lazy-runs.ts";
+import { formatSubsystems } from "./subsystems.ts";
 import { readExport } from "./read-export.ts";
 import { systemClock, systemTimers } from "./system.ts";
-import type { Watching } from "./watching.ts";
+import type { MonitoringContext } from "./monitoring.ts";
 
-type Served = Watching & { readonly runs: LateRuns };
+type WebContext = MonitoringContext & { readonly runs: LazyRunService };
 
 type OpenWeb = { readonly router: Router; readonly mayRead: (request: Request) => Promise<boolean> };
 
-/** The pages and, if people can sign in, the API and the assistants' door. `address` is where the server listens. */
-export async function openWeb(served: Served, address: string): Promise<OpenWeb> {
-  const { config, env, reloadable, store, runs, logger, parts, schedules } = served;
+/** The pages and, if people can sign in, the API and the MCP endpoint. `address` is where the server listens. */
+export async function openWeb(context: WebContext, address: string): Promise<OpenWeb> {
+  const { config, env, reloadable, store, runs, logger, parts, schedules } = context;
   const publicUrl = (config.externalUrl ?? address).replace(/\/+$/u, "");
-  const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(served, config.signIn, publicUrl);
-  const sources = sourcesOf(served);
+  const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(context, config.signIn, publicUrl);
+  const sources = sourcesOf(context);
   const exportRun: ExportRun = async (runId, format) =>
     await readExport({ store: store.store, runs: await runs.load(), config, env }, runId, format);
   const router = express.Router();
@@ -42,7 +42,7 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
   }
   const { slack } = config;
   const errors = (): readonly string[] => [
-    ...partLines(parts.status().filter(({ state }) => state !== "ready")),
+    ...formatSubsystems(parts.status().filter(({ state }) => state !== "ready")),
     ...schedules.states.flatMap(({ name, error }) =>
       error === undefined ? [] : `schedule ${name} starts no run: ${error}`,
     ),
@@ -59,8 +59,8 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
 
 const NO_SIGN_IN = "this sealwatch lets no person sign in; add `signIn` to its configuration";
 
-function sourcesOf(served: Served): Sources {
-  const { config, reloadable, clusters, diagnosis, store, runs, vitals } = served;
+function sourcesOf(context: WebContext): Sources {
+  const { config, reloadable, clusters, diagnosis, store, runs, vitals } = context;
   const poll = createPollCluster(diagnosis.forStatus, systemClock);
   return {
     runs: {
@@ -77,9 +77,9 @@ function sourcesOf(served: Served): Sources {
       vitals,
       collectors: () => {
         const used = usedCollectors(reloadable.config.current());
-        return served.collectors.filter(({ name }) => used.has(name));
+        return context.collectors.filter(({ name }) => used.has(name));
       },
-      watches: served.watches.all,
+      watches: context.watches.all,
       clock: systemClock,
       timers: systemTimers,
     }),
@@ -91,7 +91,7 @@ function sourcesOf(served: Served): Sources {
 
 /** The protocol's library is loaded with the first request of an assistant. */
 function assistants(sources: Sources, signIn: SignIn): RequestHandler {
-  const open = onceItWorks(async () => {
+  const open = cacheFirstSuccess(async () => {
     const [{ createAssistantRouter }, { allMetrics }] = await Promise.all([
       import("../assistant/router.ts"),
       import("./metric-sections.ts"),

@@ -22,7 +22,7 @@ export function createReadAccess(
   };
 }
 
-/** What `sealwatch policy exporter` prints. */
+/** The policy that `sealwatch policy exporter` prints. */
 export function exporterPolicy(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
   return mergePolicy(exporterRules(config));
 }
@@ -35,7 +35,7 @@ function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly 
   return [...collectors.flatMap(({ policy }) => policy), ...destinationRules, ...ofClients];
 }
 
-/** What the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */
+/** The policy rules that the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */
 export function policyOfClients({ clients }: Pick<Config["clusters"][number], "clients">): readonly PolicyRule[] {
   return [
     ...(clients?.pkiMounts ?? USUAL_PKI_MOUNTS).flatMap((mount) => pkiPolicy(`${mount}/`)),

@@ -14,14 +14,14 @@ import type { Core } from "./core.ts";
 import { systemClock } from "./system.ts";
 
 /** Only a post-mortem's draft needs `config` and `env`, to query Prometheus. */
-type Exporting = Pick<Core, "store" | "runs"> & {
+type ExportDependencies = Pick<Core, "store" | "runs"> & {
   readonly config?: Pick<Config, "prometheus">;
   readonly env?: Readonly<Record<string, string | undefined>>;
 };
 
 /** Exports a run with its whole timeline and the result of verifying its chain; undefined if there is no such run. */
 export async function readExport(
-  { store, runs, config, env = {} }: Exporting,
+  { store, runs, config, env = {} }: ExportDependencies,
   runId: string,
   format: ExportFormat,
 ): Promise<string | undefined> {

@@ -6,14 +6,14 @@ import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { programFile } from "../lib/package/files.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
-import { cachedCatalog, type Configured } from "./catalog-cache.ts";
+import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";
 
 const CHILD_PROGRAM = fileURLToPath(programFile("app/runbooks-process.ts"));
 const CHILD_FLAGS = ["--max-semi-space-size=2", "--disable-warning=ExperimentalWarning"];
 const CHILD_TIMEOUT_MS = 60_000;
 
 /** Loads the runbooks for a running server. Validates them only if a file or a setting that they depend on has changed. */
-export async function readRunbooks(configured: Configured, logger: Logger): Promise<LoadedCatalog> {
+export async function readRunbooks(configured: RunbookSettings, logger: Logger): Promise<LoadedCatalog> {
   return await cachedCatalog(configured, async (settings) => await validate(settings, logger));
 }
 
@@ -21,7 +21,7 @@ export async function readRunbooks(configured: Configured, logger: Logger): Prom
  * Validates in a child process, because it computes for about two seconds, which would delay scrapes, and takes memory
  * that the server would keep. Falls back to this process if the child fails.
  */
-async function validate(settings: Configured, logger: Logger): Promise<LoadedCatalog> {
+async function validate(settings: RunbookSettings, logger: Logger): Promise<LoadedCatalog> {
   try {
     return await readInChildProcess(settings);
   } catch (error) {
@@ -31,7 +31,7 @@ async function validate(settings: Configured, logger: Logger): Promise<LoadedCat
   }
 }
 
-async function readInChildProcess(settings: Configured): Promise<LoadedCatalog> {
+async function readInChildProcess(settings: RunbookSettings): Promise<LoadedCatalog> {
   // The child must not inherit our environment, which contains secrets.
   const env = { NODE_COMPILE_CACHE: getCompileCacheDir() };
   const child = fork(CHILD_PROGRAM, {

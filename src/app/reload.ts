@@ -1,8 +1,8 @@
-import type { FollowedWebConfig } from "../config/follow-web-config.ts";
+import type { WatchedWebConfig } from "../config/watch-web-config.ts";
 import { createReloadableConfig } from "../config/load.ts";
 import type { Config } from "../config/schema.ts";
 import type { LastGood } from "../lib/document/last-good.ts";
-import { formatFinding, type LeftOut } from "../lib/finding.ts";
+import { formatFinding, type SkippedConfigPart } from "../lib/finding.ts";
 import { canonicalJson, type Json } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { BrokenRunbook } from "../runbook/broken-runbook.ts";
@@ -32,9 +32,9 @@ export type Reloadable = {
   readonly config: LastGood<Config>;
   readonly runbooks: CurrentCatalog;
   /** Undefined without a web configuration (no TLS, no logins). It also reloads itself when its files change. */
-  readonly web: FollowedWebConfig | undefined;
+  readonly web: WatchedWebConfig | undefined;
   /** Parts of the configuration that were invalid at the start and are not in use. */
-  readonly leftOut: () => readonly LeftOut[];
+  readonly leftOut: () => readonly SkippedConfigPart[];
   /** Reloads everything, logs what is wrong, and returns whether all was valid. */
   readonly reload: () => Promise<boolean>;
   /** The errors of the last reload, one per line. */
@@ -46,7 +46,7 @@ export function createReloadable(
   settings: ConfigSettings,
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
-  web?: FollowedWebConfig,
+  web?: WatchedWebConfig,
 ): Reloadable {
   const config = createReloadableConfig({
     first: settings.config,
@@ -94,7 +94,7 @@ async function reloadConfig(config: LastGood<Config>, logger: Logger): Promise<b
   return loading.ok;
 }
 
-function logLeftOut(leftOut: readonly LeftOut[], logger: Logger): void {
+function logLeftOut(leftOut: readonly SkippedConfigPart[], logger: Logger): void {
   for (const { part, findings } of leftOut)
     for (const finding of findings)
       logger.error("a part of the configuration is wrong and left out", { part, finding: formatFinding(finding) });

@@ -28,8 +28,8 @@ export function createRestoreDrills({ clusters, environment, records, logger }: 
       return pod === undefined ? "on the machine of sealwatch" : `in a Pod of namespace ${pod.namespace}`;
     },
     lacks: async (cluster, destination, { signal }) => {
-      const { findDrillLacks } = await import("./restore-drill.ts");
-      return await findDrillLacks(configOf(cluster), destination, environment, signal);
+      const { findMissingDrillPrerequisites } = await import("./restore-drill.ts");
+      return await findMissingDrillPrerequisites(configOf(cluster), destination, environment, signal);
     },
     run: async (source, destination, options) => {
       const { runRestoreDrill } = await import("./restore-drill.ts");

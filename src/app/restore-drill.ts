@@ -1,6 +1,6 @@
 import {
   drillRestore,
-  findLacks,
+  findMissingPrerequisites,
   type DrillOptions,
   type DrillSetup,
   type RestoreDrillRequest,
@@ -17,14 +17,14 @@ export async function runRestoreDrill(request: RestoreDrillRequest, options: Dri
   return await drillRestore({ ...request, ...setupOf(request.config, request.environment) }, options);
 }
 
-/** `findLacks` on this machine. */
-export async function findDrillLacks(
+/** `findMissingPrerequisites` on this machine. */
+export async function findMissingDrillPrerequisites(
   config: ClusterConfig,
   destination: string,
   environment: SecretEnvironment,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<readonly string[]> {
-  return await findLacks(config, destination, { ...setupOf(config, environment), environment, signal });
+  return await findMissingPrerequisites(config, destination, { ...setupOf(config, environment), environment, signal });
 }
 
 function setupOf(config: ClusterConfig, environment: SecretEnvironment): DrillSetup {

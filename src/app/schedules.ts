@@ -6,18 +6,18 @@ import { whyMissing } from "../runbook/broken-runbook.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
 import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { resolveInputs } from "../runs/runner/run-service.ts";
-import { abortUnattended, keepSchedule, type Scheduled, type SchedulerDeps } from "../runs/runner/scheduler.ts";
+import { abortUnattended, startIfDue, type RunSchedule, type SchedulerDeps } from "../runs/runner/scheduler.ts";
 import { createScheduleMemory } from "../runs/store/schedule-memory.ts";
-import type { Served } from "./start-server.ts";
+import type { ServerContext } from "./start-server.ts";
 import { derivedId, systemClock } from "./system.ts";
 
 /** Starts the runs that are due by the current configuration. If one schedule throws, the others still run. */
-export async function keepSchedules(served: Served, signal: AbortSignal): Promise<void> {
-  const { reloadable, schedules, logger } = served;
+export async function startDueRuns(context: ServerContext, signal: AbortSignal): Promise<void> {
+  const { reloadable, schedules, logger } = context;
   if (!reloadable.runbooks.isLoaded()) return;
   const config = reloadable.config.current();
   const catalog = { runbooks: reloadable.runbooks.current(), broken: reloadable.runbooks.broken() };
-  const deps = schedulerDeps(served, signal);
+  const deps = schedulerDeps(context, signal);
   const failures: unknown[] = [];
   const keep = async (schedule: Schedule): Promise<ScheduleState> => {
     const { name } = schedule;
@@ -27,7 +27,7 @@ export async function keepSchedules(served: Served, signal: AbortSignal): Promis
       logger.error("a schedule is wrong and starts no run", { schedule: name, why: validationError });
     const scheduled = { ...scheduledOf(schedule), canStart: validationError === undefined };
     const record =
-      (await keepSchedule(scheduled, deps).catch((error: unknown) => void failures.push(error))) ?? before?.record;
+      (await startIfDue(scheduled, deps).catch((error: unknown) => void failures.push(error))) ?? before?.record;
     return { name, record, error: validationError, nextAt: record && scheduled.timetable.next(record.settledUntil) };
   };
   schedules.states = await Promise.all(config.schedule.map(keep));
@@ -35,7 +35,7 @@ export async function keepSchedules(served: Served, signal: AbortSignal): Promis
   if (failures.length > 0) throw failures[0];
 }
 
-function schedulerDeps({ store: { store }, runs, logger }: Served, signal: AbortSignal): SchedulerDeps {
+function schedulerDeps({ store: { store }, runs, logger }: ServerContext, signal: AbortSignal): SchedulerDeps {
   return {
     memory: createScheduleMemory(store.records),
     timedLock: store.timedLock,
@@ -52,7 +52,7 @@ function schedulerDeps({ store: { store }, runs, logger }: Served, signal: Abort
   };
 }
 
-function scheduledOf(schedule: Schedule): Omit<Scheduled, "canStart"> {
+function scheduledOf(schedule: Schedule): Omit<RunSchedule, "canStart"> {
   const { name, runbook, when, timeZone, catchUp, mention } = schedule;
   const [inputs, timetable] = [inputTexts(schedule), timetableOf(schedule)];
   return { name, runbook, inputs, timing: `${when} ${timeZone}`, timetable, catchUpMs: catchUp, mention };

@@ -7,8 +7,8 @@ import { createLiveList } from "../lib/live-list.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { createSnapshotJob } from "./snapshot-job.ts";
 import { createSnapshotSource } from "./snapshot-source.ts";
-import { systemChance, systemTimers } from "./system.ts";
-import type { Watching } from "./watching.ts";
+import { systemRandom, systemTimers } from "./system.ts";
+import type { MonitoringContext } from "./monitoring.ts";
 
 /** One agent for each destination with `take`. */
 type SnapshotAgents = {
@@ -25,8 +25,8 @@ type Entry = {
   readonly take: Take;
 };
 
-export function createSnapshotAgents(watching: Watching): SnapshotAgents {
-  const { reloadable, clusters, store, watches, env, logger } = watching;
+export function createSnapshotAgents(monitoring: MonitoringContext): SnapshotAgents {
+  const { reloadable, clusters, store, watches, env, logger } = monitoring;
   const queue = createKeyedMutex();
   const open = ({ config, cluster, backup, take }: Entry): SnapshotAgent => {
     const watch = () => watches.all.find((each) => each.cluster === config.name && each.destination === backup.name);
@@ -52,8 +52,8 @@ export function createSnapshotAgents(watching: Watching): SnapshotAgents {
       lock: store.store.timedLock,
       queue,
       timers: systemTimers,
-      chance: systemChance,
-      afterTurn: () => watch()?.listNow?.(),
+      chance: systemRandom,
+      afterIteration: () => watch()?.listNow?.(),
     });
   };
   const agents = createLiveList(open, ({ config, backup }) => JSON.stringify({ ...config, backups: [backup] }));

@@ -1,5 +1,5 @@
 import type { BackupStorage } from "../backup/destination-client.ts";
-import type { Job } from "../backup/take/job.ts";
+import type { SnapshotJob } from "../backup/take/job.ts";
 import { siblingsOf } from "../backup/take/siblings.ts";
 import type { Verifier } from "../backup/verifier.ts";
 import { verifyObject } from "../backup/verify-object.ts";
@@ -9,7 +9,7 @@ import type { RecordStore } from "../runs/runner/ports.ts";
 import { openDestinationClient } from "./backups.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-type JobOptions = Pick<Job, "source" | "logger"> & {
+type JobOptions = Pick<SnapshotJob, "source" | "logger"> & {
   readonly backup: Backup;
   readonly take: Take;
   /** All destinations of the cluster. Called at each use, like the verifier, because a reload may replace them. */
@@ -28,7 +28,7 @@ const LEFT_OUT = {
   isHere: true,
 };
 
-export function createSnapshotJob(options: JobOptions): Job {
+export function createSnapshotJob(options: JobOptions): SnapshotJob {
   const { source, backup, take, backups, hasErrors, verifier, records, env, logger } = options;
   const { storage } = openDestinationClient(backup, { env }, logger);
   if (storage === undefined) throw new Error(`backup ${backup.name} has no storage: the configuration was not checked`);
@@ -51,7 +51,10 @@ export function createSnapshotJob(options: JobOptions): Job {
 }
 
 /** Obeys no budget: nobody charges for these reads, and without them the disk would fill up. */
-function directoryReadBack(storage: BackupStorage, verifier: Verifier | undefined): ReturnType<Job["readBack"]> {
+function directoryReadBack(
+  storage: BackupStorage,
+  verifier: Verifier | undefined,
+): ReturnType<SnapshotJob["readBack"]> {
   return {
     known: verifier?.known ?? (() => ({ result: "pending" })),
     read: async (object, { signal: stop, onPiece: spend }) =>

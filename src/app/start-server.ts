@@ -4,39 +4,39 @@ import { createAlertmanagerRouter } from "../alerting/webhook.ts";
 import type { Config } from "../config/schema.ts";
 import { postsProblems } from "../config/sections/slack.ts";
 import type { SecretSource } from "../config/sections/values.ts";
-import { onceItWorks } from "../lib/cache.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
 import type { Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { AlertGroup } from "../runs/runner/ports.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
-import { createLateHandler, type LateHandler } from "../slack/transport/transport.ts";
+import { createDeferredHandler, type DeferredHandler } from "../slack/transport/transport.ts";
 import { createLifecycleRouter, startHealthServer, type Readiness } from "../web/server/lifecycle.ts";
 import { parseHealthListen } from "../web/server/listen.ts";
 import { verifyClient, type ClientVerdict } from "../web/server/node-server.ts";
 import { startHttpServer, type HttpServer } from "../web/server/server.ts";
-import type { LateRuns } from "./late-runs.ts";
-import { partLines } from "./parts.ts";
+import type { LazyRunService } from "./lazy-runs.ts";
+import { formatSubsystems } from "./subsystems.ts";
 import { systemClock } from "./system.ts";
-import type { Watching } from "./watching.ts";
+import type { MonitoringContext } from "./monitoring.ts";
 
-export type Served = Watching & {
-  readonly runs: LateRuns;
+export type ServerContext = MonitoringContext & {
+  readonly runs: LazyRunService;
   readonly reload: () => Promise<boolean>;
   readonly slackRouter: SlackRouter;
 };
 
 /** Starts the main server, then the one for health checks. Throws if the main one cannot listen. */
-export async function startServer(served: Served, healthListen: string | undefined): Promise<HttpServer> {
-  const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = served;
+export async function startServer(context: ServerContext, healthListen: string | undefined): Promise<HttpServer> {
+  const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = context;
   const healthAddress = healthListen === undefined || healthListen === "" ? undefined : parseHealthListen(healthListen);
   const ready = createReadiness({ config, bot: () => bot.slack, clock: systemClock });
   // Loaded on the first request, so that a pure exporter never loads the pages.
-  const web = onceItWorks(async () => await (await import("./open-web.ts")).openWeb(served, server.address));
+  const web = cacheFirstSuccess(async () => await (await import("./open-web.ts")).openWeb(context, server.address));
   const lifecycle = createLifecycleRouter({
     ready,
     parts: ({ withReasons }) =>
-      partLines(
+      formatSubsystems(
         withReasons ? parts.status() : parts.status().map(({ name, state, since }) => ({ name, state, since })),
       ),
     mayRead: async (request) => config.signIn === undefined || (await (await web()).mayRead(request)),
@@ -46,7 +46,7 @@ export async function startServer(served: Served, healthListen: string | undefin
   const server: HttpServer = await startHttpServer({
     listen: config.listen,
     externalUrl: config.externalUrl,
-    routers: [lifecycle, ...exporter.routers, ...webhook(served), ...slack, pages(web)],
+    routers: [lifecycle, ...exporter.routers, ...webhook(context), ...slack, pages(web)],
     logger,
     ...(reloadable.web === undefined ? {} : { web: { access: reloadable.web, clock: systemClock } }),
   });
@@ -61,18 +61,18 @@ export async function startServer(served: Served, healthListen: string | undefin
   };
 }
 
-function webhook(served: Served): readonly Router[] {
-  const { config, store, logger, reloadable } = served;
+function webhook(context: ServerContext): readonly Router[] {
+  const { config, store, logger, reloadable } = context;
   const { alertmanager } = config;
   if (reloadable.leftOut().some(({ section }) => section === "alertmanager")) return [refuseAlerts()];
   if (alertmanager === undefined) return [];
   return [
     createAlertmanagerRouter({
-      ...credentialsOf(alertmanager, served),
+      ...credentialsOf(alertmanager, context),
       store: store.store.alerts,
       clock: systemClock,
       hasOwnAlerts: postsProblems(config),
-      onGroup: async (group) => await onGroup(served, group),
+      onGroup: async (group) => await onGroup(context, group),
       logger,
     }),
   ];
@@ -87,7 +87,7 @@ const CERTIFICATE_REFUSALS: Readonly<Record<ClientVerdict, string | undefined>> 
     "alertmanager.clientSans needs verified client certificates; in exporter.webConfigFile set client_ca_file, and client_auth_type to VerifyClientCertIfGiven or RequireAndVerifyClientCert",
 };
 
-function credentialsOf(section: NonNullable<Config["alertmanager"]>, { env, reloadable }: Served): Credentials {
+function credentialsOf(section: NonNullable<Config["alertmanager"]>, { env, reloadable }: ServerContext): Credentials {
   const { token, basicAuth, clientSans } = section;
   const reading = (source: SecretSource) => async () => await readSecret(source, { env });
   return {
@@ -108,7 +108,7 @@ function refuseAlerts(): Router {
   return router;
 }
 
-export async function onGroup({ runs, bot, logger }: Served, group: AlertGroup): Promise<void> {
+export async function onGroup({ runs, bot, logger }: ServerContext, group: AlertGroup): Promise<void> {
   bot.slack?.publishAlert(group);
   try {
     await runs.noteAlert(group.key, group.status);
@@ -123,7 +123,7 @@ function pages(open: () => Promise<{ readonly router: Router }>): Router {
   return router;
 }
 
-type ReadinessParts = {
+type ReadinessDependencies = {
   readonly config: Pick<Config, "slack">;
   /** Undefined until the bot has started. */
   readonly bot: () => Pick<SlackBot, "state"> | undefined;
@@ -138,7 +138,7 @@ const SLACK_WAIT_MS = 10_000;
  * the last connected replica. After that it is ALWAYS ready: a failing probe would take the metrics and the webhook
  * away just when they are needed.
  */
-export function createReadiness({ config, bot, clock }: ReadinessParts): () => Readiness {
+export function createReadiness({ config, bot, clock }: ReadinessDependencies): () => Readiness {
   const until = clock.now() + SLACK_WAIT_MS;
   let isReady = config.slack === undefined;
   return () => {
@@ -148,14 +148,14 @@ export function createReadiness({ config, bot, clock }: ReadinessParts): () => R
 }
 
 /** Receives Slack's requests. The server listens before the bot has started; until then Slack is told to retry. */
-type SlackRouter = Pick<LateHandler, "become"> & { readonly router: Router };
+type SlackRouter = Pick<DeferredHandler, "become"> & { readonly router: Router };
 
 /** One address for commands, clicks, forms and events. */
 const SLACK_PATH = "/slack/events";
 
 /** Must not parse the body: Slack's signature covers the raw bytes. */
 export function createSlackRouter(): SlackRouter {
-  const { handle, become } = createLateHandler();
+  const { handle, become } = createDeferredHandler();
   const router = express.Router();
   router.post(SLACK_PATH, (request, response) => void handle(request, response));
   return { router, become };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DEFAULT_STORE_PATH, isStoreFile, type StoreConfig } from "../config/sections/store.ts";
 import { refusal } from "../lib/failure.ts";
-import { beginFile, markAsBackup, refuseExisting } from "../runs/store/sqlite/backup-file.ts";
+import { createPendingFile, markAsBackup, refuseExisting } from "../runs/store/sqlite/backup-file.ts";
 import { backUpSqlite, replaceSqlite, unpackBackup } from "../runs/store/sqlite/backup.ts";
 import { openStore, prepareStorePath } from "./open-store.ts";
 import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
@@ -11,7 +11,7 @@ import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
 /** Returns the number of runs in the new file. The store may be in use, and is not migrated. Throws `FailureError`. */
 export async function backUpStore(config: StoreConfig, file: string, options: OpenStoreOptions): Promise<number> {
   refuseExisting(file);
-  using target = beginFile(file);
+  using target = createPendingFile(file);
   if (config.postgres === undefined) backUpSqlite(config.path ?? DEFAULT_STORE_PATH, target);
   else {
     const { backUpPostgres } = await import("../runs/store/postgres/backup.ts");
@@ -32,7 +32,7 @@ export async function restoreStore(
   options: OpenStoreOptions,
 ): Promise<string | undefined> {
   const path = config.postgres === undefined ? await storeFile(config) : join(tmpdir(), "sealwatch-restore");
-  using restored = beginFile(path);
+  using restored = createPendingFile(path);
   unpackBackup(file, restored);
   // Opening a marked file voids its approvals. A plain copy of a store has no mark yet.
   markAsBackup(restored.path);

@@ -9,11 +9,11 @@ const ALPHABET = "23456789abcdefghjkmnpqrstuvwxyz";
 
 export const systemClock: Clock = { now: () => Date.now() };
 
-/** For durations alone: its times are no dates, and setting the machine's clock does not move it. */
-export const steadyClock: Clock = { now: () => Math.round(performance.now()) };
+/** Only for measuring durations: its values are not dates, and setting the system clock does not affect it. */
+export const monotonicClock: Clock = { now: () => Math.round(performance.now()) };
 
 /** A random number from 0 to 1, for jitter. */
-export const systemChance = (): number => Math.random();
+export const systemRandom = (): number => Math.random();
 
 /** Random ids like `run-7k3m2p9x`. On a collision, the store refuses to start the second run. */
 export const systemIds: Ids = {

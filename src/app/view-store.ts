@@ -1,9 +1,9 @@
 import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
 import { FailureError } from "../lib/failure.ts";
-import type { SeenClusters, StoreView } from "../runs/store/store.ts";
+import type { StoredClusters, StoreView } from "../runs/store/store.ts";
 import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
 
-/** Lends the store for reading. Undefined if there is none. */
+/** Calls `read` with a read-only view of the store. Undefined if there is no store. */
 export type ViewStore = <T>(read: (store: StoreView) => Promise<T>) => Promise<T | undefined>;
 
 /** For commands that only read: it neither creates nor migrates the store, and keeps nothing open. */
@@ -28,7 +28,7 @@ export async function peekStore(
   config: StoreConfig,
   clusters: readonly string[],
   options: OpenStoreOptions,
-): Promise<SeenClusters> {
+): Promise<StoredClusters> {
   if (config.postgres === undefined) {
     const { peekSqlite } = await import("../runs/store/sqlite/clusters.ts");
     return await peekSqlite(config.path ?? DEFAULT_STORE_PATH, clusters);

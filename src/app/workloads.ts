@@ -1,9 +1,9 @@
-import { whyForeign, type WithKubernetes } from "../config/check-stateful-sets.ts";
+import { explainClusterMismatch, type WithKubernetes } from "../config/check-stateful-sets.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { KubernetesLogin } from "../lib/kubernetes.ts";
 
-/** `config.clusters` is read for each question, because a reload may change them. */
+/** `config.clusters` is read for each request, because a reload may change them. */
 export function createWorkloads(
   config: { readonly clusters: readonly WithKubernetes[] },
   env: KubernetesLogin["env"],
@@ -14,7 +14,7 @@ export function createWorkloads(
     if (cluster?.kubernetes === undefined) return undefined;
     const { kubeconfigFile, ...settings } = cluster.kubernetes;
     const pods = new Map(cluster.nodes?.flatMap((node) => (node.pod === undefined ? [] : [[node.name, node.pod]])));
-    const doubt = whyForeign(cluster, config.clusters);
+    const doubt = explainClusterMismatch(cluster, config.clusters);
     const workload = opened.get(cluster) ?? openWorkload({ ...settings, pods, doubt }, { kubeconfigFile, env });
     opened.set(cluster, workload);
     return workload;

@@ -4,7 +4,7 @@ import { shownStateText } from "../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 
-/** What the run's page shows, without what an approval needs: the gate's id, its plan's hash and the command. */
+/** The content of the run's page, except what an approval needs: the gate's id, its plan's hash and the command. */
 export function describeRun({ run }: LoadedRun, publicUrl: string | undefined): object {
   const { id, title, cluster, state, nextActor, progress, gate, question, assignee, dryRun, drill } = viewRun(run);
   const manual = run.status === "open" && run.phase.name === "manual" ? run.phase : undefined;

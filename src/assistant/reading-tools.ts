@@ -5,7 +5,7 @@ import { whyMissing } from "../runbook/broken-runbook.ts";
 import { changesSomething } from "../runbook/steps.ts";
 import { flatten, flowOf } from "../runs/engine/flow.ts";
 import { describeRun } from "./describe-run.ts";
-import { defineTool, type Reach } from "./tool.ts";
+import { defineTool, type AssistantContext } from "./tool.ts";
 
 export const Name = z.string().max(200);
 
@@ -14,8 +14,8 @@ const clusters = defineTool({
   description:
     "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems with what helps and the runbook for each, what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
   input: z.strictObject({ cluster: Name.optional().describe("Default: all clusters.") }),
-  handle: async (reach, { cluster: name }) => {
-    const all = reach.clusters();
+  handle: async (context, { cluster: name }) => {
+    const all = context.clusters();
     const wanted = all.filter((cluster) => name === undefined || cluster.name === name);
     if (name !== undefined && wanted.length === 0)
       return `there is no such cluster${suggestion(
@@ -23,8 +23,8 @@ const clusters = defineTool({
         all.map((each) => each.name),
       )}`;
     const polls = wanted.map(async (cluster) => {
-      const view = await reach.poll(cluster);
-      const measures = await reach.measure?.(cluster, view);
+      const view = await context.poll(cluster);
+      const measures = await context.measure?.(cluster, view);
       const vitals = measures?.vitals.map(({ title, unit, value, why }) => ({
         title,
         unit,
@@ -46,17 +46,17 @@ const clusters = defineTool({
 const NO_EXPORTER = "not known in this process; a run of the runbook diagnose reads more";
 
 /** An assistant's context is small. */
-const MOST_ALERTS = 100;
+const MAX_ALERTS = 100;
 
 const alerts = defineTool({
   name: "alerts",
   description: "Lists the alerts that fire, each with the runbook that answers it and that runbook's inputs.",
   input: z.strictObject({}),
-  handle: async (reach) => {
-    const firing = await reach.alerts?.();
+  handle: async (context) => {
+    const firing = await context.alerts?.();
     if (firing === undefined) return "the alerts are not known: Alertmanager does not notify sealwatch";
     const shown = firing
-      .slice(0, MOST_ALERTS)
+      .slice(0, MAX_ALERTS)
       .map(({ group: _group, since, ...alert }) => ({ ...alert, since: toIso(since) }));
     return { firing: firing.length, alerts: shown };
   },
@@ -70,8 +70,8 @@ const runs = defineTool({
     cluster: Name.exactOptional(),
     limit: z.int().min(1).max(100).default(20),
   }),
-  handle: async (reach, filter) =>
-    (await reach.runs.summaries(filter)).map(({ id, summary: { runbook, cluster, state, startedAt, startedBy } }) => {
+  handle: async (context, filter) =>
+    (await context.runs.summaries(filter)).map(({ id, summary: { runbook, cluster, state, startedAt, startedBy } }) => {
       return { id, runbook, cluster, state, startedAt: toIso(startedAt), startedBy };
     }),
 });
@@ -80,11 +80,11 @@ const run = defineTool({
   name: "run",
   description: "Shows one run: what each step found, people's notes, what it waits for, and which person must act.",
   input: z.strictObject({ id: Name }),
-  handle: async (reach, { id }) => {
-    const loaded = await reach.runs.get(id);
+  handle: async (context, { id }) => {
+    const loaded = await context.runs.get(id);
     return loaded === undefined
       ? "there is no such run; the tool runs lists them"
-      : describeRun(loaded, reach.publicUrl);
+      : describeRun(loaded, context.publicUrl);
   },
 });
 
@@ -92,8 +92,8 @@ const runbooks = defineTool({
   name: "runbooks",
   description: "Lists the runbooks, the alerts that each answers, and whether it only reads.",
   input: z.strictObject({}),
-  handle: (reach) =>
-    [...reach.catalog().values()].map((entry) => {
+  handle: (context) =>
+    [...context.catalog().values()].map((entry) => {
       const { id, title, alerts: alertNames } = entry.runbook;
       return { id, title, alerts: alertNames, onlyReads: !changesSomething(entry) };
     }),
@@ -104,11 +104,11 @@ const runbook = defineTool({
   description:
     "Explains one runbook: what the trouble means, its inputs, its steps and gates in words, and when to escalate.",
   input: z.strictObject({ id: Name }),
-  handle: (reach, { id }) => {
-    const entry = reach.catalog().get(id);
-    if (entry === undefined) return whyNoRunbook(reach, id);
+  handle: (context, { id }) => {
+    const entry = context.catalog().get(id);
+    if (entry === undefined) return whyNoRunbook(context, id);
     const { title, meaning, impact, verify, escalate, rollback, departs, inputs } = entry.runbook;
-    const { summary, steps, ends } = flowOf(entry, reach.summaries);
+    const { summary, steps, ends } = flowOf(entry, context.summaries);
     const stepViews = flatten(steps).map(({ number, title: step, onlyIf, does, gate }) => ({
       number,
       step,
@@ -120,23 +120,23 @@ const runbook = defineTool({
   },
 });
 
-export function whyNoRunbook({ files, catalog }: Reach, id: string): string {
+export function whyNoRunbook({ files, catalog }: AssistantContext, id: string): string {
   return whyMissing(id, files) ?? `there is no such runbook${suggestion(id, [...catalog().keys()])}`;
 }
 
-const MOST_METRICS = 25;
+const MAX_METRICS = 25;
 
 const metric = defineTool({
   name: "metric",
   description: "Says what a metric of sealwatch means, and when it has no sample. A part of a name finds several.",
   input: z.strictObject({ name: Name.min(1) }),
-  handle: async (reach, { name }) => {
-    const found = (await reach.metrics()).filter((each) => each.name.includes(name.trim().toLowerCase()));
+  handle: async (context, { name }) => {
+    const found = (await context.metrics()).filter((each) => each.name.includes(name.trim().toLowerCase()));
     if (found.length === 0) return "sealwatch exports no such metric; try a part of the name, such as lease";
     return {
       found: found.length,
       metrics: found
-        .slice(0, MOST_METRICS)
+        .slice(0, MAX_METRICS)
         .map(({ name: each, type, labels, help }) => ({ name: each, type, labels, help })),
     };
   },

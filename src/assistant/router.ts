@@ -8,20 +8,23 @@ import { handleFailure } from "../web/api.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import { bearerOf } from "../web/sign-in/visitor.ts";
 import { createAssistantServer } from "./server.ts";
-import type { Reach } from "./tool.ts";
+import type { AssistantContext } from "./tool.ts";
 
-type Door = Pick<SignIn, "sessions" | "actorOf" | "publicUrl">;
+type AuthDependencies = Pick<SignIn, "sessions" | "actorOf" | "publicUrl">;
 
 /**
  * `/mcp`. It takes only a token that was made for an assistant: one that could approve must never be stored in an
  * assistant's configuration. It keeps no state between requests, so any replica may respond.
  */
-export function createAssistantRouter(reach: Reach, { sessions, actorOf, publicUrl }: Door): Router {
+export function createAssistantRouter(
+  context: AssistantContext,
+  { sessions, actorOf, publicUrl }: AuthDependencies,
+): Router {
   const handler = createMcpHandler(
     ({ authInfo }) => {
       const token = new Secret(authInfo?.token ?? "");
       return createAssistantServer(
-        reach,
+        context,
         async () => await actorOf((await sessions.read("assistant", token)).identity),
       );
     },

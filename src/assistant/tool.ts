@@ -4,8 +4,8 @@ import type { Actor } from "../people/access/person.ts";
 import type { RunService } from "../runs/runner/ports.ts";
 import type { Sources } from "../web/sources.ts";
 
-/** All that an assistant can reach. It has NO way to answer a run, and no client of Vault. */
-export type Reach = Omit<Sources, "runs"> & {
+/** Everything that an assistant can access. It has NO way to answer a run's prompts, and no Vault client. */
+export type AssistantContext = Omit<Sources, "runs"> & {
   readonly runs: Sources["runs"] & Pick<RunService, "start">;
   /** Every metric that sealwatch can export. */
   readonly metrics: () => Promise<readonly MetricMeaning[]>;
@@ -29,7 +29,11 @@ export type Tool<Input extends z.ZodObject = z.ZodObject> = {
   /** It leaves a run in the store. */
   readonly startsRun?: true;
   /** `by` is already marked as the assistant. A string is a refusal. */
-  readonly handle: (reach: Reach, input: z.infer<Input>, by: Actor) => Promise<object | string> | object | string;
+  readonly handle: (
+    context: AssistantContext,
+    input: z.infer<Input>,
+    by: Actor,
+  ) => Promise<object | string> | object | string;
 };
 
 export function defineTool<Input extends z.ZodObject>(tool: Tool<Input>): Tool {

@@ -3,7 +3,7 @@ import { parseJson } from "../lib/json.ts";
 import { TAIL_BYTES } from "./split-lines.ts";
 
 /** The prefix of a value that an audit device has hashed. */
-export const HASHED = "hmac-sha256:";
+export const HASH_PREFIX = "hmac-sha256:";
 
 /** A token, as an audit log names it. */
 export type NamedToken = {
@@ -43,7 +43,7 @@ export type AuditRecord = {
 };
 
 /** Names are cut to this length, because they are kept in memory and only displayed. */
-const LONGEST = 200;
+const MAX_NAME_LENGTH = 200;
 
 /** The fields that are read from a line. Any of them may be missing. */
 type Line = {
@@ -75,7 +75,7 @@ type Auth = {
   readonly entity_id?: unknown;
 };
 
-/** What a line holds: a record, other JSON, or neither. */
+/** The content of a line: a record, other JSON, or neither. */
 type ParsedLine = {
   readonly record: AuditRecord | undefined;
   readonly json: object | undefined;
@@ -85,7 +85,7 @@ type ParsedLine = {
 
 const RESPONSE_KEY = ',"response":{';
 /** Below this length, parsing a whole line is faster than checking whether its response can be skipped. */
-const LONG = 8192;
+const LONG_LINE_LENGTH = 8192;
 
 /**
  * Parses a line from its first brace. In a long record the response is skipped, unless it issues a token or is followed
@@ -94,10 +94,10 @@ const LONG = 8192;
  */
 export function parseLine(text: string, isCut: boolean): ParsedLine {
   const begin = text.startsWith("{") ? text : text.slice(Math.max(0, text.indexOf("{")));
-  const skipsResponse = !isCut && begin.length >= LONG && !givesAway(begin);
+  const skipsResponse = !isCut && begin.length >= LONG_LINE_LENGTH && !mustParseResponse(begin);
   const quick = skipsResponse ? recordBeforeResponse(begin) : undefined;
   if (quick !== undefined) return { record: quick, json: undefined, isPartial: false };
-  const json = isCut ? undefined : parseWhole(begin);
+  const json = isCut ? undefined : parseObject(begin);
   if (json !== undefined) return { record: recordOf(json), json, isPartial: false };
   const record = recordBeforeResponse(begin);
   return { record, json, isPartial: record !== undefined };
@@ -109,21 +109,21 @@ export function recordOf(line: Line): AuditRecord | undefined {
   const at = timeOf(line);
   const { id, operation, path, namespace: within, mount_type: mountType } = line.request ?? {};
   if (Number.isNaN(at) || typeof path !== "string") return undefined;
-  const namespace = short(within?.path);
+  const namespace = truncate(within?.path);
   return {
     type: line.type,
-    requestId: short(id),
+    requestId: truncate(id),
     at,
     actor: actorOf(line),
     clientTokens: clientTokensOf(line),
-    operation: short(operation),
+    operation: truncate(operation),
     namespace,
     path,
     mount: mountOf(line, namespace, path),
-    mountType: short(mountType),
+    mountType: truncate(mountType),
     failed: typeof line.error === "string" && line.error !== "",
     issued: issuedBy(line),
-    issuedToken: short(line.response?.auth?.client_token),
+    issuedToken: truncate(line.response?.auth?.client_token),
   };
 }
 
@@ -143,7 +143,7 @@ function recordBeforeResponse(text: string): AuditRecord | undefined {
   const at = text.indexOf(RESPONSE_KEY);
   if (at === -1) return undefined;
   const end = TIME_AND_TYPE.exec(text.slice(-TAIL_BYTES))?.[0] ?? "}";
-  const json = parseWhole(text.slice(0, at) + end);
+  const json = parseObject(text.slice(0, at) + end);
   return json === undefined ? undefined : recordOf(json);
 }
 
@@ -151,13 +151,13 @@ function recordBeforeResponse(text: string): AuditRecord | undefined {
  * True if the response must be read: an error follows it, or it holds a token's accessor. Every response has a
  * `mount_accessor`, which must not match.
  */
-function givesAway(text: string): boolean {
+function mustParseResponse(text: string): boolean {
   const at = text.indexOf(RESPONSE_KEY);
   return !text.endsWith("}}") || text.includes('"accessor":"', at) || text.includes('"wrapped_accessor":"', at);
 }
 
 /** Undefined unless the text is one JSON object. */
-export function parseWhole(text: string): object | undefined {
+export function parseObject(text: string): object | undefined {
   // A parse that throws is slow, and a container's log may be mostly other text.
   if (!text.startsWith("{")) return undefined;
   return parseJson(text) as object | undefined;
@@ -165,7 +165,7 @@ export function parseWhole(text: string): object | undefined {
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */
 function actorOf({ type, auth, request, response }: Line): NamedToken {
-  const requestAccessor = short(request?.client_token_accessor);
+  const requestAccessor = truncate(request?.client_token_accessor);
   const logged = tokenOf(auth);
   if (requestAccessor !== "")
     return logged.accessor === requestAccessor ? logged : { accessor: requestAccessor, displayName: "", entityId: "" };
@@ -174,8 +174,8 @@ function actorOf({ type, auth, request, response }: Line): NamedToken {
 }
 
 function clientTokensOf({ auth, request, response }: Line): readonly string[] {
-  const held = auth?.client_token === response?.auth?.client_token ? "" : short(auth?.client_token);
-  return [short(request?.client_token), held].filter((token) => token !== "");
+  const held = auth?.client_token === response?.auth?.client_token ? "" : truncate(auth?.client_token);
+  return [truncate(request?.client_token), held].filter((token) => token !== "");
 }
 
 const NO_TOKEN: NamedToken = { accessor: "", displayName: "", entityId: "" };
@@ -183,23 +183,23 @@ const NO_TOKEN: NamedToken = { accessor: "", displayName: "", entityId: "" };
 function issuedBy({ response }: Line): NamedToken | undefined {
   const given = tokenOf(response?.auth);
   if (given.accessor !== "") return given;
-  const wrapped = short(response?.wrap_info?.wrapped_accessor);
+  const wrapped = truncate(response?.wrap_info?.wrapped_accessor);
   return wrapped === "" ? undefined : { ...NO_TOKEN, accessor: wrapped };
 }
 
 function tokenOf(auth: Auth | null | undefined): NamedToken {
   return {
-    accessor: short(auth?.accessor),
-    displayName: short(auth?.display_name),
-    entityId: short(auth?.entity_id),
+    accessor: truncate(auth?.accessor),
+    displayName: truncate(auth?.display_name),
+    entityId: truncate(auth?.entity_id),
   };
 }
 
 function mountOf({ request }: Line, namespace: string, path: string): string {
-  const logged = short(request?.mount_point);
-  return logged === "" ? short(namespace + (path.slice(0, path.indexOf("/") + 1) || path)) : logged;
+  const logged = truncate(request?.mount_point);
+  return logged === "" ? truncate(namespace + (path.slice(0, path.indexOf("/") + 1) || path)) : logged;
 }
 
-function short(value: unknown): string {
-  return typeof value === "string" ? value.slice(0, LONGEST) : "";
+function truncate(value: unknown): string {
+  return typeof value === "string" ? value.slice(0, MAX_NAME_LENGTH) : "";
 }

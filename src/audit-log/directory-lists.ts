@@ -119,7 +119,7 @@ class NoList extends Error {}
 
 function parseList({ cluster, name }: ListLocation, bytes: Buffer): RevocationList {
   const parsed = parseUntrusted(RevocationList, jsonOf(bytes));
-  if (!parsed.success) throw new NoList(wrongWith(parsed.error.issues[0]));
+  if (!parsed.success) throw new NoList(describeIssue(parsed.error.issues[0]));
   if (parsed.data.cluster !== cluster) throw new NoList(`it belongs to the cluster ${parsed.data.cluster}`);
   if (parsed.data.name !== name) throw new NoList(`it was made as ${parsed.data.name}`);
   return parsed.data;
@@ -136,7 +136,7 @@ function jsonOf(bytes: Buffer): unknown {
 }
 
 /** Safe to show: zod's messages say what was expected and never quote the value. */
-function wrongWith(issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined): string {
+function describeIssue(issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined): string {
   if (issue === undefined) return "it has a different format";
   return issue.path.length === 0 ? issue.message : `"${issue.path.join(".")}": ${issue.message}`;
 }

@@ -1,14 +1,14 @@
 import { FailureError } from "../lib/failure.ts";
 import { auditHash, sysAudit } from "../vault/endpoints/audit.ts";
 import type { VaultNode } from "../vault/node.ts";
-import { HASHED, type AuditRecord } from "./audit-record.ts";
+import { HASH_PREFIX, type AuditRecord } from "./audit-record.ts";
 import { createValueFinder, type SearchValues } from "./record-filter.ts";
 
 /** Limits the values per search, because hashing each one is an audited call. */
-export const MOST_VALUES = 1000;
+export const MAX_VALUES = 1000;
 
 /** Limits concurrent calls, so that a search does not slow the server down. */
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 export type HashOptions = {
   readonly node: VaultNode;
@@ -42,8 +42,8 @@ export async function withOtherDevices<T>(
   }
 }
 
-/** Runs `task` for the items, `AT_ONCE` at a time, until `enough` returns true. Rejects at the first failure. */
-export async function withEach<T>(
+/** Runs `task` for the items, `CONCURRENCY` at a time, until `enough` returns true. Rejects at the first failure. */
+export async function forEachConcurrently<T>(
   items: readonly T[],
   task: (item: T) => Promise<void>,
   enough: () => boolean = () => false,
@@ -55,12 +55,12 @@ export async function withEach<T>(
       await task(item);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(AT_ONCE, items.length) }, worker));
+  await Promise.all(Array.from({ length: Math.min(CONCURRENCY, items.length) }, worker));
 }
 
 async function hashValues(options: HashOptions, values: readonly string[]): Promise<readonly string[]> {
   const hashes: string[] = [];
-  await withEach([...values.keys()], async (index) => {
+  await forEachConcurrently([...values.keys()], async (index) => {
     hashes[index] = await hashValue(options, values[index] ?? "");
   });
   return hashes;
@@ -94,7 +94,7 @@ export type ValueSearch = {
  */
 export async function prepareValueSearch(options: HashOptions, values: readonly Value[]): Promise<ValueSearch> {
   const forms = [...new Set(values.flatMap((value) => value.forms))];
-  const plain = new Set(forms.filter((form) => !form.startsWith(HASHED)));
+  const plain = new Set(forms.filter((form) => !form.startsWith(HASH_PREFIX)));
   const own = await hashValues(options, [...plain]);
   const others = await withOtherDevices(options, async (other) => await hashValues(other, [...plain]));
   const hashOf = new Map([...plain].map((form, index) => [form, own[index] ?? ""]));

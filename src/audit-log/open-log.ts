@@ -22,9 +22,9 @@ export type OpenLog = {
 
 type OpenOptions = { readonly stdin: AsyncIterable<Buffer>; readonly signal: AbortSignal };
 
-const PIECE_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 /** How many bytes are read to detect the format. */
-const BEGINNING_BYTES = 256;
+const HEADER_BYTES = 256;
 const GZIP = /^1f8b/u;
 const UTF8_MARK = /^efbbbf/u;
 
@@ -32,7 +32,7 @@ const UTF8_MARK = /^efbbbf/u;
  * Unsupported formats, by their first bytes in hex. Node has zstd, but may silently stop after the first of several
  * frames.
  */
-const OTHER_FORMS = [
+const UNSUPPORTED_FORMATS = [
   { begins: GZIP, form: "packed with gzip twice", command: "gzip -dc" },
   { begins: /^(?:28b52ffd|5.2a4d18)/u, form: "packed with zstd", command: "zstd -dc" },
   { begins: /^fd377a585a00/u, form: "packed with xz", command: "xz -dc" },
@@ -48,15 +48,15 @@ const OTHER_FORMS = [
 /** Opens a file, or standard input for `-`, and detects gzip and UTF-16. Throws `not-found` or `denied`. */
 export async function openLog(file: string, { stdin, signal }: OpenOptions): Promise<OpenLog> {
   const of = file === STDIN ? 0 : await sizeOf(file);
-  const raw = file === STDIN ? stdin : createReadStream(file, { highWaterMark: PIECE_BYTES, signal });
+  const raw = file === STDIN ? stdin : createReadStream(file, { highWaterMark: CHUNK_BYTES, signal });
   const hash = createHash("sha256");
   let read = 0;
   const counted = async function* (): AsyncGenerator<Buffer> {
-    for await (const piece of raw as AsyncIterable<Buffer>) {
+    for await (const chunk of raw as AsyncIterable<Buffer>) {
       signal.throwIfAborted();
-      read += piece.length;
-      hash.update(piece);
-      yield piece;
+      read += chunk.length;
+      hash.update(chunk);
+      yield chunk;
     }
   };
   return {
@@ -74,12 +74,12 @@ async function sizeOf(file: string): Promise<number> {
   }
 }
 
-async function* readable(pieces: AsyncGenerator<Buffer>, file: string): AsyncGenerator<Buffer> {
+async function* readable(chunks: AsyncGenerator<Buffer>, file: string): AsyncGenerator<Buffer> {
   try {
-    const shipped = await peek(pieces);
+    const shipped = await peek(chunks);
     const isPacked = GZIP.test(shipped.hex);
     const { first, hex, rest } = isPacked ? await peek(unpacked(joined(shipped.first, shipped.rest))) : shipped;
-    refuseOtherForm(file, hex, isPacked);
+    refuseUnsupportedFormat(file, hex, isPacked);
     const encoding = encodingOf(first);
     if (encoding === "utf-8") yield* joined(first.subarray(UTF8_MARK.test(hex) ? 3 : 0), rest);
     else yield* asUtf8(joined(first, rest), encoding);
@@ -90,18 +90,18 @@ async function* readable(pieces: AsyncGenerator<Buffer>, file: string): AsyncGen
 
 type Peeked = { readonly first: Buffer; readonly hex: string; readonly rest: AsyncGenerator<Buffer> };
 
-async function peek(pieces: AsyncGenerator<Buffer>): Promise<Peeked> {
+async function peek(chunks: AsyncGenerator<Buffer>): Promise<Peeked> {
   let first: Buffer = Buffer.alloc(0);
-  while (first.length < BEGINNING_BYTES) {
-    const { value, done } = await pieces.next();
+  while (first.length < HEADER_BYTES) {
+    const { value, done } = await chunks.next();
     if (done === true) break;
     first = Buffer.concat([first, value]);
   }
-  return { first, hex: first.toString("hex", 0, 16), rest: pieces };
+  return { first, hex: first.toString("hex", 0, 16), rest: chunks };
 }
 
-function refuseOtherForm(file: string, hex: string, isInGzip: boolean): void {
-  const other = OTHER_FORMS.find(({ begins }) => begins.test(hex));
+function refuseUnsupportedFormat(file: string, hex: string, isInGzip: boolean): void {
+  const other = UNSUPPORTED_FORMATS.find(({ begins }) => begins.test(hex));
   if (other === undefined) return;
   const name = file === STDIN ? "FILE" : shellWord(file);
   const command = isInGzip ? `gzip -dc ${name} | ${other.command}` : `${other.command} ${name}`;
@@ -112,9 +112,9 @@ function refuseOtherForm(file: string, hex: string, isInGzip: boolean): void {
   });
 }
 
-async function* asUtf8(pieces: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
+async function* asUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
   const decoder = new TextDecoder(encoding);
-  for await (const piece of pieces) yield Buffer.from(decoder.decode(piece, { stream: true }));
+  for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, { stream: true }));
   yield Buffer.from(decoder.decode());
 }
 
@@ -124,38 +124,38 @@ async function* joined(first: Buffer, rest: AsyncGenerator<Buffer>): AsyncGenera
 }
 
 /** zlib takes a NUL byte after a gzip member for the end of the file. A crash or padding may leave more behind it. */
-async function* unpacked(pieces: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
+async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   try {
-    let first = await skipNuls(Buffer.alloc(0), pieces);
-    while (first !== undefined) first = await skipNuls(yield* unpackedUpToNul(first, pieces), pieces);
+    let first = await skipNuls(Buffer.alloc(0), chunks);
+    while (first !== undefined) first = await skipNuls(yield* unpackedUpToNul(first, chunks), chunks);
   } finally {
     // Not awaited: it queues behind a read of standard input that may never end.
-    pieces.return(undefined).catch(() => {});
+    chunks.return(undefined).catch(() => {});
   }
 }
 
-/** Returns the rest of the piece that holds the next other byte; undefined if there is none. */
-async function skipNuls(first: Buffer, pieces: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
-  for (let piece: Buffer | undefined = first; piece !== undefined; piece = await nextOf(pieces)) {
-    const at = piece.findIndex((byte) => byte !== 0);
-    if (at !== -1) return piece.subarray(at);
+/** Returns the rest of the chunk that holds the next other byte; undefined if there is none. */
+async function skipNuls(first: Buffer, chunks: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
+  for (let chunk: Buffer | undefined = first; chunk !== undefined; chunk = await nextOf(chunks)) {
+    const at = chunk.findIndex((byte) => byte !== 0);
+    if (at !== -1) return chunk.subarray(at);
   }
   return undefined;
 }
 
-async function nextOf(pieces: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
-  const next = await pieces.next();
+async function nextOf(chunks: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
+  const next = await chunks.next();
   return next.done === true ? undefined : next.value;
 }
 
-/** Returns what zlib left of the last piece that it was given. */
-async function* unpackedUpToNul(first: Buffer, pieces: AsyncGenerator<Buffer>): AsyncGenerator<Buffer, Buffer> {
-  const gunzip = createGunzip({ chunkSize: PIECE_BYTES });
+/** Returns what zlib left of the last chunk that it was given. */
+async function* unpackedUpToNul(first: Buffer, chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer, Buffer> {
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
   const fed = (async () => {
-    for (let piece: Buffer | undefined = first; piece !== undefined; piece = await nextOf(pieces)) {
+    for (let chunk: Buffer | undefined = first; chunk !== undefined; chunk = await nextOf(chunks)) {
       const before = gunzip.bytesWritten;
-      await written(gunzip, piece);
-      const left = piece.subarray(gunzip.bytesWritten - before);
+      await writeChunk(gunzip, chunk);
+      const left = chunk.subarray(gunzip.bytesWritten - before);
       if (left.length > 0 || gunzip.destroyed) return left;
     }
     gunzip.end();
@@ -172,10 +172,10 @@ async function* unpackedUpToNul(first: Buffer, pieces: AsyncGenerator<Buffer>): 
 }
 
 /** A stream that closes may never call back. Its errors go to its reader. */
-async function written(gunzip: ReturnType<typeof createGunzip>, piece: Buffer): Promise<void> {
+async function writeChunk(gunzip: ReturnType<typeof createGunzip>, chunk: Buffer): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   gunzip.once("close", resolve);
-  gunzip.write(piece, resolve);
+  gunzip.write(chunk, resolve);
   await promise;
   gunzip.off("close", resolve);
 }

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { HASHED, parseLine, parseWhole, type AuditRecord } from "./audit-record.ts";
+import { HASH_PREFIX, parseLine, parseObject, type AuditRecord } from "./audit-record.ts";
 import { createJsonSplitter, createLineSplitter, isJsonDocument, type Line, type LineSplitter } from "./split-lines.ts";
 import { createPartJoiner, unwrapCri, unwrapJson, type LogLine } from "./unwrap-line.ts";
 
@@ -55,7 +55,7 @@ export function createRecordReader({ maxBytes, onRecord }: ReaderOptions): Recor
     const mayUnwrap = line.depth < MAX_WRAPPERS;
     const cri = mayUnwrap && line.bytes[0] !== OPEN_BRACE ? unwrapCri(line.bytes) : undefined;
     if (cri !== undefined) return joiner.add(cri, line);
-    const glued = line.starts === undefined ? undefined : splitGlued(line);
+    const glued = line.starts === undefined ? undefined : splitJoinedLines(line);
     if (glued !== undefined) return glued.forEach(read);
     if (line.cut) counts.long++;
     readJson(line, mayUnwrap);
@@ -92,13 +92,13 @@ export function createRecordReader({ maxBytes, onRecord }: ReaderOptions): Recor
   };
 }
 
-/** The first piece of a file decides how it is split. */
+/** The first chunk of a file decides how it is split. */
 function createSplitter(maxBytes: number, onLine: (line: Line) => void): LineSplitter {
   let splitter: LineSplitter | undefined;
   return {
-    push: (piece) => {
-      splitter ??= (isJsonDocument(piece) ? createJsonSplitter : createLineSplitter)({ maxBytes, onLine });
-      splitter.push(piece);
+    push: (chunk) => {
+      splitter ??= (isJsonDocument(chunk) ? createJsonSplitter : createLineSplitter)({ maxBytes, onLine });
+      splitter.push(chunk);
     },
     end: () => splitter?.end(),
   };
@@ -108,10 +108,10 @@ function createSplitter(maxBytes: number, onLine: (line: Line) => void): LineSpl
  * If the last part of a line was lost, the next line was joined to it. This separates them, so that the intact one is
  * not lost too.
  */
-function splitGlued({ starts = [], ...line }: LogLine): readonly LogLine[] | undefined {
+function splitJoinedLines({ starts = [], ...line }: LogLine): readonly LogLine[] | undefined {
   if (starts.length === 0 || line.cut) return undefined;
   const isWhole = (from: number, to?: number): boolean =>
-    parseWhole(line.bytes.toString("utf8", from, to)) !== undefined;
+    parseObject(line.bytes.toString("utf8", from, to)) !== undefined;
   if (isWhole(0)) return undefined;
   const start = starts.find(({ offset }) => isWhole(0, offset) || isWhole(offset));
   if (start === undefined) return undefined;
@@ -126,7 +126,7 @@ function splitGlued({ starts = [], ...line }: LogLine): readonly LogLine[] | und
 
 function looksLikeRecord(text: string, json: object | undefined): boolean {
   const isBrokenJson = json === undefined && (/^\{\s*"/u.test(text) || /["}\]]\}$/u.test(text));
-  return isBrokenJson || text.includes(HASHED) || /"(?:request|auth)\\?": ?\{/u.test(text);
+  return isBrokenJson || text.includes(HASH_PREFIX) || /"(?:request|auth)\\?": ?\{/u.test(text);
 }
 
 const LINES_SHOWN = 5;

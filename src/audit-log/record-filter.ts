@@ -1,6 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { parseJson } from "../lib/json.ts";
-import { HASHED, type AuditRecord, type NamedToken } from "./audit-record.ts";
+import { HASH_PREFIX, type AuditRecord, type NamedToken } from "./audit-record.ts";
 
 /** An omitted field matches everything. Of several values in a field, one must match. */
 export type RecordFilter = {
@@ -92,7 +92,7 @@ function tokenConditions({ entities, displayNames, accessors }: RecordFilter): r
     conditions.push({ name: "entity", holds: ({ entityId }) => ids.has(entityId) });
   }
   if (accessors !== undefined) {
-    const beginnings = accessors.flatMap((accessor) => [accessor, HASHED + accessor]);
+    const beginnings = accessors.flatMap((accessor) => [accessor, HASH_PREFIX + accessor]);
     conditions.push({
       name: "accessor",
       holds: ({ accessor }) => beginnings.some((each) => accessor.startsWith(each)),
@@ -101,7 +101,7 @@ function tokenConditions({ entities, displayNames, accessors }: RecordFilter): r
   return conditions;
 }
 
-/** What both products make of the name in `token create -display-name`. */
+/** The display name that both products derive from `token create -display-name`. */
 function createdName(name: string): string {
   return `token-${name}`.replaceAll(/[^a-zA-Z0-9-]/gu, "-").replace(/-$/u, "");
 }
@@ -122,7 +122,7 @@ function createPathMatcher(typed: string): (record: AuditRecord) => boolean {
   return (record) => fits(record.path) || (maySpell(record) && spellingsOf(record).some(fits));
 }
 
-/** What version 2 of the KV engine puts between its mount and the name of a secret. */
+/** The segment that version 2 of the KV engine puts between its mount and the name of a secret. */
 const KV_SEGMENT = /^(?:data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)\//u;
 
 /**
@@ -147,7 +147,7 @@ export function createValueFinder({ plain, hashes }: SearchValues): (record: Aud
     );
     // So is data, with `log_raw=true` or under the keys that a mount exempts from hashing.
     if (plain.size > 0) for (const value of stringValuesOf(text)) if (plain.has(value)) found.push(value);
-    for (let at = text.indexOf(HASHED); at !== -1; at = text.indexOf(HASHED, at + HASHED.length))
+    for (let at = text.indexOf(HASH_PREFIX); at !== -1; at = text.indexOf(HASH_PREFIX, at + HASH_PREFIX.length))
       for (const length of lengths) {
         const hash = text.slice(at, at + length);
         if (hashes.has(hash)) found.push(hash);

@@ -2,20 +2,20 @@ import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { toIso } from "../lib/iso-time.ts";
 import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
-import type { Resolved } from "./living-tokens.ts";
-import type { Found } from "./search-log.ts";
-import type { Actor } from "./touch-tally.ts";
+import type { ResolvedAccessors } from "./live-tokens.ts";
+import type { LogSearchResult } from "./search-log.ts";
+import type { Actor } from "./access-tally.ts";
 
 export const REVOCATION_LIST_FORMAT = "sealwatch-revocations/1";
 
 /** Limits the tokens in a file. The action `vault.revoke-list` has a lower limit. */
-const MOST_ITEMS = 1000;
+const MAX_ITEMS = 1000;
 
 const Counts = z.record(z.string(), z.int().min(1));
 const Time = z.iso.datetime();
 const Hash = z.string().regex(/^sha256:[0-9a-f]{64}$/u, "a hash like sha256:0123…");
 
-/** What the audit log shows of one actor: counts and names, never a value. */
+/** One actor's activity in the audit log: counts and names, never a value. */
 const ACTOR_FIELDS = {
   displayName: z.string(),
   entityId: z.string(),
@@ -57,9 +57,9 @@ export const RevocationList = z
     name: z.string().regex(REVOCATION_LIST_NAME, "a lower-case name"),
     madeAt: Time,
     source: Source,
-    items: z.array(Item).max(MOST_ITEMS),
+    items: z.array(Item).max(MAX_ITEMS),
     /** Actors without a live token: it has expired or been revoked, or belongs to another namespace. */
-    unresolved: z.array(z.strictObject(ACTOR_FIELDS)).max(MOST_ITEMS),
+    unresolved: z.array(z.strictObject(ACTOR_FIELDS)).max(MAX_ITEMS),
   })
   .refine(({ items }) => new Set(items.map(({ id }) => id)).size === items.length, "every item has its own number")
   .refine(({ items }) => new Set(items.map(({ accessor }) => accessor)).size === items.length, "no accessor twice");
@@ -72,8 +72,8 @@ type ListParts = {
   readonly device: string;
   readonly from: Timestamp | undefined;
   readonly to: Timestamp | undefined;
-  readonly found: Found;
-  readonly resolved: Resolved;
+  readonly found: LogSearchResult;
+  readonly resolved: ResolvedAccessors;
 };
 
 /** Lists the live tokens of the wanted actors, except the investigator's own. */
@@ -93,9 +93,9 @@ export function makeRevocationList(parts: ListParts): RevocationList {
     madeAt: toIso(madeAt),
     source: { files: [...found.sources], from: isoOrNull(from), to: isoOrNull(to), device },
     items: alive
-      .slice(0, MOST_ITEMS)
+      .slice(0, MAX_ITEMS)
       .map(({ accessor, actor }, index) => ({ id: index + 1, accessor, ...listed(actor) })),
-    unresolved: withoutLiveToken.slice(0, MOST_ITEMS).map(listed),
+    unresolved: withoutLiveToken.slice(0, MAX_ITEMS).map(listed),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
-import { HASHED, type AuditRecord } from "./audit-record.ts";
+import { HASH_PREFIX, type AuditRecord } from "./audit-record.ts";
 import type { OpenLog } from "./open-log.ts";
 import { createRecordReader, type Flaw, type LineCounts } from "./read-records.ts";
 import {
@@ -11,14 +11,14 @@ import {
   type Condition,
   type RecordFilter,
 } from "./record-filter.ts";
-import { createTouchTally, TALLY_LIMITS, type TallyLimits, type Touched } from "./touch-tally.ts";
+import { createAccessTally, TALLY_LIMITS, type TallyLimits, type AccessSummary } from "./access-tally.ts";
 
 export type SearchOptions = {
   readonly logs: readonly (() => Promise<OpenLog>)[];
   readonly filter: RecordFilter;
   /** Also counts by path. */
   readonly paths: boolean;
-  /** Called after each piece of a file. */
+  /** Called after each chunk of a file. */
   readonly onProgress: (log: OpenLog, lines: number) => void;
   /** Called for every record, with the JSON that holds it. */
   readonly onRecord?: ((record: AuditRecord, text: string) => void) | undefined;
@@ -27,27 +27,27 @@ export type SearchOptions = {
   readonly longestLine?: number;
 };
 
-export type Found = Touched &
+export type LogSearchResult = AccessSummary &
   LineCounts & {
     readonly sources: readonly ReturnType<OpenLog["source"]>[];
     /** All records, matching or not, and the time that they cover. */
     readonly records: number;
     readonly span: { readonly first: Timestamp; readonly last: Timestamp } | undefined;
     /** If no record matches: what each part of the filter excluded. */
-    readonly leftOut: readonly LeftOut[];
+    readonly leftOut: readonly ExcludedRecords[];
   };
 
 /**
  * Limits the bytes kept of a line. Responses that list a whole cluster are longer, but the fields that we need come
  * first.
  */
-const LONGEST_LINE = 1024 * 1024;
+const MAX_LINE_BYTES = 1024 * 1024;
 
 /** Streams the logs of one audit device in order. Memory use does not grow with their size. */
-export async function searchLogs(options: SearchOptions): Promise<Found> {
+export async function searchLogs(options: SearchOptions): Promise<LogSearchResult> {
   const { logs, filter, paths, onProgress, onRecord, limits = TALLY_LIMITS } = options;
-  const tally = createTouchTally({ paths, limits });
-  const leftOut = createLeftOutTally(filter);
+  const tally = createAccessTally({ paths, limits });
+  const leftOut = createExclusionTally(filter);
   const matchRecord = createRecordMatcher(filter);
   const sources: ReturnType<OpenLog["source"]>[] = [];
   const span = { first: Infinity, last: -Infinity };
@@ -62,12 +62,12 @@ export async function searchLogs(options: SearchOptions): Promise<Found> {
     matches++;
     tally.add(record, match);
   };
-  const reader = createRecordReader({ maxBytes: options.longestLine ?? LONGEST_LINE, onRecord: count });
+  const reader = createRecordReader({ maxBytes: options.longestLine ?? MAX_LINE_BYTES, onRecord: count });
   for (const open of logs) {
     const log = await open();
     const splitter = reader.open(log.source().name);
-    for await (const piece of log.content) {
-      splitter.push(piece);
+    for await (const chunk of log.content) {
+      splitter.push(chunk);
       onProgress(log, reader.lines());
     }
     splitter.end();
@@ -96,7 +96,7 @@ function adviceFor(flaws: readonly Flaw[]): string {
 }
 
 /** The records that one part of a filter excludes on its own. */
-export type LeftOut = {
+export type ExcludedRecords = {
   readonly filter: Condition["name"];
   readonly records: number;
   /**
@@ -107,9 +107,9 @@ export type LeftOut = {
 };
 
 /** Counts excluded records by reason, so that a search without results can say what the log does hold. */
-type LeftOutTally = {
+type ExclusionTally = {
   readonly add: (record: AuditRecord, text: string) => void;
-  readonly result: () => readonly LeftOut[];
+  readonly result: () => readonly ExcludedRecords[];
 };
 
 /** What a record has instead of the wanted value. Only the closest samples are kept. */
@@ -118,7 +118,7 @@ type Sample = { readonly name: string; readonly nearness: number };
 const MAX_HELD = 1000;
 const MAX_SHOWN = 8;
 
-function createLeftOutTally(filter: RecordFilter): LeftOutTally {
+function createExclusionTally(filter: RecordFilter): ExclusionTally {
   const tallies = conditionsOf(filter).map(({ name, holds }) => {
     return { name, holds, sample: samplerOf(name, filter), records: 0, nearness: 0, counts: new Map<string, number>() };
   });
@@ -169,11 +169,11 @@ function samplerOf(name: Condition["name"], filter: RecordFilter): (record: Audi
 
 function formOf(accessor: string): string {
   if (accessor === "") return "";
-  return accessor.startsWith(HASHED) ? "hashed" : "plain";
+  return accessor.startsWith(HASH_PREFIX) ? "hashed" : "plain";
 }
 
 /** Paths are cut to this length, because they are kept in memory and a client can make them arbitrarily long. */
-const LONGEST_PATH = 200;
+const MAX_PATH_LENGTH = 200;
 
 /** Returns the spelling that shares the most folders with the wanted path, cut after the first segment that differs. */
 function nearestFolder(spellings: readonly string[], wanted: string): Sample {
@@ -186,5 +186,5 @@ function nearestFolder(spellings: readonly string[], wanted: string): Sample {
     if (shared > nearness || (shared === nearness && shared > 0)) [nearest, nearness] = [path, shared];
   }
   const end = nearest.indexOf("/", nearness) + 1 || nearest.length;
-  return { name: nearest.slice(0, Math.min(end, LONGEST_PATH)), nearness };
+  return { name: nearest.slice(0, Math.min(end, MAX_PATH_LENGTH)), nearness };
 }

@@ -10,7 +10,7 @@ export type Line = {
 
 /** Splits bytes into lines, buffering at most one. */
 export type LineSplitter = {
-  readonly push: (piece: Buffer) => void;
+  readonly push: (chunk: Buffer) => void;
   /** Emits what follows the last line feed. */
   readonly end: () => void;
 };
@@ -21,9 +21,9 @@ type SplitterOptions = {
   readonly onLine: (line: Line) => void;
 };
 
-/** Collects the pieces of one line, within a limit. */
+/** Collects the chunks of one line, within a limit. */
 export type LineBuffer = {
-  readonly add: (piece: Buffer) => void;
+  readonly add: (chunk: Buffer) => void;
   readonly size: () => number;
   /** Returns the line that ends with `last`, and starts a new one. */
   readonly finish: (last?: Buffer) => Pick<Line, "bytes" | "cut">;
@@ -47,15 +47,15 @@ export function createLineSplitter({ maxBytes, onLine }: SplitterOptions): LineS
     if (line.length > 0) onLine({ bytes: line, cut, number });
   };
   return {
-    push: (piece) => {
+    push: (chunk) => {
       let from = 0;
       for (;;) {
-        const at = piece.indexOf(LINE_FEED, from);
+        const at = chunk.indexOf(LINE_FEED, from);
         if (at === -1) break;
-        give(piece.subarray(from, at));
+        give(chunk.subarray(from, at));
         from = at + 1;
       }
-      if (from < piece.length) buffer.add(piece.subarray(from));
+      if (from < chunk.length) buffer.add(chunk.subarray(from));
     },
     end: () => give(),
   };
@@ -66,13 +66,13 @@ export function createLineBuffer(maxBytes: number): LineBuffer {
   let head: Buffer[] = [];
   let tail = NOTHING;
   let size = 0;
-  const add = (piece: Buffer): void => {
+  const add = (chunk: Buffer): void => {
     const room = Math.max(0, maxBytes - size);
-    size += piece.length;
-    // Copy the piece, because the reader may reuse its buffer.
-    if (room > 0 && piece.length > 0) head.push(Buffer.from(piece.subarray(0, room)));
-    if (piece.length > room)
-      tail = Buffer.concat([tail, piece.subarray(room).subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
+    size += chunk.length;
+    // Copy the chunk, because the reader may reuse its buffer.
+    if (room > 0 && chunk.length > 0) head.push(Buffer.from(chunk.subarray(0, room)));
+    if (chunk.length > room)
+      tail = Buffer.concat([tail, chunk.subarray(room).subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
   };
   return {
     add,
@@ -115,16 +115,16 @@ export function createJsonSplitter({ maxBytes, onLine }: SplitterOptions): LineS
     else if (isIndent) indent++;
   };
   return {
-    push: (piece) => {
+    push: (chunk) => {
       let from = 0;
-      for (let at = 0; at < piece.length; at++) {
-        const byte = piece[at] ?? 0;
-        if (byte === OPEN && isIndent && value !== undefined && indent <= value.indent) give(piece.subarray(from, at));
+      for (let at = 0; at < chunk.length; at++) {
+        const byte = chunk[at] ?? 0;
+        if (byte === OPEN && isIndent && value !== undefined && indent <= value.indent) give(chunk.subarray(from, at));
         if (value === undefined && !BETWEEN_VALUES.has(byte)) [value, from] = [{ number, indent }, at];
-        if (value !== undefined && braces.ends(byte)) give(piece.subarray(from, at + 1));
+        if (value !== undefined && braces.ends(byte)) give(chunk.subarray(from, at + 1));
         countLines(byte);
       }
-      if (value !== undefined) buffer.add(piece.subarray(from));
+      if (value !== undefined) buffer.add(chunk.subarray(from));
     },
     end: () => give(),
   };

@@ -2,7 +2,7 @@ import { isRecord } from "../lib/json.ts";
 import { recordOf, type AuditRecord } from "./audit-record.ts";
 import { createLineBuffer, type Line, type LineBuffer } from "./split-lines.ts";
 
-/** What a container runtime or a shipper wrapped: a line of the audit device, or a piece of one. */
+/** The payload of a container runtime or a shipper: a line of the audit device, or a piece of one. */
 type Part = {
   readonly bytes: Buffer;
   /** Parts of one line come in the same stream; those of other streams may stand between them. */
@@ -11,7 +11,7 @@ type Part = {
   readonly continues: boolean;
 };
 
-/** What a shipper's JSON holds. `journalctl` omits long messages unless it is given `--all`. */
+/** The content of a shipper's JSON. `journalctl` omits long messages unless it is given `--all`. */
 type Unwrapped = { readonly record: AuditRecord } | { readonly part: Part } | { readonly omitted: true };
 
 /** `TIME stdout P TEXT`, as containerd and CRI-O write it: `P` is a partial line, `F` a full one or the last part. */

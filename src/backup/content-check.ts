@@ -1,6 +1,6 @@
 import { constants, gunzipSync } from "node:zlib";
 import { Archived } from "../cloud/object-failures.ts";
-import { SMALLEST_BYTES, type BackupObject, type Doubt, type Findings, type Flaw } from "./listing.ts";
+import { SMALLEST_BYTES, type BackupObject, type UnverifiedReason, type Findings, type Flaw } from "./listing.ts";
 import { packingOf } from "./snapshot/unpack.ts";
 
 export type HeadAndTail = { readonly first: Uint8Array; readonly last: Uint8Array };
@@ -14,26 +14,26 @@ export const LAST_BYTES = 4;
 
 export type ContentCheck = (objects: readonly BackupObject[], readHeadAndTail: ReadHeadAndTail) => Promise<Findings>;
 
-/** What the first and last bytes reveal. `packed` may hold a snapshot; `other` is encrypted, or in another format. */
-type Form = "whole" | "packed" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
+/** The kind of content, by its first and last bytes. `packed` may hold a snapshot; `other` is encrypted, or in another format. */
+type ContentKind = "whole" | "packed" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
 
 /** A denied object is tried again in every twelfth listing: the right may come later, but each denial is audited. */
 const RETRY_EVERY = 12;
 
 /** Caches what it has read, so that each object is read once. Of opaque backups, only an error page has a flaw. */
 export function createContentCheck(suffix: string, isOpaque = false): ContentCheck {
-  let known: ReadonlyMap<string, Form | undefined> = new Map();
+  let known: ReadonlyMap<string, ContentKind | undefined> = new Map();
   let listings = 0;
   return async (objects, readHeadAndTail) => {
     listings += 1;
-    const forms = new Map<string, Form | undefined>();
+    const forms = new Map<string, ContentKind | undefined>();
     // One at a time, so that a hung disk blocks one of libuv's threads and not all of them.
     for (const object of objects) {
       const key = `${object.name}\n${object.modifiedMs}\n${object.sizeBytes}`;
       const cached = known.get(key);
       const isDue =
         cached === undefined || ((cached === "denied" || cached === "archived") && listings % RETRY_EVERY === 0);
-      forms.set(key, isDue ? await readForm(object, readHeadAndTail) : cached);
+      forms.set(key, isDue ? await readContentKind(object, readHeadAndTail) : cached);
     }
     known = forms;
     return findingsOf(
@@ -44,9 +44,13 @@ export function createContentCheck(suffix: string, isOpaque = false): ContentChe
   };
 }
 
-function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | undefined)[], suffix: string): Findings {
+function findingsOf(
+  objects: readonly BackupObject[],
+  forms: readonly (ContentKind | undefined)[],
+  suffix: string,
+): Findings {
   const flaws = new Map<string, Flaw>();
-  const doubts = new Map<string, Doubt>();
+  const doubts = new Map<string, UnverifiedReason>();
   for (const [index, { name }] of objects.entries()) {
     const form = forms[index];
     // Without a suffix, only the content distinguishes a log from a backup.
@@ -61,18 +65,22 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
 }
 
 /** Undefined after a temporary failure; the next listing retries. */
-async function readForm(object: BackupObject, readHeadAndTail: ReadHeadAndTail): Promise<Form | undefined> {
+async function readContentKind(
+  object: BackupObject,
+  readHeadAndTail: ReadHeadAndTail,
+): Promise<ContentKind | undefined> {
   try {
-    return formOf(await readHeadAndTail(object));
+    return contentKindOf(await readHeadAndTail(object));
   } catch (error) {
     return error instanceof Archived ? "archived" : undefined;
   }
 }
 
 /**
- * People may compress or encrypt snapshots again, so an unusual form is only a flaw if plain snapshots exist beside it.
+ * People may compress or encrypt snapshots again, so an unusual format is only a flaw if plain snapshots exist beside
+ * it.
  */
-function flawOf(form: Form | undefined, isUsual: boolean): Flaw | undefined {
+function flawOf(form: ContentKind | undefined, isUsual: boolean): Flaw | undefined {
   if (form === "error") return "no-snapshot";
   if (!isUsual) return undefined;
   if (form === "cut-off") return "cut-off";
@@ -82,7 +90,7 @@ function flawOf(form: Form | undefined, isUsual: boolean): Flaw | undefined {
 const TAR_BLOCK = 512;
 
 /** A snapshot is a gzipped tar. A gzip ends with the unpacked length, which for a tar is a multiple of 512. */
-function formOf(headAndTail: HeadAndTail | undefined): Form {
+function contentKindOf(headAndTail: HeadAndTail | undefined): ContentKind {
   if (headAndTail === undefined) return "denied";
   const { first, last } = headAndTail;
   if (packingOf(Buffer.from(first)) !== undefined) return "packed";

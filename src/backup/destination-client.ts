@@ -14,7 +14,7 @@ export type BackupStorage = {
   readonly keyOf: (name: string) => string;
   /** Every object, a page at a time. A storage that lists in key order may skip the keys that sort before `from`. */
   readonly pages: (options: Options & { readonly from?: string }) => AsyncIterable<readonly BackupObject[]>;
-  /** Streams an object, or `length` bytes from `start`. Throws `NoSuchObject` or reason `denied` at the first piece. */
+  /** Streams an object, or `length` bytes from `start`. Throws `NoSuchObject` or reason `denied` at the first chunk. */
   readonly read: (
     key: string,
     options: Options & { readonly range?: { readonly start: number; readonly length: number } },
@@ -45,20 +45,20 @@ export type DestinationClient = BackupDestination & {
 export type StorageDestination = Required<DestinationClient>;
 
 /**
- * For a storage's `write`. The pieces end with an error once the signal is aborted, and an error of `content` is thrown
+ * For a storage's `write`. The chunks end with an error once the signal is aborted, and an error of `content` is thrown
  * unchanged, whatever `write` or an SDK made of it.
  */
 export async function watchContent(
   content: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
-  write: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
+  write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<void> {
   let thrown: { readonly error: unknown } | undefined;
-  const pieces = async function* (): AsyncGenerator<Uint8Array> {
+  const chunks = async function* (): AsyncGenerator<Uint8Array> {
     try {
-      for await (const piece of content) {
+      for await (const chunk of content) {
         if (signal.aborted) break;
-        yield piece;
+        yield chunk;
       }
     } catch (error) {
       thrown = { error };
@@ -67,7 +67,7 @@ export async function watchContent(
     if (signal.aborted) throw new DOMException("the write was stopped", "AbortError");
   };
   try {
-    await write(pieces());
+    await write(chunks());
   } catch (error) {
     throw thrown === undefined ? error : thrown.error;
   }

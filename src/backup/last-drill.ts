@@ -5,7 +5,7 @@ import type { DrillRecord } from "./drill/record.ts";
 /** Undefined if the store cannot be read. */
 export type LastDrill = DrillRecord | "never" | undefined;
 
-/** Follows the record of one destination's restore drills, which any replica or terminal may write. */
+/** Watches the record of one destination's restore drills, which any replica or terminal may write. */
 export type DrillWatch = {
   /** Makes no request. */
   readonly last: () => LastDrill;

@@ -6,7 +6,7 @@ import { suggestion } from "../lib/nearest.ts";
 import type { Flaw } from "./listing.ts";
 import type { DestinationClient, BackupStorage } from "./destination-client.ts";
 import { readBackup } from "./read-backup.ts";
-import { NotWhole, type ReadSnapshot } from "./read-snapshot.ts";
+import { InvalidSnapshotError, type VerifiedSnapshot } from "./read-snapshot.ts";
 import { readMetadata, type SnapshotMetadata } from "./snapshot-metadata.ts";
 import { createByteReader } from "./snapshot/byte-reader.ts";
 import { tarMembers } from "./snapshot/tar.ts";
@@ -19,7 +19,7 @@ export type GoodSnapshot = {
   readonly key: string;
   /** When the server wrote it, or else when it was stored. */
   readonly at: Timestamp | undefined;
-  readonly read: ReadSnapshot;
+  readonly read: VerifiedSnapshot;
   /** Undefined if there is none, or if it describes another file. */
   readonly metadata: SnapshotMetadata | undefined;
 };
@@ -29,7 +29,7 @@ export type LastGood = {
   readonly found: GoodSnapshot | undefined;
   /** Newer snapshots that are damaged or of another cluster. */
   readonly passedOver: readonly string[];
-  /** What could not be read. A NEWER GOOD SNAPSHOT MAY BE AMONG IT. */
+  /** The files and destinations that could not be read. A NEWER GOOD SNAPSHOT MAY BE AMONG THEM. */
   readonly unread: readonly string[];
 };
 
@@ -39,10 +39,10 @@ export type LastGoodSearch = {
   readonly destination?: string | undefined;
   /** Only this file name or key is tried, however old it is. */
   readonly name?: string | undefined;
-  /** A snapshot whose metadata names another id is passed over. */
+  /** A snapshot whose metadata names another id is skipped. */
   readonly clusterId?: string | undefined;
   /** Replaces `readBackup`, to keep the bytes too. An error of its own ends the search. */
-  readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<ReadSnapshot>;
+  readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<VerifiedSnapshot>;
 };
 
 type Candidate = {
@@ -53,27 +53,29 @@ type Candidate = {
   readonly at: Timestamp | undefined;
 };
 
-/** What a destination offers, and what is said of it without reading a snapshot. */
-type Offer = {
+/** A destination's candidates, and what is known about it without reading a snapshot. */
+type CandidateList = {
   readonly candidates: readonly Candidate[];
   readonly broken?: readonly { readonly at: Timestamp; readonly text: string }[];
-  /** What else it may hold; said if none of its candidates is good. */
+  /** A note on what else it may hold, reported if none of its candidates is good. */
   readonly ifExhausted?: string;
 };
 
 /**
- * Finds the newest snapshot that verifies to its end. It reads one file after the other, the newest first, and calls no
- * Vault. Throws `aborted`, and `not-found` for an unknown destination.
+ * Finds the newest snapshot that passes full verification. It reads one file after the other, the newest first, and
+ * calls no Vault. Throws `aborted`, and `not-found` for an unknown destination.
  */
 export async function findLastGood(clients: readonly DestinationClient[], search: LastGoodSearch): Promise<LastGood> {
   const chosen = selectDestinations(clients, search);
-  const offers = await Promise.all(chosen.map(async (client) => await offerOf(client, search)));
+  const candidateLists = await Promise.all(chosen.map(async (client) => await listCandidates(client, search)));
   const { found, failed } = await tryNewestFirst(
-    offers.flatMap(({ candidates }) => candidates),
+    candidateLists.flatMap(({ candidates }) => candidates),
     search,
   );
   if (search.signal.aborted) throw aborted();
-  const broken = offers.flatMap((offer) => offer.broken ?? []).filter(({ at }) => at >= (found?.at ?? 0));
+  const broken = candidateLists
+    .flatMap((candidateList) => candidateList.broken ?? [])
+    .filter(({ at }) => at >= (found?.at ?? 0));
   const flawed = [...failed].flatMap(([{ destination, key }, verdict]) =>
     "flaw" in verdict ? `${destination}: ${key} ${verdict.flaw}` : [],
   );
@@ -82,7 +84,7 @@ export async function findLastGood(clients: readonly DestinationClient[], search
     found,
     passedOver: [...broken.map(({ text }) => text), ...flawed],
     unread: [
-      ...offers.flatMap((offer) => unreadOf(offer, failed)),
+      ...candidateLists.flatMap((candidateList) => unreadOf(candidateList, failed)),
       ...reporting.map(({ name }) => `${name}: it only reports backups, and sealwatch cannot read their files`),
     ],
   };
@@ -99,7 +101,10 @@ async function tryNewestFirst(candidates: readonly Candidate[], search: LastGood
 }
 
 /** Of a destination's files it names only the first that could not be read: the others usually have the same cause. */
-function unreadOf({ candidates, ifExhausted }: Offer, failed: ReadonlyMap<Candidate, Verdict>): readonly string[] {
+function unreadOf(
+  { candidates, ifExhausted }: CandidateList,
+  failed: ReadonlyMap<Candidate, Verdict>,
+): readonly string[] {
   const doubts = candidates.flatMap((candidate) => {
     const verdict = failed.get(candidate);
     return verdict !== undefined && "doubt" in verdict ? `${candidate.destination}: ${verdict.doubt}` : [];
@@ -128,7 +133,7 @@ const FLAWS: Readonly<Record<Flaw, string>> = {
   damaged: "is damaged",
 };
 
-async function offerOf(client: DestinationClient, { name, signal }: LastGoodSearch): Promise<Offer> {
+async function listCandidates(client: DestinationClient, { name, signal }: LastGoodSearch): Promise<CandidateList> {
   const { name: destination, storage } = client;
   if (storage === undefined) return { candidates: [] };
   if (name !== undefined) {
@@ -213,15 +218,15 @@ async function tryCandidate(candidate: Candidate, search: LastGoodSearch): Promi
     return { destination, where: storage.where, key, at, read, metadata: isOwn ? metadata : undefined };
   } catch (error) {
     if (signal.aborted) throw aborted();
-    if (error instanceof NotWhole || error === unreadable) return verdictOn(key, error);
+    if (error instanceof InvalidSnapshotError || error === unreadable) return verdictOn(key, error);
     throw error;
   }
 }
 
-/** A file in a foreign format may be a good snapshot that was encrypted. */
+/** A file in an unknown format may be a good snapshot that was encrypted. */
 function verdictOn(key: string, error: unknown): Verdict {
   if (error instanceof NoSuchObject) return { isMissing: true };
-  if (!(error instanceof NotWhole)) return { doubt: toFailure(error).message };
+  if (!(error instanceof InvalidSnapshotError)) return { doubt: toFailure(error).message };
   if (error.finding === "foreign") return { doubt: `cannot verify ${key}: ${error.message}; ${error.advice}` };
   return { flaw: `is damaged: ${error.message}` };
 }

@@ -14,25 +14,25 @@ export type BackupObject = {
 /** Why an object with a backup's name is not one. `no-snapshot` is mostly text, such as an error page. */
 export type Flaw = "empty" | "too-small" | "cut-off" | "no-snapshot" | "damaged";
 
-/** What a read to the end found wrong with an object whose flaw is `damaged`. */
+/** The finding of a full read, for an object whose flaw is `damaged`. */
 export type Damage = { readonly finding: Exclude<SnapshotFinding, "foreign">; readonly why: string };
 
 /**
  * Why an object counts as a backup by its name and size alone. `unknown-format` is encrypted, packed by another
  * program, or damaged. `budget` is too large for what verification may still read today.
  */
-export type Doubt = "unreadable" | "archived" | "unknown-format" | "budget";
+export type UnverifiedReason = "unreadable" | "archived" | "unknown-format" | "budget";
 
-/** What the content check found, by name. An object in neither map begins and ends like a snapshot. */
+/** The results of the content check, by name. An object in neither map begins and ends like a snapshot. */
 export type Findings = {
   readonly flaws: ReadonlyMap<string, Flaw>;
-  readonly doubts: ReadonlyMap<string, Doubt>;
+  readonly doubts: ReadonlyMap<string, UnverifiedReason>;
   readonly packed?: ReadonlySet<string>;
 };
 
 /**
- * The snapshot of a new, empty cluster has over ten times as much, and it is ciphertext, which no program packs smaller.
- * While its key service is down a server sends 10 bytes, and encrypting those adds a few hundred.
+ * The snapshot of a new, empty cluster has over ten times as much, and it is ciphertext, which no program packs
+ * smaller. While its KMS is down a server sends 10 bytes, and encrypting those adds a few hundred.
  */
 export const SMALLEST_BYTES = 1024;
 
@@ -51,7 +51,7 @@ export type Ignored = {
   readonly summary: string;
 };
 
-/** What the maker of backups says of itself. No file was seen, so there is no size, count or content. */
+/** The status that a backup job reports. No file was seen, so there is no size, count or content. */
 export type BackupReport = {
   /** In Unix milliseconds. `unknown`: the last attempt failed, and the job reports nothing about earlier ones. */
   readonly lastSuccess: number | "never" | "unknown";
@@ -72,8 +72,8 @@ export type BackupListing = {
   readonly ignored?: Ignored;
   readonly newest: BackupObject | undefined;
   /** Absent if `newest` begins and ends like a snapshot, or if there is none. */
-  readonly doubt?: Doubt;
-  /** `newest` is a gzip, zstd or tar around something, so only reading it can end the doubt. */
+  readonly doubt?: UnverifiedReason;
+  /** `newest` is a gzip, zstd or tar around something, so only a full read can verify it. */
   readonly isPacked?: true;
   /** The newest backup whose content differs from that of `newest`. */
   readonly previous: BackupObject | undefined;
@@ -99,9 +99,9 @@ export type BackupDestination = {
 export type NameKind = "backup" | "pointer" | "partial" | "metadata" | "other";
 
 export type Suffixes = {
-  /** The ending of a finished backup's name. */
+  /** The suffix of a finished backup's name. */
   readonly suffix: string;
-  /** An ending that counts as well. */
+  /** A suffix that counts as well. */
   readonly otherSuffix?: string | undefined;
 };
 
@@ -112,7 +112,7 @@ export function suffixFor(name: string, { suffix, otherSuffix }: Suffixes): stri
   return lower.endsWith(otherSuffix) || lower.endsWith(`${otherSuffix}.json`) ? otherSuffix : suffix;
 }
 
-/** Endings that upload and copy tools give to unfinished files: `x.snap.tmp`, `x.part`. */
+/** Extensions that upload and copy tools give to unfinished files: `x.snap.tmp`, `x.part`. */
 const UNFINISHED = /[.](?:tmp|temp|part|partial|incomplete)$/u;
 
 /** `latest` alone, or as the last word: `vault-latest`. */
@@ -125,25 +125,25 @@ const LATEST = /(?:^|[._-])latest$/u;
 export function kindOfName(name: string, suffix: string, prefix = ""): NameKind {
   const base = name.slice(name.lastIndexOf("/") + 1).toLowerCase();
   const ending = suffix.toLowerCase();
-  if (UNFINISHED.test(base) || isRsyncs(base, ending)) return "partial";
+  if (UNFINISHED.test(base) || isRsyncTempFile(base, ending)) return "partial";
   if (base.endsWith(`${ending}.json`)) return "metadata";
   if (ending === "" ? !isBare(base) : !base.endsWith(ending)) return "other";
   return namesLatest(name, suffix, prefix) ? "pointer" : "backup";
 }
 
 /** rsync writes `.x.snap.Ab3dEf` first. */
-function isRsyncs(base: string, ending: string): boolean {
+function isRsyncTempFile(base: string, ending: string): boolean {
   return base.startsWith(".") && (ending === "" ? /^[.].+[.][a-z0-9]{6}$/u.test(base) : base.includes(ending));
 }
 
-/** `.gz` and `.sha256` are endings; what follows the last dot of a date, such as `.2026` or `.000Z`, is not. */
-const ENDING = /[.][a-z][a-z0-9]{0,9}$/u;
+/** `.gz` and `.sha256` are extensions; what follows the last dot of a date, such as `.2026` or `.000Z`, is not. */
+const EXTENSION = /[.][a-z][a-z0-9]{0,9}$/u;
 
-/** Last words of the files that lie beside backups and have no ending either. */
+/** Last words of the files that lie beside backups and have no extension either. */
 const COMPANION = /(?:^|[._-])(?:readme|license|notes|manifest|lock|logs?|(?:md5|sha\d+)(?:sums?)?|(?:check)?sums?)$/u;
 
 function isBare(base: string): boolean {
-  return base !== "" && !base.startsWith(".") && !ENDING.test(base) && !COMPANION.test(base);
+  return base !== "" && !base.startsWith(".") && !EXTENSION.test(base) && !COMPANION.test(base);
 }
 
 /** Whether a name, with or without the suffix, means the newest backup: `latest`, `vault-latest.snap`. */

@@ -4,9 +4,9 @@ import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { parseJson } from "../lib/json.ts";
 import type { BackupStorage } from "./destination-client.ts";
-import type { ReadSnapshot } from "./read-snapshot.ts";
+import type { VerifiedSnapshot } from "./read-snapshot.ts";
 
-/** What lies in `NAME.json` beside a snapshot that sealwatch took. Keys that a later release adds are ignored. */
+/** The content of `NAME.json` beside a snapshot that sealwatch took. Keys that a later release adds are ignored. */
 const SnapshotMetadata = z.object({
   /** When the snapshot was requested, as `2026-03-01T06:00:00.000Z`. */
   takenAt: z.iso.datetime(),
@@ -40,7 +40,7 @@ export type SnapshotOrigin = Pick<SnapshotMetadata, "cluster" | "clusterId" | "n
   readonly takenAt: Timestamp;
 };
 
-export function metadataOf(read: ReadSnapshot, origin: SnapshotOrigin): SnapshotMetadata {
+export function metadataOf(read: VerifiedSnapshot, origin: SnapshotOrigin): SnapshotMetadata {
   const { bytes, sha256, index, term, seal } = read;
   const { takenAt, cluster, clusterId, node, product, version } = origin;
   return {
@@ -61,7 +61,7 @@ export function metadataOf(read: ReadSnapshot, origin: SnapshotOrigin): Snapshot
 type Options = { readonly signal: AbortSignal };
 
 /** Ours have about 400 bytes; the limit keeps another program's file of that name out of memory. */
-const MOST_BYTES = 16 * 1024;
+const MAX_BYTES = 16 * 1024;
 
 export function metadataKey(snapshotKey: string): string {
   return `${snapshotKey}.json`;
@@ -76,19 +76,19 @@ export async function readMetadata(
   key: string,
   { signal }: Options,
 ): Promise<SnapshotMetadata | undefined> {
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
   try {
-    for await (const piece of storage.read(metadataKey(key), { signal })) {
-      pieces.push(Uint8Array.from(piece));
-      bytes += piece.length;
-      if (bytes > MOST_BYTES) break;
+    for await (const chunk of storage.read(metadataKey(key), { signal })) {
+      chunks.push(Uint8Array.from(chunk));
+      bytes += chunk.length;
+      if (bytes > MAX_BYTES) break;
     }
   } catch (error) {
     if (error instanceof NoSuchObject) return undefined;
     throw error;
   }
-  const parsed = SnapshotMetadata.safeParse(parseJson(Buffer.concat(pieces).toString("utf8")));
+  const parsed = SnapshotMetadata.safeParse(parseJson(Buffer.concat(chunks).toString("utf8")));
   if (parsed.success) return parsed.data;
   throw new FailureError({
     reason: "invalid-answer",

@@ -1,5 +1,5 @@
 import { refusal } from "../lib/failure.ts";
-import type { ReadSnapshot } from "./read-snapshot.ts";
+import type { VerifiedSnapshot } from "./read-snapshot.ts";
 import type { SnapshotOrigin } from "./snapshot-metadata.ts";
 
 /** Keeps the snapshots of one cluster. A snapshot is stored completely or not at all. */
@@ -15,12 +15,12 @@ export type SnapshotStore = {
     name: string,
     content: AsyncIterable<Uint8Array>,
     options: { readonly signal: AbortSignal; readonly origin?: SnapshotOrigin },
-  ) => Promise<ReadSnapshot>;
+  ) => Promise<VerifiedSnapshot>;
   /** Verifies a stored snapshot; undefined if it is missing or incomplete. Throws `FailureError`. */
-  readonly find: (name: string, options: { readonly signal: AbortSignal }) => Promise<ReadSnapshot | undefined>;
+  readonly find: (name: string, options: { readonly signal: AbortSignal }) => Promise<VerifiedSnapshot | undefined>;
 };
 
-type StoredSnapshot = Pick<ReadSnapshot, "bytes" | "sha256" | "index"> & { readonly name: string };
+type StoredSnapshot = Pick<VerifiedSnapshot, "bytes" | "sha256" | "index"> & { readonly name: string };
 
 /** Without a `destination`, the cluster's first one is meant. */
 type Options = { readonly signal: AbortSignal; readonly destination?: string | undefined };
@@ -64,22 +64,22 @@ export function createSnapshotTarget(
     describe: (cluster, destination) => lookUp(cluster, destination)?.where,
     check: async (cluster, options) => await storeOf(cluster, options).check?.(options),
     save: async (cluster, name, content, options) =>
-      toStoredSnapshot(name, await storeOf(cluster, options).save(plain(name), content, options)),
+      toStoredSnapshot(name, await storeOf(cluster, options).save(requirePlainName(name), content, options)),
     find: async (cluster, name, options) => {
-      const found = await storeOf(cluster, options).find(plain(name), options);
+      const found = await storeOf(cluster, options).find(requirePlainName(name), options);
       return found === undefined ? undefined : toStoredSnapshot(name, found);
     },
   };
 }
 
 /** Refuses names that are paths: they could lead out of the directory or the bucket's prefix. */
-function plain(name: string): string {
+function requirePlainName(name: string): string {
   if (/^[^./\\\p{Cc}][^/\\\p{Cc}]*$/u.test(name)) return name;
   throw refusal(
     `cannot use "${name}" as the name of a snapshot: it is a path or a hidden name; give a plain file name`,
   );
 }
 
-function toStoredSnapshot(name: string, { bytes, sha256, index }: ReadSnapshot): StoredSnapshot {
+function toStoredSnapshot(name: string, { bytes, sha256, index }: VerifiedSnapshot): StoredSnapshot {
   return { name, bytes, sha256, index };
 }

@@ -2,11 +2,11 @@ import { NoSuchObject } from "../cloud/object-failures.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { BackupStorage } from "./destination-client.ts";
-import { NotWhole, notWholeFailure, readSnapshot, type ReadSnapshot } from "./read-snapshot.ts";
+import { InvalidSnapshotError, invalidSnapshotFailure, readSnapshot, type VerifiedSnapshot } from "./read-snapshot.ts";
 import { metadataOf, writeMetadata } from "./snapshot-metadata.ts";
 import type { SnapshotStore } from "./snapshot-target.ts";
 
-/** Keeps snapshots in any storage. A snapshot is verified on its way in, and appears only if it is whole. */
+/** Keeps snapshots in any storage. A snapshot is verified on its way in, and appears only if it is intact. */
 export function createStoredSnapshots(storage: BackupStorage, logger: Logger = silentLogger): SnapshotStore {
   const { where, keyOf } = storage;
   return {
@@ -25,7 +25,7 @@ export function createStoredSnapshots(storage: BackupStorage, logger: Logger = s
           );
         return read;
       } catch (error) {
-        if (error instanceof NotWhole) throw notWholeFailure(name, error);
+        if (error instanceof InvalidSnapshotError) throw invalidSnapshotFailure(name, error);
         throw isAbort(error, signal) ? aborted(`save the snapshot ${name} in ${where}`) : error;
       }
     },
@@ -33,26 +33,26 @@ export function createStoredSnapshots(storage: BackupStorage, logger: Logger = s
       try {
         return await readSnapshot(storage.read(keyOf(name), { signal }), { signal });
       } catch (error) {
-        if (error instanceof NotWhole || error instanceof NoSuchObject) return undefined;
+        if (error instanceof InvalidSnapshotError || error instanceof NoSuchObject) return undefined;
         throw isAbort(error, signal) ? aborted(`read the snapshot ${name} in ${where}`) : error;
       }
     },
   };
 }
 
-/** Throws `NotWhole` and what `content` throws unchanged. */
+/** Throws `InvalidSnapshotError` and what `content` throws unchanged. */
 export async function writeVerified(
   storage: BackupStorage,
   key: string,
   content: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
-): Promise<ReadSnapshot> {
-  let reading: Promise<ReadSnapshot> | undefined;
+): Promise<VerifiedSnapshot> {
+  let reading: Promise<VerifiedSnapshot> | undefined;
   // Ends only after the verification has passed, and else throws what it found.
   const verified = async function* (): AsyncGenerator<Uint8Array> {
     const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
     const writer = writable.getWriter();
-    reading = readSnapshot(inLargePieces(content), { signal, keep: async (piece) => await writer.write(piece) });
+    reading = readSnapshot(inLargeChunks(content), { signal, keep: async (chunk) => await writer.write(chunk) });
     void Promise.allSettled([reading]).then(async () => await writer.close().catch(() => undefined));
     yield* readable;
     await reading;
@@ -62,16 +62,16 @@ export async function writeVerified(
   return await reading;
 }
 
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
-/** A server sends pieces of a few KiB, and each would cost a turn in the thread pool to unpack and one to write. */
-async function* inLargePieces(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** A server sends chunks of a few KiB, and each would cost a task in the thread pool to unpack and one to write. */
+async function* inLargeChunks(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const held: Uint8Array[] = [];
   let bytes = 0;
-  for await (const piece of content) {
-    held.push(piece);
-    bytes += piece.length;
-    if (bytes < PIECE_BYTES) continue;
+  for await (const chunk of content) {
+    held.push(chunk);
+    bytes += chunk.length;
+    if (bytes < CHUNK_BYTES) continue;
     bytes = 0;
     yield Buffer.concat(held.splice(0));
   }

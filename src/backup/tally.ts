@@ -49,8 +49,8 @@ export function createTally(suffix: string, counts = emptyCounts()): Tally {
     add: (kind, object) => {
       if (kind === "partial") counts.partialObjects += 1;
       if ((kind !== "backup" && kind !== "pointer") || object === undefined) return;
-      if (object.sizeBytes >= SMALLEST_BYTES) return addWhole(counts, kind, object);
-      // Without an ending, a small `latest` is a note with the name of the newest backup.
+      if (object.sizeBytes >= SMALLEST_BYTES) return addComplete(counts, kind, object);
+      // Without a suffix, a small `latest` is a note with the name of the newest backup.
       if (kind === "pointer" && suffix === "") return;
       counts.partialObjects += 1;
       // Such objects often have the same ETag, which must not merge them into one.
@@ -63,7 +63,7 @@ export function createTally(suffix: string, counts = emptyCounts()): Tally {
   };
 }
 
-function addWhole(counts: Counts, kind: "backup" | "pointer", object: BackupObject): void {
+function addComplete(counts: Counts, kind: "backup" | "pointer", object: BackupObject): void {
   if (kind === "pointer") return addTo(counts.copies, object);
   if (provesMonthFirst(object.name)) counts.order = "month-first";
   addTo(counts.backups["day-first"], object, "day-first");
@@ -96,7 +96,7 @@ function listingOf(counts: Counts, findings: Findings): BackupListing {
       ? {}
       : { brokenSince: broken.toSorted((left, right) => right.modifiedMs - left.modifiedMs) }),
     newest,
-    ...(newest !== undefined && doubtOf(newest, findings)),
+    ...(newest !== undefined && unverifiedReasonOf(newest, findings)),
     previous: good[1],
     recent: good,
     oldest: oldestOf(held.oldest, good, flaws),
@@ -104,7 +104,10 @@ function listingOf(counts: Counts, findings: Findings): BackupListing {
   };
 }
 
-function doubtOf({ name }: BackupObject, { doubts, packed }: Findings): Pick<BackupListing, "doubt" | "isPacked"> {
+function unverifiedReasonOf(
+  { name }: BackupObject,
+  { doubts, packed }: Findings,
+): Pick<BackupListing, "doubt" | "isPacked"> {
   const doubt = doubts.get(name);
   return { ...(doubt !== undefined && { doubt }), ...(packed?.has(name) === true && { isPacked: true }) };
 }

@@ -1,11 +1,11 @@
 import type { Timestamp } from "../lib/clock.ts";
-import type { BackupListing, BackupObject, BrokenBackup, Damage, Doubt } from "./listing.ts";
-import type { ReadSnapshot } from "./read-snapshot.ts";
+import type { BackupListing, BackupObject, BrokenBackup, Damage, UnverifiedReason } from "./listing.ts";
+import type { VerifiedSnapshot } from "./read-snapshot.ts";
 
-/** What reading an object to its end has shown. Only `verified` is good, and only `damaged` is bad. */
+/** The result of reading an object in full. Only `verified` is good, and only `damaged` is bad. */
 export type Verification =
   | { readonly result: "pending" }
-  | ({ readonly result: "verified"; readonly at: Timestamp } & Pick<ReadSnapshot, "index" | "seal">)
+  | ({ readonly result: "verified"; readonly at: Timestamp } & Pick<VerifiedSnapshot, "index" | "seal">)
   | ({ readonly result: "damaged" } & Damage)
   | { readonly result: "foreign" }
   | { readonly result: "unreadable" | "budget"; readonly why: string };
@@ -13,7 +13,7 @@ export type Verification =
 /** A listing in which no damaged object counts. `verification` is that of `newest`; absent if none is verified here. */
 export type VerifiedListing = BackupListing & { readonly verification?: Exclude<Verification, { result: "damaged" }> };
 
-const DOUBTS: Partial<Record<Verification["result"], Doubt>> = {
+const UNVERIFIED_REASONS: Partial<Record<Verification["result"], UnverifiedReason>> = {
   foreign: "unknown-format",
   unreadable: "unreadable",
   budget: "budget",
@@ -38,7 +38,7 @@ export function applyVerifications(
   const doubt =
     (result === "pending" || contentCheckDoubt === "archived") && newer.length === 0
       ? contentCheckDoubt
-      : DOUBTS[result];
+      : UNVERIFIED_REASONS[result];
   return {
     ...rest,
     ...(brokenSince.length === 0 ? {} : { brokenSince }),
@@ -49,7 +49,7 @@ export function applyVerifications(
 
 /**
  * After a damaged object the next one counts only once it has been read. Otherwise each damaged nightly backup would
- * end the alerts until it is found out.
+ * resolve the alerts until its damage is found.
  */
 function countedOf(all: readonly ObjectVerification[]) {
   const firstRead = all.findIndex(({ verification }) => verification.result !== "pending");

@@ -15,9 +15,9 @@ export type Verifier = {
    * Resolves when there is nothing more to read now; never rejects, but hangs as long as the disk does.
    */
   readonly verify: (listing: BackupListing) => Promise<void>;
-  /** The listing with what is known by now. Reads nothing. */
+  /** Applies the results so far to a listing. Reads nothing. */
   readonly evaluate: (listing: BackupListing) => VerifiedListing;
-  /** What is known of one object by now. */
+  /** The result so far for one object. */
   readonly known: (object: BackupObject) => Verification;
   /** Reads one object now, from the same budget, unless its result is known. Never rejects. */
   readonly read: (object: BackupObject, options: ReadOptions) => Promise<Verification>;
@@ -38,7 +38,7 @@ type VerifierUsage = {
   readonly budgetBytes: number;
   /** Since the start, failed reads included. */
   readonly readBytes: number;
-  /** When an object was last found whole, damaged or foreign. */
+  /** When an object was last found intact, damaged or in an unknown format. */
   readonly evaluatedAt: Timestamp | undefined;
 };
 
@@ -55,7 +55,7 @@ type VerifierOptions = {
 const PENDING: Verification = { result: "pending" };
 
 /** Several times the objects that a listing names, so that none of them is read twice. */
-const REMEMBERED = 64;
+const MAX_CACHED_RESULTS = 64;
 
 export function createVerifier(options: VerifierOptions): Verifier {
   const stopping = new AbortController();
@@ -93,8 +93,8 @@ export function createVerifier(options: VerifierOptions): Verifier {
 }
 
 type Reader = Pick<Verifier, "known" | "read" | "usage"> & {
-  /** With an `excuse`, that is the result, and nothing is read. */
-  readonly attempt: (object: BackupObject, excuse: Verification | undefined) => Promise<Verification>;
+  /** With a `skipReason`, that is the result, and nothing is read. */
+  readonly attempt: (object: BackupObject, skipReason: Verification | undefined) => Promise<Verification>;
 };
 
 /** The results and the budget, which the listings and the snapshot agent share. */
@@ -103,7 +103,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
   const budget = createBudget(budgetBytes, clock);
   const results = new Map<string, Verification>();
   let evaluatedAt: Timestamp | undefined;
-  // A hung system call cannot be interrupted. Until it returns, no other object gets its turn.
+  // A hung system call cannot be interrupted. Until it returns, no other object is read.
   let hung: Verification | undefined;
   const known = (object: BackupObject): Verification => results.get(keyOf(object)) ?? hung ?? PENDING;
   const attempt = async (
@@ -113,9 +113,9 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
   ): Promise<Verification> => {
     const { signal = stop, reserveBytes = 0, onPiece } = readOptions ?? {};
     const before = known(object);
-    const excuse = given ?? budget.refusal(object.sizeBytes, reserveBytes);
-    // If failed reads have used up the budget, their cause is the news.
-    const stands = isFinal(before) || (excuse?.result === "budget" && before.result === "unreadable");
+    const skipReason = given ?? budget.refusal(object.sizeBytes, reserveBytes);
+    // If failed reads have used up the budget, their cause is reported instead.
+    const stands = isFinal(before) || (skipReason?.result === "budget" && before.result === "unreadable");
     const readNow = async (): Promise<Verification> => {
       const spend = (bytes: number): void => {
         budget.spend(bytes);
@@ -127,7 +127,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
       if (isFinal(result)) evaluatedAt = clock.now();
       return result;
     };
-    const found = stands ? before : (excuse ?? (await readNow()));
+    const found = stands ? before : (skipReason ?? (await readNow()));
     if (signal.aborted) return found;
     if (found.result !== before.result) logResult(options, object, found);
     remember(results, keyOf(object), found);
@@ -153,7 +153,7 @@ function isFinal({ result }: Verification): boolean {
 function remember(known: Map<string, Verification>, key: string, verification: Verification): void {
   known.delete(key);
   if (verification.result !== "pending") known.set(key, verification);
-  for (const oldest of [...known.keys()].slice(0, -REMEMBERED)) known.delete(oldest);
+  for (const oldest of [...known.keys()].slice(0, -MAX_CACHED_RESULTS)) known.delete(oldest);
 }
 
 /**

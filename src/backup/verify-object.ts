@@ -4,13 +4,13 @@ import { FailureError, toFailure } from "../lib/failure.ts";
 import type { BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./destination-client.ts";
 import { readBackup } from "./read-backup.ts";
-import { NotWhole } from "./read-snapshot.ts";
+import { InvalidSnapshotError } from "./read-snapshot.ts";
 import type { Verification } from "./verified-listing.ts";
 
 /** A large object may take hours, so only a pause counts as a failure. */
 const STALL_MS = 120_000;
 
-type Reading = {
+type VerifyOptions = {
   readonly storage: Pick<BackupStorage, "read" | "where">;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -20,8 +20,8 @@ type Reading = {
 };
 
 /** Reads one object to its end. Never rejects. */
-export async function verifyObject(object: BackupObject, reading: Reading): Promise<Verification> {
-  const { storage, clock, timers, stop, spend, onStall } = reading;
+export async function verifyObject(object: BackupObject, options: VerifyOptions): Promise<Verification> {
+  const { storage, clock, timers, stop, spend, onStall } = options;
   const cannot = (why: string): string => `cannot read ${object.name} in ${storage.where}: ${why}`;
   const stalled = cannot(`no byte came for ${formatDuration(STALL_MS)}`);
   const stalling = new AbortController();
@@ -37,14 +37,14 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
   // An object that is being replaced, or a download that ends early, says nothing about the backup.
   const asListed = async function* (): AsyncGenerator<Uint8Array> {
     let bytes = 0;
-    for await (const piece of storage.read(object.name, { signal })) {
+    for await (const chunk of storage.read(object.name, { signal })) {
       signal.throwIfAborted();
       cancel();
       cancel = awaitPiece();
-      spend(piece.length);
-      bytes += piece.length;
+      spend(chunk.length);
+      bytes += chunk.length;
       if (bytes > object.sizeBytes) break;
-      yield piece;
+      yield chunk;
     }
     if (bytes === object.sizeBytes) return;
     const message = cannot("it does not have the size that was listed, so it may just be being replaced");
@@ -54,7 +54,7 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
     const { index, seal } = await readBackup(asListed(), { signal });
     return { result: "verified", at: clock.now(), index, ...(seal && { seal }) };
   } catch (error) {
-    if (error instanceof NotWhole) return classifyFinding(error);
+    if (error instanceof InvalidSnapshotError) return classifyFinding(error);
     return { result: "unreadable", why: stalling.signal.aborted ? stalled : toFailure(error).message };
   } finally {
     // Also aborts the download of an object that was found damaged half-way.
@@ -64,6 +64,6 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
   }
 }
 
-function classifyFinding({ finding, message }: NotWhole): Verification {
+function classifyFinding({ finding, message }: InvalidSnapshotError): Verification {
   return finding === "foreign" ? { result: "foreign" } : { result: "damaged", finding, why: message };
 }

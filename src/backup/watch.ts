@@ -36,7 +36,7 @@ export type BackupWatch = {
   /** How often a restore drill should pass. Only one destination of a cluster has it. */
   readonly drillEveryMs?: number | undefined;
   readonly state: () => BackupState;
-  /** Begins the first listing; a second call does nothing. */
+  /** Starts the first listing; a second call does nothing. */
   readonly start: () => void;
   /** For a caller that has changed the destination: lists at once, or right after the current listing. */
   readonly listNow?: () => void;

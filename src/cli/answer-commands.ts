@@ -15,7 +15,7 @@ import {
 } from "./options.ts";
 
 /** The options and arguments of an answer. */
-export type Given = {
+export type AnswerArguments = {
   readonly reason: string;
   readonly phrase: string | undefined;
   readonly gate: string | undefined;
@@ -29,16 +29,16 @@ export type Given = {
 };
 
 /** A subcommand that answers a run. It applies to the run's current step or gate. */
-type Answer = {
+type AnswerCommand = {
   readonly name: string;
   readonly description: string;
   /** Decides its options; `approval` has --phrase, --plan and --break-glass. */
   readonly takes: "reason" | "reason-if-unknown" | "approval" | "text" | "nothing";
-  readonly request: (run: OpenRun | FinishedRun, by: Actor, given: Given) => RunRequest;
+  readonly request: (run: OpenRun | FinishedRun, by: Actor, given: AnswerArguments) => RunRequest;
 };
 
 /** The terminal offers every answer that Slack offers. */
-export const answers: readonly Answer[] = [
+export const answerCommands: readonly AnswerCommand[] = [
   {
     name: "approve",
     description: "approve the call that waits at the run's gate",
@@ -123,10 +123,10 @@ export const answers: readonly Answer[] = [
 ];
 
 /** An approval carries the hash of the plan that was shown, and is valid for that plan only. */
-function approval(run: OpenRun | FinishedRun, by: Actor, given: Given): RunRequest {
+function approval(run: OpenRun | FinishedRun, by: Actor, given: AnswerArguments): RunRequest {
   const { phrase, breakGlass, reason } = given;
   const gateId = gateOf(run, given.gate);
-  const planHash = seenHash(run, gateId, given.plan);
+  const planHash = expandPlanHash(run, gateId, given.plan);
   return {
     type: "approve",
     runId: run.id,
@@ -142,7 +142,7 @@ function approval(run: OpenRun | FinishedRun, by: Actor, given: Given): RunReque
  * Expands the prefix that the user typed to the full hash, which the engine needs. A prefix that does not match is
  * passed on unchanged, and the engine refuses it.
  */
-function seenHash(run: OpenRun | FinishedRun, gateId: string, seen: string | undefined): string | undefined {
+function expandPlanHash(run: OpenRun | FinishedRun, gateId: string, seen: string | undefined): string | undefined {
   const hash = run.gates.find(({ gate }) => gate.id === gateId)?.gate.planHash;
   if (seen === undefined) return hash;
   const isSame = seen.length >= SHORTEST_HASH && hash?.startsWith(seen.toLowerCase()) === true;
@@ -161,7 +161,7 @@ function gateOf(run: OpenRun | FinishedRun, given: string | undefined): string {
 }
 
 export function addAnswerCommands(program: Command, cli: Cli): void {
-  for (const answer of answers) addAnswer(program, cli, answer);
+  for (const answer of answerCommands) addAnswerCommand(program, cli, answer);
   addHandOver(program, cli);
   addAttach(program, cli);
 }
@@ -182,7 +182,7 @@ const EXTRA_ARGUMENTS: Readonly<Record<string, string>> = {
   note: " <text...>",
 };
 
-function addAnswer(program: Command, cli: Cli, answer: Answer): void {
+function addAnswerCommand(program: Command, cli: Cli, answer: AnswerCommand): void {
   const command = program
     .command(`${answer.name} <run>${EXTRA_ARGUMENTS[answer.name] ?? ""}`)
     .description(answer.description)
@@ -193,7 +193,7 @@ function addAnswer(program: Command, cli: Cli, answer: Answer): void {
   addOptions(command, answer);
   command.action(async (runId: string, extra: unknown) => {
     const options = command.opts<AnswerOptions>();
-    const given = givenBy(options, extra);
+    const given = toAnswerArguments(options, extra);
     const { sendRunRequest } = await import("./run/answer-run.ts");
     const make = async (run: LoadedRun["run"], by: Actor): Promise<RunRequest | undefined> =>
       await complete(answer, { run, by, given }, cli);
@@ -211,7 +211,7 @@ const ABOUT_A_STEP: ReadonlySet<string> = new Set([
   "mark-done",
 ]);
 
-function addOptions(command: Command, { name, takes }: Answer): void {
+function addOptions(command: Command, { name, takes }: AnswerCommand): void {
   if (ABOUT_A_STEP.has(name))
     command.option("--prompt <id>", "the id that was printed with the step; refused if the run has moved on since");
   if (takes === "reason") command.requiredOption("--reason <text>", "your reason, for the run's timeline");
@@ -232,7 +232,10 @@ function addOptions(command: Command, { name, takes }: Answer): void {
     .option("--reason <text>", "why you cannot wait for the other approvals");
 }
 
-function givenBy({ reason, phrase, plan, prompt, breakGlass }: AnswerOptions, extra: unknown): Given {
+function toAnswerArguments(
+  { reason, phrase, plan, prompt, breakGlass }: AnswerOptions,
+  extra: unknown,
+): AnswerArguments {
   return {
     reason: reason ?? "",
     phrase,
@@ -244,10 +247,14 @@ function givenBy({ reason, phrase, plan, prompt, breakGlass }: AnswerOptions, ex
   };
 }
 
-type Asked = { readonly run: LoadedRun["run"]; readonly by: Actor; readonly given: Given };
+type AnswerContext = { readonly run: LoadedRun["run"]; readonly by: Actor; readonly given: AnswerArguments };
 
 /** In an interactive terminal, asks for what the command line did not give. Undefined if the user declines. */
-async function complete(answer: Answer, { run, by, given }: Asked, cli: Cli): Promise<RunRequest | undefined> {
+async function complete(
+  answer: AnswerCommand,
+  { run, by, given }: AnswerContext,
+  cli: Cli,
+): Promise<RunRequest | undefined> {
   if (answer.takes === "approval") {
     const { showGate } = await import("./run/answer-run.ts");
     const phrase = await showGate(cli, run, given);

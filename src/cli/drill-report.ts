@@ -1,7 +1,7 @@
 import type { DrillResult } from "../backup/drill/result.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { formatIsoTime } from "../lib/iso-time.ts";
-import type { Formatted } from "../runbook/formatting.ts";
+import type { FormattedText } from "../runbook/formatting.ts";
 import { renderCell, renderMarkdown } from "../runs/export/render-markdown.ts";
 
 /** A restore drill in Markdown, for the team's records or an auditor. */
@@ -24,7 +24,7 @@ export function drillReport(result: DrillResult): string {
   const comparisons = result.comparisons.map(({ subject, verdict, text }) => [subject, verdict, text]);
   const parts = [
     `# Restore drill of ${cluster}: ${passed ? "passed" : "failed"}`,
-    renderMarkdown(literally(summary)),
+    renderMarkdown(escapeMarkup(summary)),
     table(["Fact", "Value"], facts),
     "## Stages",
     table(["Stage", "Result", "Time", "Seen"], stages),
@@ -35,11 +35,15 @@ export function drillReport(result: DrillResult): string {
 }
 
 function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [header, header.map(() => "---"), ...rows.map((row) => row.map((cell) => renderCell(literally(cell))))];
+  const lines = [
+    header,
+    header.map(() => "---"),
+    ...rows.map((row) => row.map((cell) => renderCell(escapeMarkup(cell)))),
+  ];
   return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
 /** Names of files, mounts and policies must not become markup. */
-function literally(text: string): Formatted {
+function escapeMarkup(text: string): FormattedText {
   return [{ kind: "paragraph", lines: [[{ kind: "text", text: text.replaceAll(/\s+/gu, " ") }]] }];
 }

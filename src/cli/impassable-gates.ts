@@ -3,7 +3,7 @@ import type { Config } from "../config/schema.ts";
 import { shortList } from "../lib/short-list.ts";
 import { possibleStarters } from "../people/access/team.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
-import { shortagesIn } from "../runs/engine/shortage.ts";
+import { shortagesIn } from "../runs/engine/approver-shortage.ts";
 
 const SHOWN = 3;
 

@@ -11,7 +11,7 @@ import { withIncluded } from "../runbook/catalog/load.ts";
 
 type InUse = Pick<Settings, "runbooks" | "config">;
 
-/** What sealwatch must be permitted in Kubernetes for one cluster, with the runbooks in use, and no more. */
+/** The Kubernetes permissions that sealwatch needs for one cluster, with the runbooks in use, and no more. */
 export function kubernetesGrants({ runbooks, config }: InUse, name: string): readonly Grant[] {
   const cluster = config.clusters.find((each) => each.name === name);
   if (cluster === undefined) return [];

@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option } from "commander";
 import type { ConfigSettings } from "../app/load-settings.ts";
-import type { ServeFlags } from "../app/watching.ts";
+import type { ServeFlags } from "../app/monitoring.ts";
 import { packageVersion } from "../lib/package/files.ts";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
 import type { SearchFlags } from "./audit-log/parse-search.ts";

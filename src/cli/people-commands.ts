@@ -13,7 +13,7 @@ import {
 import type { LoginOptions } from "./subcommands/login.ts";
 import type { SilenceFlags } from "./subcommands/silence.ts";
 
-/** What a person on call needs besides runs: their sign-in, their assistant, silences and their shell. */
+/** The commands that a person on call needs besides runs: their sign-in, their assistant, silences and their shell. */
 export function addPeopleCommands(program: Command, cli: Cli): void {
   addSignIn(program, cli);
   addSilence(program, cli);

@@ -49,7 +49,7 @@ export function wrapLine(line: string, width: number): readonly string[] {
   if (prose === "") return [line];
   const words = [...prose.matchAll(WORD)].map(([, gap = "", word = ""]) => ({ gap, word }));
   if (at < line.length) words.push({ gap: line.slice(prose.length, at), word: line.slice(at) });
-  const indent = " ".repeat(hangOf(stripVTControlCharacters(line), width));
+  const indent = " ".repeat(hangingIndentOf(stripVTControlCharacters(line), width));
   const lines: string[] = [];
   let current = "";
   for (const { gap, word } of words) {
@@ -63,7 +63,7 @@ export function wrapLine(line: string, width: number): readonly string[] {
 }
 
 /** Further lines begin below the last column or after the bullet, if that leaves them half of the width. */
-function hangOf(line: string, width: number): number {
+function hangingIndentOf(line: string, width: number): number {
   return /^(?:.* {2}(?=\S))?(?:[-→•✔✘!│] )?/u.exec(line.slice(0, width / 2))?.[0].length ?? 0;
 }
 

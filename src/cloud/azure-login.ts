@@ -93,7 +93,7 @@ async function openIdentity(secret: string | undefined, options: EntraLoginOptio
   }
 }
 
-/** Entra ID is reached with the same proxy and authorities as the storage. */
+/** Entra ID is reached with the same proxy and CAs as the storage. */
 async function ownConnections({ proxies }: EntraLoginOptions, limits: CloudLimits): Promise<TokenCredentialOptions> {
   const { createAgents } = await import("../lib/wire/dispatcher.ts");
   const { httpsAgent } = createAgents({ connectMs: limits.connectMs, proxies });

@@ -19,14 +19,14 @@ export class ExplainedError extends Error {
 }
 
 /** A response with an error status. It keeps nothing else of the response, which may repeat the credentials. */
-export class Refusal extends Error {
+export class HttpStatusError extends Error {
   readonly status: number;
   /** The service's error code, such as `BlobNotFound`; empty if it gave none. */
   readonly serviceCode: string;
 
   constructor(status: number, code: unknown) {
     super(`status ${status}`);
-    this.name = "Refusal";
+    this.name = "HttpStatusError";
     this.status = status;
     this.serviceCode = typeof code === "string" && /^[A-Za-z][A-Za-z5]{2,59}$/u.test(code) ? code : "";
   }
@@ -45,8 +45,8 @@ export type Attempt = {
   /** `read vault/a.snap in gs://backups/vault/`. */
   readonly what: string;
   readonly signal: AbortSignal;
-  /** What the service means by a refusal; undefined leaves it to the status. */
-  readonly explain: (refusal: Refusal) => Verdict | undefined;
+  /** Explains the service's error response; undefined leaves it to the status. */
+  readonly explain: (refusal: HttpStatusError) => Verdict | undefined;
 };
 
 export const TRANSIENT: ReadonlySet<FailureReason> = new Set([
@@ -85,13 +85,13 @@ function verdictOn(error: unknown, { signal, explain }: Attempt): Verdict {
       ? ["timeout", "the time for it ran out", NETWORK]
       : ["aborted", "it was ended", "nothing needs to be done"];
   }
-  const refusal = findCause(error, Refusal);
+  const refusal = findCause(error, HttpStatusError);
   if (refusal !== undefined) return explain(refusal) ?? verdictOnStatus(refusal);
   const known = findCause(error, ExplainedError)?.verdict ?? verdictOnConnection(error);
   return known ?? ["invalid-answer", "the answer is not one of this service", WRONG_SERVER];
 }
 
-function verdictOnStatus({ status, serviceCode }: Refusal): Verdict {
+function verdictOnStatus({ status, serviceCode }: HttpStatusError): Verdict {
   const said = `the server said ${status} ${serviceCode}`.trim();
   if (status === 401 || status === 403) return ["denied", said, "check the credentials and their rights"];
   if (status === 429 || status === 503) return ["rate-limited", said, "try again later, or raise `refresh`"];
@@ -125,8 +125,8 @@ export function verdictOnConnection(error: unknown, own: ConnectionHints["advice
 }
 
 /** Whether the same request may succeed a moment later. */
-export function mayPass(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   if (error instanceof FailureError) return error.retryable;
-  const verdict = error instanceof Refusal ? verdictOnStatus(error) : verdictOnConnection(error);
+  const verdict = error instanceof HttpStatusError ? verdictOnStatus(error) : verdictOnConnection(error);
   return verdict !== undefined && TRANSIENT.has(verdict[0]);
 }

@@ -5,7 +5,7 @@ import { createBodyLimit } from "../lib/body-limit.ts";
 import { abortable } from "../lib/deadline.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
-import { ExplainedError, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
+import { ExplainedError, isTransient, HttpStatusError, WRONG_SERVER } from "./cloud-failure.ts";
 
 export type CloudLimits = {
   readonly connectMs: number;
@@ -54,7 +54,7 @@ export type CloudResponse = {
   readonly stream?: Readable;
 };
 
-/** Throws `Refusal` for an error's status. Follows no redirect. */
+/** Throws `HttpStatusError` for an error status. Follows no redirect. */
 export type Send = (request: CloudRequest) => Promise<CloudResponse>;
 
 type TransportOptions = {
@@ -79,7 +79,7 @@ export function createTransport(options: TransportOptions): Send {
         // Undici reacts to an abort only once it is connected.
         return await abortable(exchange(pool, request, options), request.signal);
       } catch (error) {
-        if (attempt >= limits.attempts || !mayPass(error)) throw error;
+        if (attempt >= limits.attempts || !isTransient(error)) throw error;
       }
       await sleep(backoffMs(attempt - 1, limits.pauseMs), undefined, { signal: request.signal });
     }
@@ -116,7 +116,7 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
   const result = { status, headers, text: await readText(response.body, options.limits.bodyBytes) };
   if (status < 300 || (status === RESUME_INCOMPLETE && "content-range" in request.headers)) return result;
   if (status === 401 && request.expectsChallenge === true) return result;
-  throw new Refusal(status, options.errorCodeOf(result));
+  throw new HttpStatusError(status, options.errorCodeOf(result));
 }
 
 function isRangeRequest({ headers }: CloudRequest): boolean {

@@ -35,7 +35,7 @@ export function createGcsLogin(
     try {
       return await awaitLogin(known.client.then(readHeaders), limits, signal);
     } catch (error) {
-      // The next login looks for the default credentials again, which may have been mended.
+      // The next login looks for the default credentials again, which may have been fixed.
       known = undefined;
       throw error;
     }

@@ -10,7 +10,7 @@ export type Mistake = readonly [path: DocumentPath, message: string];
 
 /** Checks the outputs that a call takes from its response. */
 export function* checkOutputs(call: Call): Generator<Mistake> {
-  const given = givenOutput(call);
+  const given = implicitOutput(call);
   for (const [name, output] of Object.entries(call.outputs)) {
     const at = ["outputs", name];
     if (name === given) yield [at, `the call gives "${name}" by itself; remove this output, or give it another name`];
@@ -23,7 +23,7 @@ export function* checkOutputs(call: Call): Generator<Mistake> {
 }
 
 /** The output that a call has without declaring it. */
-function givenOutput({ program, http, deliver }: Call): string {
+function implicitOutput({ program, http, deliver }: Call): string {
   if (program !== undefined) return "exit_code";
   return http === undefined && deliver === undefined ? "found" : "status";
 }

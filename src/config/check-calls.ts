@@ -32,8 +32,8 @@ function* mistakesOf(call: Call): Generator<Mistake> {
   if (second !== undefined) yield [[second], `\`${kind}\` is given already; a call is one request or one program`];
   yield* checkReading(call);
   yield* checkInputs(call);
-  yield* checkParts(call, call, []);
-  if (call.proof !== undefined) yield* checkParts(call, call.proof, ["proof"]);
+  yield* checkCallTargets(call, call, []);
+  if (call.proof !== undefined) yield* checkCallTargets(call, call.proof, ["proof"]);
   yield* checkDelivery(call);
   yield* checkOutputs(call);
   yield* checkProof(call);
@@ -80,13 +80,13 @@ function* checkLimits(spec: Call["inputs"][string], at: DocumentPath): Generator
   if (reading?.ok === false) yield [[...at, "default"], `the default ${reading.why}`];
 }
 
-type Parts = Pick<Call, "request"> & {
+type CallTargets = Pick<Call, "request"> & {
   readonly http?: Target | undefined;
   readonly program?: { readonly argv: readonly string[] } | undefined;
 };
 type Target = Omit<NonNullable<Call["http"]>, "method"> & { readonly method?: string };
 
-function* checkParts(call: Call, { request, http, program }: Parts, at: DocumentPath): Generator<Mistake> {
+function* checkCallTargets(call: Call, { request, http, program }: CallTargets, at: DocumentPath): Generator<Mistake> {
   if (request !== undefined) {
     const isRead = call.danger === "reading" || at.length > 0;
     const [message] = [...pathMistakes(call, request.path, isRead)];
@@ -105,7 +105,7 @@ function* checkParts(call: Call, { request, http, program }: Parts, at: Document
 const MAX_POLICIES = 100;
 
 /** They replace the root key, or carry key shares, root tokens or raw storage. See `Change`. */
-const FORBIDDEN = [
+const FORBIDDEN_PATHS = [
   "sys/rotate/root",
   "sys/rotate/recovery",
   "sys/rekey",
@@ -121,7 +121,7 @@ const FORBIDDEN = [
 ];
 
 /** A GET on these makes a credential. */
-const ISSUES = /^.+\/(?:creds|sts)\/[^/]+$/u;
+const CREDENTIAL_PATHS = /^.+\/(?:creds|sts)\/[^/]+$/u;
 
 function* pathMistakes(call: Call, path: string, isRead: boolean): Generator<string> {
   const { inputs } = call;
@@ -145,12 +145,12 @@ function* pathMistakes(call: Call, path: string, isRead: boolean): Generator<str
 function* reachMistakes(reach: string, isRead: boolean): Generator<string> {
   const segments = reach.toLowerCase().split("/");
   if (segments[0] === "+") yield "its first segment would let a step choose any mount; make that input an enum";
-  const forbidden = FORBIDDEN.find((path) =>
+  const forbidden = FORBIDDEN_PATHS.find((path) =>
     path.split("/").every((segment, index) => segments[index] === segment || segments[index] === "+"),
   );
   if (forbidden !== undefined)
     yield `it can lead to ${forbidden}, and sealwatch never touches the root key, key shares or raw storage; use a \`manual\` step`;
-  if (isRead && ISSUES.test(reach))
+  if (isRead && CREDENTIAL_PATHS.test(reach))
     yield "each read of this path makes a new credential, so it needs a call of its own with another `danger` than reading";
 }
 
@@ -244,7 +244,7 @@ function* checkDelivery(call: Call): Generator<Mistake> {
   if (request === undefined) yield [["deliver"], "only Vault's answer can be delivered; this call has no `request`"];
   if (repeatable)
     yield [["repeatable"], "each attempt makes another secret, so a delivery is never repeated by itself"];
-  if (request !== undefined && ISSUES.test(request.path))
+  if (request !== undefined && CREDENTIAL_PATHS.test(request.path))
     yield [["deliver"], "a leased credential ends with the token that asked for it, which is revoked after the call"];
   yield* checkTarget(call, deliver, ["deliver"]);
   const fields = placeholdersIn(JSON.stringify(deliver.body)).filter((name) => name.startsWith(RESPONSE_PREFIX));

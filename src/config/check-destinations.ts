@@ -15,10 +15,14 @@ export function checkDestinations({
   const entries = clusters.flatMap(({ name: cluster, backups }, index) =>
     backups.map((backup, at): Entry => ({ cluster, backup, path: ["clusters", index, "backups", at] })),
   );
-  return entries.flatMap((entry) => [...checkNeeds(entry), ...checkOverlap(entry, entries), ...checkReadBack(entry)]);
+  return entries.flatMap((entry) => [
+    ...checkDependentSettings(entry),
+    ...checkOverlap(entry, entries),
+    ...checkReadBack(entry),
+  ]);
 }
 
-function checkNeeds({ backup: { prefix, directory, s3 }, path }: Entry): readonly ConfigProblem[] {
+function checkDependentSettings({ backup: { prefix, directory, s3 }, path }: Entry): readonly ConfigProblem[] {
   const need = (key: readonly string[], value: unknown, isMet: boolean, message: string) =>
     value === undefined || isMet ? [] : [configError([...path, ...key], "choice", message)];
   const ofDirectory = need(

@@ -15,7 +15,7 @@ import {
   secretsOfAuth,
   tlsFilesOf,
   tokensOf,
-  type Named,
+  type ConfigReference,
 } from "./named-files.ts";
 import type { ConfigReaders } from "./readers.ts";
 import type { Config } from "./schema.ts";
@@ -67,7 +67,7 @@ export async function checkFiles(
 }
 
 async function checkSecret(
-  { path, value, severity }: Named<SecretSource>,
+  { path, value, severity }: ConfigReference<SecretSource>,
   read: typeof readSecret,
   dependencies: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
@@ -82,7 +82,7 @@ async function checkSecret(
 }
 
 function checkTlsFiles(
-  { path, value = {}, severity }: Named<TlsFiles>,
+  { path, value = {}, severity }: ConfigReference<TlsFiles>,
   { readers }: FileCheckDependencies,
 ): readonly ConfigProblem[] {
   const pems = parsePems(value, readPemTexts(value, readers.readPem));
@@ -96,7 +96,7 @@ function checkTlsFiles(
 }
 
 async function checkFile(
-  { path, value, severity }: Named<string>,
+  { path, value, severity }: ConfigReference<string>,
   { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.exists(value))) return [];
@@ -111,7 +111,7 @@ async function checkDrillFiles(
 ): Promise<readonly ConfigProblem[]> {
   if (drill === undefined) return [];
   const base = ["clusters", cluster, "restoreDrill"];
-  const named = <T>(value: T | undefined, ...at: DocumentPath): Named<T> => ({
+  const named = <T>(value: T | undefined, ...at: DocumentPath): ConfigReference<T> => ({
     path: [...base, ...at],
     value,
     severity: "warning",
@@ -131,7 +131,7 @@ async function checkDrillFiles(
 }
 
 async function checkDirectory(
-  { path, value, severity }: Named<string>,
+  { path, value, severity }: ConfigReference<string>,
   { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.isDirectory(value))) return [];
@@ -139,7 +139,7 @@ async function checkDirectory(
 }
 
 async function checkProgram(
-  { path, value, severity }: Named<string>,
+  { path, value, severity }: ConfigReference<string>,
   { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.isProgram(value))) return [];

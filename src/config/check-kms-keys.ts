@@ -8,7 +8,7 @@ import type { SecretSource } from "./sections/values.ts";
 
 type Mistake = readonly [at: DocumentPath, message: string];
 
-/** Checks that each of `kmsKeys` has one provider, and that this has one whole login. */
+/** Checks that each of `kmsKeys` has one provider, and that this has one complete login. */
 export function checkKmsKeys({ clusters }: Config): readonly ConfigProblem[] {
   return clusters.flatMap(({ kmsKeys = [] }, index) =>
     kmsKeys.flatMap((key, at) =>

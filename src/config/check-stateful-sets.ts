@@ -7,7 +7,7 @@ export type WithKubernetes = Pick<ClusterConfig, "name" | "kubernetes"> &
 
 export function checkStatefulSets(clusters: readonly WithKubernetes[]): readonly ConfigProblem[] {
   return clusters.flatMap((cluster, index): ConfigProblem[] => {
-    const message = whyForeign(cluster, clusters);
+    const message = explainClusterMismatch(cluster, clusters);
     const path = ["clusters", index, "kubernetes", "namespace"];
     return message === undefined ? [] : [{ path, rule: "foreign-stateful-set", severity: "warning", message }];
   });
@@ -17,15 +17,16 @@ export function checkStatefulSets(clusters: readonly WithKubernetes[]): readonly
  * Why `kubernetes` seems to be copied from another cluster's entry. A guard would then query one cluster's raft, and
  * its call would delete the other's volume.
  */
-export function whyForeign(cluster: WithKubernetes, all: readonly WithKubernetes[]): string | undefined {
+export function explainClusterMismatch(cluster: WithKubernetes, all: readonly WithKubernetes[]): string | undefined {
   const { kubernetes } = cluster;
   if (kubernetes === undefined) return undefined;
   const because = (why: string): string =>
     `the StatefulSet ${kubernetes.namespace}/${kubernetes.statefulSet} may be another cluster's, so sealwatch does not change it: ${why}; correct clusters[].kubernetes`;
-  if (isElsewhere(cluster)) return because(`the nodes of ${cluster.name} are in namespace ${namespacesOf(cluster)[0]}`);
+  if (isInOtherNamespace(cluster))
+    return because(`the nodes of ${cluster.name} are in namespace ${namespacesOf(cluster)[0]}`);
   const rival = all.find(
     (other) =>
-      statefulSetKey(other) === statefulSetKey(cluster) && !isElsewhere(other) && !haveSameNodes(cluster, other),
+      statefulSetKey(other) === statefulSetKey(cluster) && !isInOtherNamespace(other) && !haveSameNodes(cluster, other),
   );
   return rival && because(`cluster ${rival.name} names it too`);
 }
@@ -34,7 +35,7 @@ function statefulSetKey({ kubernetes }: WithKubernetes): string {
   return [kubernetes?.kubeconfigFile, kubernetes?.namespace, kubernetes?.statefulSet].join();
 }
 
-function isElsewhere(cluster: WithKubernetes): boolean {
+function isInOtherNamespace(cluster: WithKubernetes): boolean {
   const namespaces = namespacesOf(cluster);
   return namespaces.length > 0 && !namespaces.includes(cluster.kubernetes?.namespace ?? "");
 }

@@ -28,8 +28,8 @@ type Name = (typeof NAMES)[number];
 type Severity = ConfigProblem["severity"];
 type Setting = { readonly variable: string; readonly value: string };
 /** `server` is the address that the variable belongs to: the `ADDR` with the same prefix, or else the other one. */
-type Found = Setting & { readonly server: Setting | undefined };
-type Variables = Readonly<Partial<Record<Name, Found>>>;
+type FoundVariable = Setting & { readonly server: Setting | undefined };
+type Variables = Readonly<Partial<Record<Name, FoundVariable>>>;
 
 type FromEnvironment = Pick<ClusterConfig, "namespace" | "token" | "tls">;
 
@@ -39,7 +39,7 @@ const CLUSTER = "default";
  * Builds a configuration with one cluster, `default`, from the `VAULT_*` and `BAO_*` variables; undefined if they name
  * no server. With no file to fall back on, a variable that cannot be honoured is an error instead of a warning.
  */
-export function configFromEnvironment(env: Environment): Filled | undefined {
+export function configFromEnvironment(env: Environment): CompletedConfig | undefined {
   if (variablesOf(env).ADDR === undefined) return undefined;
   return withEnvironment({ ...Config.parse({ clusters: [{ name: CLUSTER }] }), isImplicit: true }, env, "error");
 }
@@ -48,7 +48,11 @@ export function configFromEnvironment(env: Environment): Filled | undefined {
  * Without a token in the variables, takes the one that `vault login` or `bao login` saved. NEVER for a configuration
  * file: its people could then act with that token.
  */
-export async function withSavedToken(filled: Filled, env: Environment, readers: ConfigReaders): Promise<Filled> {
+export async function withSavedToken(
+  filled: CompletedConfig,
+  env: Environment,
+  readers: ConfigReaders,
+): Promise<CompletedConfig> {
   const { HOME: home = "", BAO_TOKEN_PATH: named = "" } = env;
   if (named === "" && home === "") return filled;
   const file = named === "" ? join(home, ".vault-token") : resolve(named);
@@ -58,7 +62,7 @@ export async function withSavedToken(filled: Filled, env: Environment, readers: 
 }
 
 /** A configuration completed from the environment. `address` is set if the node's address came from there. */
-export type Filled = {
+export type CompletedConfig = {
   readonly config: Config;
   readonly problems: readonly ConfigProblem[];
   readonly address?: string;
@@ -69,7 +73,7 @@ export type Filled = {
  * `auth` is set. With several clusters nothing is filled in, because the variables could mean any of them. Variables
  * that belong to another server are not used, except for its CA: VAULT_TOKEN must ONLY go to VAULT_ADDR.
  */
-export function withEnvironment(config: Config, env: Environment, unmet: Severity = "warning"): Filled {
+export function withEnvironment(config: Config, env: Environment, unmet: Severity = "warning"): CompletedConfig {
   const all = variablesOf(env);
   const [cluster, ...others] = config.clusters;
   if (cluster === undefined || Object.keys(all).length === 0) return { config, problems: [] };
@@ -89,10 +93,12 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
     tls: withExtraCa({ ...withoutUndefined(given.tls), ...withoutUndefined(cluster.tls) }, all),
   };
   const problems = [
-    ...refused(own, filled).map((message) => problem(message, unmet)),
-    ...[...droppedUserinfo(source), ...unread(own, filled), ...ofOtherServers(all, own, filled)].map((message) =>
-      problem(message),
-    ),
+    ...describeUnsupportedVariables(own, filled).map((message) => problem(message, unmet)),
+    ...[
+      ...droppedUserinfo(source),
+      ...describeIgnoredVariables(own, filled),
+      ...describeOtherServersVariables(all, own, filled),
+    ].map((message) => problem(message)),
   ];
   return {
     config: { ...config, clusters: [filled] },
@@ -115,9 +121,9 @@ function variablesOf(env: Environment, nodes?: ClusterConfig["nodes"]): Variable
     const value = env[variable] ?? "";
     return value === "" ? undefined : { variable, value };
   };
-  const isOurs = ({ server }: Found): boolean =>
+  const isOurs = ({ server }: FoundVariable): boolean =>
     server === undefined || (nodes?.some(({ address }) => sameServer(address, server.value)) ?? true);
-  const found = NAMES.flatMap((name): [Name, Found][] => {
+  const found = NAMES.flatMap((name): [Name, FoundVariable][] => {
     const candidates = ["BAO", "VAULT"].flatMap((prefix) => {
       const setting = read(`${prefix}_${name}`);
       const server = read(`${prefix}_ADDR`) ?? read("BAO_ADDR") ?? read("VAULT_ADDR");
@@ -153,7 +159,7 @@ function nodeAt(address: string): ClusterConfig["nodes"][number] {
 
 /** A relative path in a variable is resolved from the current folder, as `vault` and `bao` do. */
 function clusterOf({ TOKEN, CACERT, CLIENT_CERT, CLIENT_KEY, TLS_SERVER_NAME, NAMESPACE }: Variables): FromEnvironment {
-  const pathOf = (found: Found | undefined): string | undefined => found && resolve(found.value);
+  const pathOf = (found: FoundVariable | undefined): string | undefined => found && resolve(found.value);
   return {
     namespace: NAMESPACE?.value,
     // Keep the variable's name, not its value: the token is only read when it is sent.
@@ -168,7 +174,7 @@ function clusterOf({ TOKEN, CACERT, CLIENT_CERT, CLIENT_KEY, TLS_SERVER_NAME, NA
 }
 
 /** Explains which variables sealwatch does not honour, and why. */
-function refused({ SKIP_VERIFY, CAPATH }: Variables, { tls }: ClusterConfig): readonly string[] {
+function describeUnsupportedVariables({ SKIP_VERIFY, CAPATH }: Variables, { tls }: ClusterConfig): readonly string[] {
   return [
     ...(SKIP_VERIFY === undefined || /^(?:0|f|false)$/iu.test(SKIP_VERIFY.value)
       ? []
@@ -182,14 +188,14 @@ function refused({ SKIP_VERIFY, CAPATH }: Variables, { tls }: ClusterConfig): re
   ];
 }
 
-/** Never an error, because the system may trust the same authority anyway. */
-function unread({ CACERT_BYTES }: Variables, { tls }: ClusterConfig): readonly string[] {
+/** Never an error, because the system may trust the same CA anyway. */
+function describeIgnoredVariables({ CACERT_BYTES }: Variables, { tls }: ClusterConfig): readonly string[] {
   if (CACERT_BYTES === undefined || tls.caFile !== undefined) return [];
   return [`${CACERT_BYTES.variable} is not read: write it into a file and name that in VAULT_CACERT or tls.caFile`];
 }
 
 /** Names the variables that would have filled a gap in the cluster, but belong to another server. */
-function ofOtherServers(all: Variables, own: Variables, cluster: ClusterConfig): readonly string[] {
+function describeOtherServersVariables(all: Variables, own: Variables, cluster: ClusterConfig): readonly string[] {
   const { token, auth, namespace, tls } = cluster;
   const keys: readonly (readonly [Name, string, unknown])[] = [
     ["TOKEN", "token", token ?? auth],

@@ -6,8 +6,8 @@ import { checkCalls } from "./check-calls.ts";
 import { Call } from "./sections/calls.ts";
 import { Exec } from "./sections/runbook-services.ts";
 
-type Loading<T> = ({ readonly ok: true } & T) | { readonly ok: false; readonly findings: readonly Finding[] };
-type Named = { readonly isNamed: boolean };
+type LoadResult<T> = ({ readonly ok: true } & T) | { readonly ok: false; readonly findings: readonly Finding[] };
+type LoadOptions = { readonly isNamed: boolean };
 
 const OnlyCalls = z.object({ calls: z.array(Call).default([]) });
 const CallsAndExec = OnlyCalls.extend({ exec: z.array(Exec).default([]) });
@@ -16,20 +16,23 @@ const CallsAndExec = OnlyCalls.extend({ exec: z.array(Exec).default([]) });
  * Reads only `calls` from a configuration, and none of the files that they name. A file that the user did not name is
  * ignored if it cannot be read or has no `calls`, so that its mistakes stop no subcommand that does not need it.
  */
-export async function loadCalls(file: string, named: Named): Promise<Loading<z.infer<typeof OnlyCalls>>> {
+export async function loadCalls(file: string, named: LoadOptions): Promise<LoadResult<z.infer<typeof OnlyCalls>>> {
   return await loadSections(file, OnlyCalls, named);
 }
 
 /** Like `loadCalls`, with the programs under `exec`. */
-export async function loadCallsAndExec(file: string, named: Named): Promise<Loading<z.infer<typeof CallsAndExec>>> {
+export async function loadCallsAndExec(
+  file: string,
+  named: LoadOptions,
+): Promise<LoadResult<z.infer<typeof CallsAndExec>>> {
   return await loadSections(file, CallsAndExec, named);
 }
 
 async function loadSections<T extends z.infer<typeof OnlyCalls>>(
   file: string,
   schema: z.ZodType<T> & { readonly shape: object },
-  { isNamed }: Named,
-): Promise<Loading<T>> {
+  { isNamed }: LoadOptions,
+): Promise<LoadResult<T>> {
   const section = new RegExp(String.raw`\b(?:${Object.keys(schema.shape).join("|")})["']?\s*:`, "u");
   const text = await readText(file).catch((error: unknown) => error);
   if (!isNamed && (typeof text !== "string" || !section.test(text))) return { ok: true, ...schema.parse({}) };

@@ -6,10 +6,10 @@ import { LenientBaseUrl } from "./sections/values.ts";
 
 const OnlyExternalUrl = z.object({ externalUrl: LenientBaseUrl.optional() });
 
-type Loading = { readonly externalUrl?: string | undefined; readonly findings: readonly Finding[] };
+type LoadResult = { readonly externalUrl?: string | undefined; readonly findings: readonly Finding[] };
 
 /** Reads only `externalUrl` from a configuration. A file that the user did not name may be missing. */
-export async function loadExternalUrl(file: string, { isNamed }: { readonly isNamed: boolean }): Promise<Loading> {
+export async function loadExternalUrl(file: string, { isNamed }: { readonly isNamed: boolean }): Promise<LoadResult> {
   const text = await readText(file).catch((error: unknown) => error);
   if (!isNamed && (typeof text !== "string" || !text.includes("externalUrl"))) return { findings: [] };
   if (typeof text !== "string") return { findings: [unreadableFile(file, text)] };

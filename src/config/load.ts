@@ -14,12 +14,12 @@ import { checkFiles } from "./check-files.ts";
 import { checkRestoreDrills } from "./check-restore-drill.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
-import { configFromEnvironment, withEnvironment, withSavedToken, type Filled } from "./environment.ts";
+import { configFromEnvironment, withEnvironment, withSavedToken, type CompletedConfig } from "./environment.ts";
 import { resolveStorePath, resolvePaths } from "./paths.ts";
 import { diskReaders, type ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import { chooseSecretSource } from "./sections/values.ts";
-import { findUsableRest, type UsableRest } from "./usable-rest.ts";
+import { findPartialConfig, type PartialConfig } from "./partial-config.ts";
 import { findDroppedUserinfo, USERINFO_IGNORED } from "./userinfo.ts";
 
 /** Only this folder reads `env`. The readers default to the disk. */
@@ -35,9 +35,9 @@ type ConfigSource = {
  * A configuration with its warnings, or all of its errors. Warnings are about things that may appear later, such as a
  * backup directory that is not mounted yet. `rest` is the part that sealwatch can start with despite the errors.
  */
-export type ConfigLoading =
+export type ConfigLoadResult =
   | { readonly ok: true; readonly config: Config; readonly warnings: readonly Finding[] }
-  | { readonly ok: false; readonly findings: readonly Finding[]; readonly rest?: UsableRest };
+  | { readonly ok: false; readonly findings: readonly Finding[]; readonly rest?: PartialConfig };
 
 const DEFAULTS = { readers: diskReaders, validateFurther: () => Promise.resolve([]) };
 
@@ -46,23 +46,23 @@ const DEFAULTS = { readers: diskReaders, validateFurther: () => Promise.resolve(
  * `VAULT_*` fill the gaps of a single cluster, or define the whole cluster if the default file does not exist. All
  * paths in the result are absolute. Never throws.
  */
-export async function loadConfig(given: ConfigSource): Promise<ConfigLoading> {
+export async function loadConfig(given: ConfigSource): Promise<ConfigLoadResult> {
   const source = { ...DEFAULTS, ...given };
   const text = await source.readers.readText(source.file).catch((error: unknown) => error);
   if (typeof text !== "string") return await loadWithoutFile(source, text);
   const loading = await loadStrictly(source, text);
   if (loading.ok) return loading;
-  const rest = await findUsableRest(
+  const rest = await findPartialConfig(
     source.file,
     text,
-    async (config, isWhole) => await complete(config, source, isWhole),
+    async (config, hasAllClusters) => await complete(config, source, hasAllClusters),
   );
   return rest === undefined ? loading : { ...loading, rest };
 }
 
 type Source = Required<ConfigSource>;
 
-async function loadStrictly(source: Source, text: string): Promise<ConfigLoading> {
+async function loadStrictly(source: Source, text: string): Promise<ConfigLoadResult> {
   const { file } = source;
   const reading = readDocument({ file, text, schema: Config, choose: chooseSecretSource });
   if (!reading.ok) return reading;
@@ -81,7 +81,7 @@ async function loadStrictly(source: Source, text: string): Promise<ConfigLoading
   }));
 }
 
-async function loadWithoutFile(source: Source, why: unknown): Promise<ConfigLoading> {
+async function loadWithoutFile(source: Source, why: unknown): Promise<ConfigLoadResult> {
   const { file } = source;
   const fallback = file === DEFAULT_CONFIG_FILE && errorCode(why) === "ENOENT";
   const loading = fallback ? await loadImplicitConfig(source) : undefined;
@@ -90,7 +90,7 @@ async function loadWithoutFile(source: Source, why: unknown): Promise<ConfigLoad
 }
 
 /** The cluster that the `vault` or `bao` command would connect to; undefined if no variable names a server. */
-export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Promise<ConfigLoading | undefined> {
+export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Promise<ConfigLoadResult | undefined> {
   const source = { ...DEFAULTS, ...given, file: DEFAULT_CONFIG_FILE };
   const found = configFromEnvironment(source.env);
   if (found === undefined) return undefined;
@@ -110,19 +110,21 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
 
 /**
  * Resolves paths, applies the environment and runs the checks. The environment is skipped if a cluster was left out
- * (`isWhole` is false), because the variables may be meant for that cluster.
+ * (`hasAllClusters` is false), because the variables may be meant for that cluster.
  */
-async function complete(written: Config, source: Source, isWhole: boolean): Promise<Filled> {
+async function complete(written: Config, source: Source, hasAllClusters: boolean): Promise<CompletedConfig> {
   const resolved = await resolvePaths(written, source);
-  const filled = isWhole ? withEnvironment(resolved.config, source.env) : { config: resolved.config, problems: [] };
+  const filled = hasAllClusters
+    ? withEnvironment(resolved.config, source.env)
+    : { config: resolved.config, problems: [] };
   return await validate({ ...filled, problems: [...resolved.problems, ...filled.problems] }, source, source.file);
 }
 
 async function validate(
-  filled: Filled,
+  filled: CompletedConfig,
   { env, readers, validateFurther }: Source,
   file: string | undefined,
-): Promise<Filled> {
+): Promise<CompletedConfig> {
   // A cluster with a bad address has no nodes. Reporting that as well would mislead.
   if (filled.problems.some(({ severity }) => severity === "error")) return filled;
   const resolvedStore = await resolveStorePath(filled.config.store, { file, address: filled.address, env, readers });
@@ -153,14 +155,14 @@ function toLoadResult(
   config: Config,
   problems: readonly ConfigProblem[],
   findingOf: (problem: ConfigProblem) => Finding,
-): ConfigLoading {
+): ConfigLoadResult {
   const of = (wanted: ConfigProblem["severity"]) =>
     sortFindings(problems.filter(({ severity }) => severity === wanted).map(findingOf));
   const findings = of("error");
   return findings.length > 0 ? { ok: false, findings } : { ok: true, config, warnings: of("warning") };
 }
 
-export function allFindings(loading: ConfigLoading): readonly Finding[] {
+export function allFindings(loading: ConfigLoadResult): readonly Finding[] {
   if (loading.ok) return loading.warnings;
   const all = [...loading.findings, ...(loading.rest?.warnings ?? [])];
   return [...new Map(all.map((finding) => [formatFinding(finding), finding])).values()];

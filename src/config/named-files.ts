@@ -15,15 +15,15 @@ import type { ClusterConfig } from "./sections/cluster.ts";
 import type { SecretSource } from "./sections/values.ts";
 
 /** A file or secret that the configuration names, and how bad it is if it is missing. */
-export type Named<T> = {
+export type ConfigReference<T> = {
   readonly path: DocumentPath;
   readonly value: T | undefined;
   readonly severity: "error" | "warning";
 };
 
-export function tokensOf({ clusters, access }: Config): readonly Named<SecretSource>[] {
+export function tokensOf({ clusters, access }: Config): readonly ConfigReference<SecretSource>[] {
   return [
-    ...clusters.flatMap(({ token, operatorToken }, index): Named<SecretSource>[] => [
+    ...clusters.flatMap(({ token, operatorToken }, index): ConfigReference<SecretSource>[] => [
       { path: ["clusters", index, "token"], value: token, severity: "warning" },
       { path: ["clusters", index, "operatorToken"], value: operatorToken, severity: "warning" },
     ]),
@@ -32,12 +32,12 @@ export function tokensOf({ clusters, access }: Config): readonly Named<SecretSou
         warning(["clusters", index, "clients", "canaries", at, "token"], token),
       ),
     ),
-    ...takesOf(clusters).map(({ path, take }): Named<SecretSource> => ({
+    ...takesOf(clusters).map(({ path, take }): ConfigReference<SecretSource> => ({
       path: [...path, "token"],
       value: take?.token,
       severity: "warning",
     })),
-    ...access.people.map(({ token }, index): Named<SecretSource> => ({
+    ...access.people.map(({ token }, index): ConfigReference<SecretSource> => ({
       path: ["access", "people", index, "token"],
       value: token,
       severity: "warning",
@@ -45,7 +45,13 @@ export function tokensOf({ clusters, access }: Config): readonly Named<SecretSou
   ];
 }
 
-export function secretsOf({ clusters, store, slack, alertmanager, signIn }: Config): readonly Named<SecretSource>[] {
+export function secretsOf({
+  clusters,
+  store,
+  slack,
+  alertmanager,
+  signIn,
+}: Config): readonly ConfigReference<SecretSource>[] {
   return [
     ...loginsOf(clusters).flatMap(({ path, value }) => secretsOfAuth(value, path)),
     ...awsSecretsOf(clusters),
@@ -60,7 +66,7 @@ export function secretsOf({ clusters, store, slack, alertmanager, signIn }: Conf
   ];
 }
 
-function signInSecretsOf(signIn: Config["signIn"]): readonly Named<SecretSource>[] {
+function signInSecretsOf(signIn: Config["signIn"]): readonly ConfigReference<SecretSource>[] {
   return [
     { path: ["signIn", "sessionKey"], value: signIn?.sessionKey, severity: "error" },
     { path: ["signIn", "oidc", "clientSecret"], value: signIn?.oidc?.clientSecret, severity: "error" },
@@ -75,7 +81,10 @@ function takesOf(clusters: Config["clusters"]) {
 }
 
 /** Only warnings: the kubelet or an agent may write these files later, and they are read at each login. */
-export function secretsOfAuth(auth: ClusterConfig["auth"], path: DocumentPath): readonly Named<SecretSource>[] {
+export function secretsOfAuth(
+  auth: ClusterConfig["auth"],
+  path: DocumentPath,
+): readonly ConfigReference<SecretSource>[] {
   switch (auth?.method) {
     case undefined:
     case "cert":
@@ -92,7 +101,7 @@ export function secretsOfAuth(auth: ClusterConfig["auth"], path: DocumentPath): 
 }
 
 /** Only warnings: a metric reports a bucket or a key that cannot be read yet. */
-function awsSecretsOf(clusters: Config["clusters"]): readonly Named<SecretSource>[] {
+function awsSecretsOf(clusters: Config["clusters"]): readonly ConfigReference<SecretSource>[] {
   const holders = clusters.flatMap(
     ({ backups, kmsKeys = [] }, index): { path: DocumentPath; keys: AwsKeys | undefined }[] => [
       ...backups.map(({ s3 }, at) => ({ path: ["clusters", index, "backups", at, "s3"], keys: s3 })),
@@ -100,7 +109,7 @@ function awsSecretsOf(clusters: Config["clusters"]): readonly Named<SecretSource
     ],
   );
   return holders.flatMap(({ path, keys }) =>
-    (["accessKeyId", "secretAccessKey", "sessionToken"] as const).map((key): Named<SecretSource> => ({
+    (["accessKeyId", "secretAccessKey", "sessionToken"] as const).map((key): ConfigReference<SecretSource> => ({
       path: [...path, key],
       value: keys?.[key],
       severity: "warning",
@@ -124,15 +133,15 @@ export function cloudSecretsOf({ clusters }: Config) {
   );
 }
 
-export function tlsFilesOf({ clusters, store }: Config): readonly Named<TlsFiles>[] {
+export function tlsFilesOf({ clusters, store }: Config): readonly ConfigReference<TlsFiles>[] {
   return [
-    ...clusters.map(({ tls }, index): Named<TlsFiles> => ({
+    ...clusters.map(({ tls }, index): ConfigReference<TlsFiles> => ({
       path: ["clusters", index, "tls"],
       value: tls,
       severity: "error",
     })),
     ...clusters.flatMap(({ backups }, index) =>
-      backups.map(({ s3 }, at): Named<TlsFiles> => ({
+      backups.map(({ s3 }, at): ConfigReference<TlsFiles> => ({
         path: ["clusters", index, "backups", at, "s3"],
         value: s3,
         severity: "warning",
@@ -144,7 +153,7 @@ export function tlsFilesOf({ clusters, store }: Config): readonly Named<TlsFiles
   ];
 }
 
-export function directoriesOf({ clusters, exec, investigations }: Config): readonly Named<string>[] {
+export function directoriesOf({ clusters, exec, investigations }: Config): readonly ConfigReference<string>[] {
   const backups = clusters.flatMap((cluster, index) =>
     cluster.backups.map(({ directory }, at) => ({
       path: ["clusters", index, "backups", at, "directory"],
@@ -160,20 +169,20 @@ export function directoriesOf({ clusters, exec, investigations }: Config): reado
 }
 
 /** Only warnings: a volume may provide the program later, and it is checked again before approval is requested. */
-export function programsOf({ exec }: Config): readonly Named<string>[] {
-  return exec.flatMap(({ argv, verify }, index): Named<string>[] => [
+export function programsOf({ exec }: Config): readonly ConfigReference<string>[] {
+  return exec.flatMap(({ argv, verify }, index): ConfigReference<string>[] => [
     { path: ["exec", index, "argv", 0], value: argv[0], severity: "warning" },
     { path: ["exec", index, "verify", "argv", 0], value: verify?.argv[0], severity: "warning" },
   ]);
 }
 
-function warning<T>(path: DocumentPath, value: T | undefined): Named<T> {
+function warning<T>(path: DocumentPath, value: T | undefined): ConfigReference<T> {
   return { path, value, severity: "warning" };
 }
 
 /** Only warnings: only some runbooks and people need an outside service, and its files are read for each request. */
 export function filesOfServices({ prometheus, alertmanager, access, probes, calls }: Config) {
-  const services: readonly Named<HttpSettings>[] = [
+  const services: readonly ConfigReference<HttpSettings>[] = [
     warning(["prometheus"], prometheus),
     warning(["alertmanager", "api"], alertmanager?.api),
     warning(["access", "oidc"], access.oidc),
@@ -216,7 +225,7 @@ export function filesOfCalls({ calls }: Config) {
 }
 
 /** Only warnings: discovery and listings retry, and the listed nodes are watched meanwhile. */
-export function kubeconfigsOf({ clusters }: Config): readonly Named<string>[] {
+export function kubeconfigsOf({ clusters }: Config): readonly ConfigReference<string>[] {
   const holders = clusters.flatMap(({ discovery, kubernetes, backups, restoreDrill }, index) => [
     { path: ["clusters", index, "restoreDrill", "pod"], of: restoreDrill?.pod },
     { path: ["clusters", index, "kubernetes"], of: kubernetes },

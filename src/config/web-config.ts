@@ -1,6 +1,6 @@
 import path from "node:path";
 import { createSecureContext } from "node:tls";
-import type { Loading } from "../lib/document/last-good.ts";
+import type { ReloadResult } from "../lib/document/last-good.ts";
 import type { DocumentPath, Positions } from "../lib/document/positions.ts";
 import { readDocument, sortFindings, unreadableFile } from "../lib/document/read-document.ts";
 import { parsePems, readPemTexts, type Pems } from "../lib/files/tls-files.ts";
@@ -50,7 +50,10 @@ type Problem = { readonly path: DocumentPath; readonly message: string };
 type Pem = { readonly key: "cert_file" | "key_file" | "client_ca_file"; readonly file: string; readonly text: string };
 
 /** Loads a web configuration and its certificates. Relative paths are resolved from the file's folder. Never throws. */
-export async function loadWebConfig(file: string, readers: ConfigReaders = diskReaders): Promise<Loading<WebConfig>> {
+export async function loadWebConfig(
+  file: string,
+  readers: ConfigReaders = diskReaders,
+): Promise<ReloadResult<WebConfig>> {
   const text = await readers.readText(file).catch((error: unknown) => error);
   if (typeof text !== "string") return { ok: false, findings: [unreadableFile(file, text)] };
   const reading = readDocument({ file, text, schema: WebConfigFile });
@@ -60,7 +63,7 @@ export async function loadWebConfig(file: string, readers: ConfigReaders = diskR
   if (checked !== undefined && checked.problems.length > 0)
     return { ok: false, findings: findingsOf(file, reading.positions, checked.problems) };
   const config = toWebConfig(file, { ...reading.value, tls_server_config: tls }, checked?.pems ?? []);
-  const warnings = findingsOf(file, reading.positions, leftOpen(reading.value, config));
+  const warnings = findingsOf(file, reading.positions, findIneffectiveSettings(reading.value, config));
   return { ok: true, value: { ...config, warnings } };
 }
 
@@ -71,7 +74,7 @@ function enablesTls(tls: TlsServerConfig | undefined): boolean {
   return named !== undefined || tls.client_auth_type !== "NoClientCert";
 }
 
-function leftOpen(written: WebConfigFile, config: Omit<WebConfig, "warnings">): readonly Problem[] {
+function findIneffectiveSettings(written: WebConfigFile, config: Omit<WebConfig, "warnings">): readonly Problem[] {
   const { tls, users, headers, rateLimit } = config;
   const problems: Problem[] = [];
   if (written.tls_server_config !== undefined && tls === undefined) {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { demoRules, readSamples, type DemoRule, type Firing, type PageSample } from "./demo-rules.ts";
+import { demoRules, readSamples, type DemoRule, type FiringLabelSets, type PageSample } from "./demo-rules.ts";
 
 type AlertingOptions = {
   /** sealwatch's address. */
@@ -18,7 +18,7 @@ export type Alerting = AsyncDisposable & {
 };
 
 /** The last notification for each alert in each cluster, and the last scrape. */
-type Known = {
+type AlertingState = {
   readonly groups: Map<string, { readonly startsAt: string; readonly serialized: string }>;
   samples: readonly PageSample[];
 };
@@ -26,7 +26,7 @@ type Known = {
 /** A failed scrape or notification is retried at the next poll. */
 export function startAlerting(options: AlertingOptions): Alerting {
   const stopped = new AbortController();
-  const known: Known = { groups: new Map(), samples: [] };
+  const known: AlertingState = { groups: new Map(), samples: [] };
   const loop = (async () => {
     while (!stopped.signal.aborted) {
       await poll(options, known, stopped.signal).catch(() => undefined);
@@ -44,7 +44,7 @@ export function startAlerting(options: AlertingOptions): Alerting {
 
 async function poll(
   { address, externalUrl = address, token }: AlertingOptions,
-  known: Known,
+  known: AlertingState,
   signal: AbortSignal,
 ): Promise<void> {
   // A frozen node takes a scrape's whole time, and the demo should not.
@@ -61,7 +61,7 @@ async function poll(
       const before = known.groups.get(`${rule.alert} ${cluster}`);
       if (serialized === (before?.serialized ?? "[]")) continue;
       const startsAt = before === undefined || before.serialized === "[]" ? new Date().toISOString() : before.startsAt;
-      const gone = firing.length === 0 ? (JSON.parse(before?.serialized ?? "[]") as Firing) : [];
+      const gone = firing.length === 0 ? (JSON.parse(before?.serialized ?? "[]") as FiringLabelSets) : [];
       await notify({ address, token, signal }, payload({ rule, address: externalUrl, startsAt }, firing, gone));
       known.groups.set(`${rule.alert} ${cluster}`, { startsAt, serialized });
     }
@@ -81,10 +81,10 @@ async function notify(
   if (!response.ok) throw new Error(`the webhook answered ${response.status}`);
 }
 
-type About = { readonly rule: DemoRule; readonly address: string; readonly startsAt: string };
+type AlertContext = { readonly rule: DemoRule; readonly address: string; readonly startsAt: string };
 
 /** Alertmanager's webhook payload, version 4. */
-function payload(about: About, firing: Firing, gone: Firing): unknown {
+function payload(about: AlertContext, firing: FiringLabelSets, gone: FiringLabelSets): unknown {
   const alerts = [
     ...firing.map((labels) => alertOf(about, labels, "firing")),
     ...gone.map((labels) => alertOf(about, labels, "resolved")),
@@ -106,7 +106,7 @@ function payload(about: About, firing: Firing, gone: Firing): unknown {
 }
 
 function alertOf(
-  { rule, address, startsAt }: About,
+  { rule, address, startsAt }: AlertContext,
   labels: Readonly<Record<string, string>>,
   status: "firing" | "resolved",
 ): unknown {

@@ -9,7 +9,7 @@ import { startOpenBao } from "./openbao/start-openbao.ts";
 /** The cluster's name, which approvers type. */
 export const CLUSTER = "prod";
 
-/** Always simulated, for the faults that need a key service or a load. */
+/** Always simulated, for the faults that need a KMS or a load. */
 export const SECOND_CLUSTER = "payments";
 
 /** A simulated or real cluster, with the faults that the demo can inject. */
@@ -136,7 +136,7 @@ export async function startDemoOpenBao(
     },
     newVersion: "new version",
     freeze: (node, isFrozen) => (isFrozen ? cluster.node(node).suspend() : cluster.node(node).resume()),
-    cutOff: (node, isCut) => (isCut ? cluster.node(node).link?.cut() : cluster.node(node).link?.mend()),
+    cutOff: (node, isCut) => (isCut ? cluster.node(node).link?.cut() : cluster.node(node).link?.reconnect()),
     destroy: async (node) => {
       await cluster.node(node).kill();
       await cluster.node(node).removeData();

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { stringify } from "yaml";
 import { policyFor } from "../actions/policy.ts";
 import { actions, checks } from "../actions/registry.ts";
-import { createCleanup, startWholeApp, type WholeApp } from "../app/app.ts";
+import { createCleanup, startReadyApp, type ReadyApp } from "../app/app.ts";
 import { declarations } from "../app/core.ts";
 import { systemClock, systemIds } from "../app/system.ts";
 import { loadConfig } from "../config/load.ts";
@@ -35,7 +35,7 @@ export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: 
 
 /** Everything that the demo runs. It all listens on loopback. */
 export type DemoEnvironment = AsyncDisposable & {
-  readonly app: WholeApp;
+  readonly app: ReadyApp;
   readonly cluster: DemoCluster;
   readonly slack: SlackStandIn;
   readonly configFile: string;
@@ -86,7 +86,7 @@ export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvi
     });
     const loading = await loadConfig({ file: configFile, env: secrets });
     if (!loading.ok) throw new Error(loading.findings.map(formatFinding).join("\n"));
-    const app = await startWholeApp({
+    const app = await startReadyApp({
       settings: { file: configFile, config: loading.config },
       env: secrets,
       logger: options.logger,
@@ -118,7 +118,7 @@ async function startChat(secrets: { readonly SLACK_BOT: string; readonly SLACK_A
   });
 }
 
-/** What `sealwatch policy` prints for the demo's configuration. */
+/** The policy that `sealwatch policy` prints for the demo's configuration. */
 async function fullPolicy(): Promise<readonly PolicyRule[]> {
   const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
   const collectors = createCollectors({ backups: [] });
@@ -126,7 +126,7 @@ async function fullPolicy(): Promise<readonly PolicyRule[]> {
   return mergePolicy([...collectors.flatMap((collector) => collector.policy), ...policyFor(sources)]);
 }
 
-type Written = {
+type DemoConfigInputs = {
   readonly directory: string;
   readonly cluster: DemoCluster;
   readonly second: SimulatedCluster;
@@ -151,7 +151,14 @@ async function clusterEntry(directory: string, name: string, nodes: DemoCluster[
   };
 }
 
-async function writeConfig({ directory, cluster, second, slack, port, externalUrl }: Written): Promise<string> {
+async function writeConfig({
+  directory,
+  cluster,
+  second,
+  slack,
+  port,
+  externalUrl,
+}: DemoConfigInputs): Promise<string> {
   const file = join(directory, "sealwatch.yaml");
   const config = {
     listen: `127.0.0.1:${port}`,

@@ -1,4 +1,4 @@
-export type Firing = readonly Readonly<Record<string, string>>[];
+export type FiringLabelSets = readonly Readonly<Record<string, string>>[];
 
 /** Mirrors a rule in `alerts/`, without its `for` time and with Alertmanager's inhibition built in. */
 export type DemoRule = {
@@ -7,7 +7,7 @@ export type DemoRule = {
   readonly runbook: string;
   readonly summary: (labels: Readonly<Record<string, string>>) => string;
   /** `earlier` is the scrape before, for rates. */
-  readonly firing: (samples: readonly PageSample[], earlier?: readonly PageSample[]) => Firing;
+  readonly firing: (samples: readonly PageSample[], earlier?: readonly PageSample[]) => FiringLabelSets;
 };
 
 /** The alerts that the demo's faults raise. */
@@ -97,11 +97,11 @@ export const demoRules: readonly DemoRule[] = [
   },
 ];
 
-function clusterOf(labels: Firing[number]): Firing[number] {
+function clusterOf(labels: FiringLabelSets[number]): FiringLabelSets[number] {
   return { vault_cluster: labels["vault_cluster"] ?? "" };
 }
 
-function labelsOf(samples: readonly PageSample[], name: string, holds: (value: number) => boolean): Firing {
+function labelsOf(samples: readonly PageSample[], name: string, holds: (value: number) => boolean): FiringLabelSets {
   return samples.filter((sample) => sample.name === name && holds(sample.value)).map(({ labels }) => labels);
 }
 

@@ -6,8 +6,11 @@ import { toFailure } from "../lib/failure.ts";
 import { programFile } from "../lib/package/files.ts";
 import type { Faults } from "./faults.ts";
 
-/** What the page shows and forwards to. It exists only after the server, because sealwatch must know the address. */
-export type Shown = {
+/**
+ * The services that the page shows and proxies. They are set after the server starts, because sealwatch must know its
+ * address.
+ */
+export type PageBackends = {
   readonly faults: Faults;
   readonly state: () => Promise<object>;
   readonly slackAddress: string;
@@ -15,7 +18,10 @@ export type Shown = {
   readonly proxySecret: string;
 };
 
-export type PageServer = AsyncDisposable & { readonly address: string; readonly show: (shown: Shown) => void };
+export type PageServer = AsyncDisposable & {
+  readonly address: string;
+  readonly show: (backends: PageBackends) => void;
+};
 
 /** sealwatch's own pages are below this path. */
 export const WEB_PATH = "/web";
@@ -23,22 +29,22 @@ export const PERSON_HEADER = "X-Demo-Person";
 
 /**
  * The demo's one address: its page at `/demo/`, the stand-in for Slack at `/`, and sealwatch's pages at `/web`. For
- * those it plays the proxy that signs people in, as the person who is chosen on the page.
+ * those it acts as the proxy that signs people in, as the person who is chosen on the page.
  */
 export async function startPageServer(): Promise<PageServer> {
-  let shown: Shown | undefined;
+  let backends: PageBackends | undefined;
   const server = createServer((request, response) => {
     if (!isLocal(request)) send(response, 403, "the demo is for browsers on this machine");
-    else if (shown === undefined) send(response, 503, "the demo is starting");
+    else if (backends === undefined) send(response, 503, "the demo is starting");
     else
-      void handleRequest(shown, request, response).catch((error: unknown) =>
+      void handleRequest(backends, request, response).catch((error: unknown) =>
         send(response, 409, toFailure(error).message),
       );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    show: (given) => void (shown = given),
+    show: (given) => void (backends = given),
     [Symbol.asyncDispose]: async () => {
       const closed = once(server.close(), "close");
       server.closeAllConnections();
@@ -59,7 +65,11 @@ const FILES: ReadonlyMap<string, readonly [file: string, type: string]> = new Ma
   ["/demo/guide.js", ["guide.js", "text/javascript"]],
 ]);
 
-async function handleRequest(shown: Shown, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleRequest(
+  backends: PageBackends,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? "/", "http://demo");
   const [file, type] = FILES.get(pathname) ?? [];
   if (file !== undefined) send(response, 200, await readFile(programFile(`demo/page/${file}`), "utf8"), type);
@@ -67,19 +77,19 @@ async function handleRequest(shown: Shown, request: IncomingMessage, response: S
     send(
       response,
       200,
-      JSON.stringify({ ...(await shown.state()), buttons: shown.faults.buttons() }),
+      JSON.stringify({ ...(await backends.state()), buttons: backends.faults.buttons() }),
       "application/json",
     );
   else if (pathname === "/demo/press" && request.method === "POST") {
-    await shown.faults.press(Number(searchParams.get("id")));
+    await backends.faults.press(Number(searchParams.get("id")));
     send(response, 200, "done");
   } else if (`${pathname}/`.startsWith(`${WEB_PATH}/`)) {
     const person = /\bdemo-person=(?<name>\w+)/u.exec(request.headers.cookie ?? "")?.groups?.["name"] ?? "alice";
-    forward(request, response, shown.sealwatchAddress, {
+    forward(request, response, backends.sealwatchAddress, {
       [PERSON_HEADER.toLowerCase()]: person,
-      "x-sealwatch-proxy-secret": shown.proxySecret,
+      "x-sealwatch-proxy-secret": backends.proxySecret,
     });
-  } else forward(request, response, shown.slackAddress);
+  } else forward(request, response, backends.slackAddress);
 }
 
 function forward(request: IncomingMessage, response: ServerResponse, address: string, headers: object = {}): void {

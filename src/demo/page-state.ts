@@ -1,13 +1,13 @@
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
-import type { WholeApp } from "../app/app.ts";
+import type { ReadyApp } from "../app/app.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { Alerting } from "./alerting.ts";
 
 /** The metrics that the demo's faults move. */
-const SHOWN = /^sealwatch_(?:node_sealed|cluster_active_nodes|raft_margin|leases|kms_healthy|problem)$/u;
+const SHOWN_METRICS = /^sealwatch_(?:node_sealed|cluster_active_nodes|raft_margin|leases|kms_healthy|problem)$/u;
 
 /** The state that the demo's page renders: all of it was read from sealwatch, and none from the faults themselves. */
-export async function readPageState({ core }: WholeApp, alerting: Alerting): Promise<object> {
+export async function readPageState({ core }: ReadyApp, alerting: Alerting): Promise<object> {
   const samples = alerting.samples();
   const nodes = samples.filter(({ name, value }) => name === "sealwatch_node_state" && value === 1);
   const runs = await core.runs.list({ limit: 20 });
@@ -17,7 +17,9 @@ export async function readPageState({ core }: WholeApp, alerting: Alerting): Pro
       name: labels["vault_node"],
       state: labels["state"],
     })),
-    metrics: samples.filter(({ name, value }) => SHOWN.test(name) && (name !== "sealwatch_problem" || value === 1)),
+    metrics: samples.filter(
+      ({ name, value }) => SHOWN_METRICS.test(name) && (name !== "sealwatch_problem" || value === 1),
+    ),
     alerts: await readFiringAlerts(core.store, new Map()),
     runs: runs.map(({ run }) => ({
       runbook: run.runbook.id,

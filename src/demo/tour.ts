@@ -5,8 +5,8 @@ import { PEOPLE, type DemoEnvironment } from "./demo-environment.ts";
 import type { StandInMessage } from "./slack/workspace.ts";
 import { createTourReporter, type Output, type TourReporter } from "./tour-reporter.ts";
 
-/** Plays two incidents: a sealed node, and a lost peer with a gate. Throws at the first step that is not observed. */
-export async function playTour(demo: DemoEnvironment, io: Output): Promise<void> {
+/** Runs two incidents: a sealed node, and a lost peer with a gate. Throws at the first step that is not observed. */
+export async function runTour(demo: DemoEnvironment, io: Output): Promise<void> {
   const reporter = createTourReporter(demo, io);
   const leader = await demo.cluster.leader();
   const [first = "", second = ""] = demo.cluster.nodes.map(({ name }) => name).filter((name) => name !== leader);
@@ -73,7 +73,7 @@ async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: str
   await reporter.see(`repair: ${node} is gone from raft's configuration, read from the cluster itself`, async () =>
     (await cluster.members()).includes(node) ? undefined : true,
   );
-  await keepTheMargin(demo, reporter, runId);
+  await declineReplacement(demo, reporter, runId);
   const ended = await reporter.run(
     "the run is resolved",
     runId,
@@ -84,7 +84,7 @@ async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: str
 }
 
 /** The run offers to wait for a replacement node; the demo has none. */
-async function keepTheMargin(demo: DemoEnvironment, reporter: TourReporter, runId: string): Promise<void> {
+async function declineReplacement(demo: DemoEnvironment, reporter: TourReporter, runId: string): Promise<void> {
   const finish = numbered(ACTIONS.choose, 1);
   const question = await reporter.message("it asks whether a replacement joins now", hasButton(finish, runId));
   await demo.slack.as(PEOPLE.alice).click(question.ts, finish);

@@ -3,7 +3,7 @@ import type { BackupState, BackupWatch } from "../backup/watch.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./describe-backup.ts";
-import { foundIn } from "./facts/backups.ts";
+import { summarizeListing } from "./facts/backups.ts";
 import { whyBroken } from "./problems/broken-backup.ts";
 
 export type BackupFacts = {
@@ -18,7 +18,7 @@ export type BackupFacts = {
   readonly state: "fresh" | "stale" | "missing" | "unknown";
   /** Why the state is `unknown`, or why the newest backup is unverified. */
   readonly why: string | undefined;
-  /** What verification has found in the newest backup: writes at risk, and the seal that a restore needs. */
+  /** The result of verifying the newest backup: writes at risk, and the seal that a restore needs. */
   readonly verified?: string | undefined;
   /** A newer object that does not count. `isUnfinished`: it may still be being written. */
   readonly broken?: { readonly text: string; readonly isUnfinished: boolean } | undefined;
@@ -33,20 +33,20 @@ export type BackupFacts = {
 /** The alert VaultBackupStale fires after two intervals, and the bot must agree with it. */
 const STALE_AFTER_INTERVALS = 2;
 
-type Around = {
+type BackupContext = {
   /** All destinations of the same cluster. */
   readonly siblings: readonly BackupWatch[];
   readonly committedIndex: number | undefined;
   readonly now: Timestamp;
 };
 
-/** What Slack and the web UI show of one destination. Uses the watch's last result and makes no request. */
-export function backupFacts(watch: BackupWatch, around: Around): BackupFacts {
+/** The view of one destination for Slack and the web UI. Uses the watch's last result and makes no request. */
+export function backupFacts(watch: BackupWatch, context: BackupContext): BackupFacts {
   const { cluster, destination, intervalMs, isOpaque } = watch;
-  const seen = watch.state();
-  const { listing, listedAt } = seen;
+  const state = watch.state();
+  const { listing, listedAt } = state;
   const maxAgeMs = STALE_AFTER_INTERVALS * intervalMs;
-  const description = isOpaque === true ? undefined : listing && describeVerification(listing, around.committedIndex);
+  const description = isOpaque === true ? undefined : listing && describeVerification(listing, context.committedIndex);
   const isVerified = listing?.verification?.result === "verified";
   return {
     cluster,
@@ -54,16 +54,16 @@ export function backupFacts(watch: BackupWatch, around: Around): BackupFacts {
     at: listedAt,
     newest: listing && newestIn(listing),
     maxAgeMs,
-    state: backupState(seen, maxAgeMs, around.now),
-    why: whyUnknown(seen) ?? (isVerified ? undefined : description),
+    state: backupState(state, maxAgeMs, context.now),
+    why: whyUnknown(state) ?? (isVerified ? undefined : description),
     verified: isVerified ? description : undefined,
-    broken: listing && brokenIn(listing, watch, around.now),
-    drill: drillOf(watch, around),
-    ...(listing && besides(listing)),
+    broken: listing && brokenIn(listing, watch, context.now),
+    drill: drillOf(watch, context),
+    ...(listing && listingExtras(listing)),
   };
 }
 
-function besides({ ignored, report }: BackupListing): Pick<BackupFacts, "ignored" | "report"> {
+function listingExtras({ ignored, report }: BackupListing): Pick<BackupFacts, "ignored" | "report"> {
   return {
     ...(ignored && { ignored: ignored.summary }),
     ...(report && { report: { trouble: report.trouble?.text } }),
@@ -75,12 +75,12 @@ function brokenIn(
   { destination, intervalMs }: BackupWatch,
   now: Timestamp,
 ): BackupFacts["broken"] {
-  const broken = whyBroken({ destination, intervalMs, found: foundIn(listing) }, now);
+  const broken = whyBroken({ destination, intervalMs, found: summarizeListing(listing) }, now);
   const text = broken ?? describeUnfinished(listing, now);
   return text === undefined ? undefined : { text, isUnfinished: broken === undefined };
 }
 
-function drillOf({ drills, drillEveryMs }: BackupWatch, { siblings, now }: Around): BackupFacts["drill"] {
+function drillOf({ drills, drillEveryMs }: BackupWatch, { siblings, now }: BackupContext): BackupFacts["drill"] {
   const last = drills?.last();
   if (last === undefined) return undefined;
   const text = describeLastDrill(last, now);

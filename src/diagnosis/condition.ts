@@ -1,10 +1,10 @@
 import type { Evaluation } from "./evaluate.ts";
-import { isLed } from "./lead.ts";
+import { hasConfirmedLeader } from "./leader-status.ts";
 
 /** A cluster's overall condition, which every interface shows first. */
 export type Condition = "Healthy" | "Degraded" | "Down" | "Unknown";
 
-type Signs = {
+type HealthIndicators = {
   /** Every node is unsealed, one leads, and no problem is critical. */
   readonly serves: boolean;
   /** An alert fires that no problem stands for. */
@@ -14,11 +14,14 @@ type Signs = {
 };
 
 /** Down needs evidence of an outage, and Healthy needs every check. */
-export function conditionOf({ lead, problems, consequences }: Evaluation, signs: Signs): Condition {
-  if (lead.by === "nobody" || [...problems, ...consequences].some(({ traits }) => traits?.impact === "outage"))
+export function conditionOf(
+  { leaderStatus, problems, consequences }: Evaluation,
+  indicators: HealthIndicators,
+): Condition {
+  if (leaderStatus.by === "nobody" || [...problems, ...consequences].some(({ traits }) => traits?.impact === "outage"))
     return "Down";
-  if (!isLed(lead)) return "Unknown";
-  if (!signs.serves || signs.isAlerting || problems.some(({ traits }) => traits?.impact !== "advisory"))
+  if (!hasConfirmedLeader(leaderStatus)) return "Unknown";
+  if (!indicators.serves || indicators.isAlerting || problems.some(({ traits }) => traits?.impact !== "advisory"))
     return "Degraded";
-  return signs.hasGaps ? "Unknown" : "Healthy";
+  return indicators.hasGaps ? "Unknown" : "Healthy";
 }

@@ -14,7 +14,7 @@ const FLAWS: Readonly<Record<Flaw, string>> = {
   damaged: "is corrupt",
 };
 
-/** Follows the object's name. */
+/** Describes the flaw, as text that follows the object's name. */
 export function describeFlaw({ flaw, damage }: BrokenBackup): string {
   return damage === undefined ? FLAWS[flaw] : `${FLAWS[flaw]} (${damage.why})`;
 }
@@ -28,7 +28,7 @@ export function describeUnfinished(
   return `${newest.name} does not count: it ${describeFlaw(newest)}, or is still being written`;
 }
 
-/** What a full read of the newest backup has shown. Undefined where nothing is verified. */
+/** Describes the result of a full read of the newest backup. Undefined where nothing is verified. */
 export function describeVerification(
   { verification, doubt }: VerifiedListing,
   committedIndex: number | undefined,

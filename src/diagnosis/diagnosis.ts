@@ -12,18 +12,18 @@ import type { Dated, Fact, FactReads, SlowRead, Reading } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
 import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
-import { withLead } from "./heartbeats.ts";
-import { evaluateCluster, type Evaluation, type Memory } from "./evaluate.ts";
-import { leaderOf } from "./lead.ts";
-import { viewCluster, type Observation } from "./observation.ts";
-import type { Problem, Seen } from "./problem.ts";
+import { withLeaderStatus } from "./heartbeats.ts";
+import { evaluateCluster, type Evaluation, type ClusterMemory } from "./evaluate.ts";
+import { leaderOf } from "./leader-status.ts";
+import { buildObservation, type Observation } from "./observation.ts";
+import type { Problem, ClusterState } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import type { Reads } from "./reads.ts";
 
 /** Keeps the state between two polls, by cluster name. It is loaded while the nodes are being probed. */
 export type DiagnosisMemory = {
-  readonly load: (cluster: string) => Memory | undefined | Promise<Memory | undefined>;
-  readonly save: (cluster: string, memory: Memory) => void;
+  readonly load: (cluster: string) => ClusterMemory | undefined | Promise<ClusterMemory | undefined>;
+  readonly save: (cluster: string, memory: ClusterMemory) => void;
 };
 
 /**
@@ -35,7 +35,7 @@ export type Diagnosis = {
   readonly poll: (reads: Reads) => Promise<Evaluation>;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last reported. Makes no request. */
-  readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
+  readonly lastLayout: (cluster: string) => Promise<Pick<ClusterState["last"], "layout" | "members" | "raftHistory">>;
   /** The intentional seals and the upgrade that the last poll found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
   /** Vault or OpenBao, according to the last node that responded. Makes no request. */
@@ -49,7 +49,7 @@ export type LastProgress = (cluster: string) => Promise<Progress["nodes"]>;
 
 const NAMES = Object.keys(FACTS) as readonly FactName[];
 
-/** What the token must permit for every problem to be detectable. */
+/** The policy rules that the token needs to detect every problem. */
 export const DIAGNOSIS_POLICY: readonly PolicyRule[] = [
   ...new Map(NAMES.flatMap((name) => FACTS[name].policy.map((rule) => [rule.path, rule] as const))).values(),
 ];
@@ -77,7 +77,7 @@ const NO_TIME_LEFT: Failure = {
   message: "cannot read it: the check ran out of time; try again in a few seconds",
 };
 
-const TAKES_NO_TOKEN: Failure = {
+const DR_SECONDARY_FAILURE: Failure = {
   reason: "refused",
   retryable: false,
   message: `${DR_SECONDARY.why}; ${DR_SECONDARY.advice}`,
@@ -104,8 +104,8 @@ export function createDiagnosis(
       if (cluster.oneAddress !== undefined)
         cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
-      const view = viewCluster(cluster, probes, at);
-      const observation = await withLead(reads, view);
+      const view = buildObservation(cluster, probes, at);
+      const observation = await withLeaderStatus(reads, view);
       const [facts] = await Promise.all([
         readFacts(
           { ...reads, observation, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
@@ -113,13 +113,13 @@ export function createDiagnosis(
         ),
         rememberIdentity(reads, view),
       ]);
-      const seen: Seen = {
+      const state: ClusterState = {
         ...observation,
         thresholds: reads.thresholds,
         facts,
         last: { ...before?.last, ...valuesToRemember(facts) },
       };
-      const result = evaluateCluster(problems, seen, before);
+      const result = evaluateCluster(problems, state, before);
       // Of two concurrent polls, keep the one that began later. A memory far in the future comes from a wrong clock.
       const ahead = ((await memory.load(cluster.name))?.at ?? at) - at;
       if (ahead <= 0 || ahead > MAX_POLL_MS) memory.save(cluster.name, result.memory);
@@ -130,25 +130,25 @@ export function createDiagnosis(
 
 /** A memory that is not stored. */
 export function createDiagnosisMemory(): DiagnosisMemory {
-  const held = new Map<string, Memory>();
-  return { load: (cluster) => held.get(cluster), save: (cluster, memory) => void held.set(cluster, memory) };
+  const memories = new Map<string, ClusterMemory>();
+  return { load: (cluster) => memories.get(cluster), save: (cluster, memory) => void memories.set(cluster, memory) };
 }
 
 type Denial = { readonly at: Timestamp; readonly unknown: Failure };
-type Remembered = {
-  readonly before: Memory | undefined;
+type FactHistory = {
+  readonly before: ClusterMemory | undefined;
   readonly denials: Map<string, Denial>;
 };
 
-/** A fact that is late is unknown. It must not take the others with it: time runs out exactly when a node hangs. */
-async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen["facts"]> {
+/** A fact that is late is unknown. It must not fail the others: time runs out exactly when a node hangs. */
+async function readFacts(reads: FactReads, history: FactHistory): Promise<ClusterState["facts"]> {
   const readings = new Map<FactName, Reading<unknown>>(NAMES.map((name) => [name, { unknown: NO_TIME_LEFT }]));
-  const reading = NAMES.map(async (name) => readings.set(name, await readFact(name, reads, remembered)));
-  await finishesInTime(Promise.all(reading), { signal: reads.signal });
-  return Object.fromEntries(readings) as Seen["facts"];
+  const pending = NAMES.map(async (name) => readings.set(name, await readFact(name, reads, history)));
+  await finishesInTime(Promise.all(pending), { signal: reads.signal });
+  return Object.fromEntries(readings) as ClusterState["facts"];
 }
 
-async function readFact(name: FactName, reads: FactReads, { before, denials }: Remembered): Promise<Reading<unknown>> {
+async function readFact(name: FactName, reads: FactReads, { before, denials }: FactHistory): Promise<Reading<unknown>> {
   const { at } = reads.observation;
   const key = `${reads.cluster.name}/${name}`;
   const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
@@ -167,8 +167,8 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
   } catch (error) {
     const unknown = toFailure(error);
     if (needsToken(fact) && REFUSALS.has(unknown.reason) && isOnDrSecondary(reads.observation))
-      return { unknown: TAKES_NO_TOKEN };
-    if (unknown.reason !== "denied") return ifTooOld(fact, reads.observation, unknown) ?? { unknown };
+      return { unknown: DR_SECONDARY_FAILURE };
+    if (unknown.reason !== "denied") return explainOldVersion(fact, reads.observation, unknown) ?? { unknown };
     denials.set(key, { at, unknown });
     return denied(unknown);
   }
@@ -195,13 +195,13 @@ function whyNotRead(
   { only, collector }: Fact<unknown>,
   { observation, collectors }: FactReads,
 ): Reading<never> | undefined {
-  if (only !== undefined && isOther(only, observation))
+  if (only !== undefined && isOtherProduct(only, observation))
     return { unknown: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
   if (collector === undefined || collectors?.has(collector) === true) return undefined;
   return { unknown: notRead(`collector ${collector} is off`), reason: "collector-off" };
 }
 
-function ifTooOld(
+function explainOldVersion(
   { since = "" }: Fact<unknown>,
   { nodes }: Observation,
   { reason }: Failure,
@@ -226,7 +226,7 @@ function isOnDrSecondary({ nodes }: Observation): boolean {
 }
 
 /** The products are told apart by the keys in their `sys/health`. */
-function isOther(product: "vault" | "openbao", { nodes }: Observation): boolean {
+function isOtherProduct(product: "vault" | "openbao", { nodes }: Observation): boolean {
   const health = nodes.find(({ status }) => status?.health !== undefined)?.status?.health;
   return health !== undefined && health.hasVaultOnlyKeys !== (product === "vault");
 }
@@ -234,15 +234,15 @@ function isOther(product: "vault" | "openbao", { nodes }: Observation): boolean 
 /** The remembered value, if it is recent and came from the current leader. */
 function recentValue(
   name: FactName,
-  { at, lead }: FactReads["observation"],
-  before: Memory | undefined,
+  { at, leaderStatus }: FactReads["observation"],
+  before: ClusterMemory | undefined,
 ): Dated<unknown> | undefined {
   const last = before?.last[name];
   const isFresh = last !== undefined && Math.abs(at - last.at) <= MAX_VALUE_AGE_MS;
-  return isFresh && before?.leader !== undefined && before.leader === leaderOf(lead) ? last : undefined;
+  return isFresh && before?.leader !== undefined && before.leader === leaderOf(leaderStatus) ? last : undefined;
 }
 
-function valuesToRemember(facts: Seen["facts"]): Seen["last"] {
+function valuesToRemember(facts: ClusterState["facts"]): ClusterState["last"] {
   return Object.fromEntries(
     Object.entries(facts).flatMap(([name, fact]: [string, Reading<unknown>]) => {
       const dated = "unknown" in fact ? fact.first : fact;
@@ -273,30 +273,30 @@ export const SLOW_READ_TIMEOUT_MS = 45_000;
 const SLOW_READ_MAX_AGE_MS = 120_000;
 
 type SlowReadResult = { readonly at: Timestamp; readonly reading: Reading<unknown> };
-type Question = { isUnderWay: boolean; ended: SlowReadResult | undefined };
+type SlowReadState = { isUnderWay: boolean; ended: SlowReadResult | undefined };
 
 /** At most one slow read per name and cluster is in flight. */
 export function createSlowReads(): (cluster: string, clock: Clock) => SlowRead {
-  const questions = new Map<string, Question>();
+  const states = new Map<string, SlowReadState>();
   return (cluster, clock) =>
     <T>(name: string, read: (call: Required<CallOptions>) => Promise<T>) => {
       const key = `${cluster}/${name}`;
-      const question = questions.get(key) ?? { isUnderWay: false, ended: undefined };
-      questions.set(key, question);
-      if (!question.isUnderWay) void runSlowRead(question, read, clock);
-      const { ended } = question;
+      const state = states.get(key) ?? { isUnderWay: false, ended: undefined };
+      states.set(key, state);
+      if (!state.isUnderWay) void runSlowRead(state, read, clock);
+      const { ended } = state;
       return ended === undefined || cacheAge(ended.at, clock.now()) > SLOW_READ_MAX_AGE_MS
         ? undefined
         : (ended.reading as Reading<T>);
     };
 }
 
-async function runSlowRead<T>(question: Question, read: (call: Required<CallOptions>) => Promise<T>, clock: Clock) {
-  question.isUnderWay = true;
+async function runSlowRead<T>(state: SlowReadState, read: (call: Required<CallOptions>) => Promise<T>, clock: Clock) {
+  state.isUnderWay = true;
   const reading = await read({ timeoutMs: SLOW_READ_TIMEOUT_MS, signal: new AbortController().signal }).then(
     (value) => ({ value, at: clock.now() }),
     (error: unknown) => ({ unknown: toFailure(error) }),
   );
-  question.ended = { at: clock.now(), reading };
-  question.isUnderWay = false;
+  state.ended = { at: clock.now(), reading };
+  state.isUnderWay = false;
 }

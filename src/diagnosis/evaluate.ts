@@ -1,24 +1,24 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { Failure } from "../lib/failure.ts";
-import { clientSideOf } from "./clients/expiring.ts";
+import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
-import { leaderOf } from "./lead.ts";
-import { yieldToSeals } from "./on-purpose.ts";
-import { fill, followsFrom, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
-import { followRaftHistory } from "./raft-history.ts";
+import { leaderOf } from "./leader-status.ts";
+import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
+import { fill, followsFrom, type Finding, type Problem, type Remedy, type ClusterState } from "./problem.ts";
+import { updateRaftHistory } from "./raft-history.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
 import { topologyOf } from "./topology.ts";
 
 export type { FoundProblem, Evaluation, UnknownProblem };
 
 /** The state that one poll passes on to the next. Plain JSON. */
-export type Memory = {
+export type ClusterMemory = {
   readonly at: Timestamp;
   /** Undefined if there was no leader, or none was known. */
   readonly leader?: string | undefined;
-  readonly last: Seen["last"];
+  readonly last: ClusterState["last"];
   /** When each problem was first seen, by its name and its node or mount. */
   readonly since: Readonly<Record<string, Timestamp>>;
 };
@@ -29,49 +29,49 @@ const SAME_INCIDENT_MS = 15 * 60_000;
 /** Checks the cluster state for every problem. A problem that is unknown at this poll keeps its start time for the next. */
 export function evaluateCluster(
   problems: readonly Problem[],
-  observed: Seen,
-  before: Memory | undefined,
-): { readonly evaluation: Evaluation; readonly memory: Memory } {
-  const raftHistory = { value: followRaftHistory(observed), at: observed.at };
-  const seen: Seen = { ...observed, last: { ...observed.last, raftHistory } };
-  const topology = topologyOf(seen);
-  const members = seen.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
-  const since = before === undefined || Math.abs(seen.at - before.at) > SAME_INCIDENT_MS ? {} : before.since;
-  const verdicts = problems.map((problem) => ({ problem, ...examine(problem, seen) }));
+  observed: ClusterState,
+  before: ClusterMemory | undefined,
+): { readonly evaluation: Evaluation; readonly memory: ClusterMemory } {
+  const raftHistory = { value: updateRaftHistory(observed), at: observed.at };
+  const state: ClusterState = { ...observed, last: { ...observed.last, raftHistory } };
+  const topology = topologyOf(state);
+  const members = state.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
+  const since = before === undefined || Math.abs(state.at - before.at) > SAME_INCIDENT_MS ? {} : before.since;
+  const verdicts = problems.map((problem) => ({ problem, ...evaluateProblem(problem, state) }));
   const unknown = verdicts.flatMap(({ problem: { name }, unknown: gap }) =>
     gap === undefined ? [] : [{ name, ...gap }],
   );
   const found = verdicts
-    .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { seen, since })))
-    .toSorted(byWeight);
+    .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { state, since })))
+    .toSorted(bySeverityThenAge);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
   const carriedOver = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
     evaluation: withSafeAdvice(problems, {
-      cluster: seen.cluster,
-      at: seen.at,
-      nodes: seen.nodes,
-      lead: seen.lead,
+      cluster: state.cluster,
+      at: state.at,
+      nodes: state.nodes,
+      leaderStatus: state.leaderStatus,
       topology,
       raftHistory: raftHistory.value,
-      members: seen.last.members,
-      ...yieldToSeals(members, {
+      members: state.last.members,
+      ...prioritizeIntentionalSeals(members, {
         problems: found.filter((each) => !isConsequence(each)),
         consequences: found.filter(isConsequence),
       }),
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
       unchecked: unknown.filter(({ reason }) => reason === "collector-off"),
-      clients: clientSideOf(seen),
-      auditing: seen.facts.auditing,
-      namespaces: seen.facts.namespaces,
-      outcomes: seen.facts.outcomes,
-      processes: seen.facts.processes,
-      operations: seen.last.operations?.value,
+      clients: buildClientDependencyStatus(state),
+      auditing: state.facts.auditing,
+      namespaces: state.facts.namespaces,
+      outcomes: state.facts.outcomes,
+      processes: state.facts.processes,
+      operations: state.last.operations?.value,
     }),
     memory: {
-      at: seen.at,
-      leader: leaderOf(seen.lead),
-      last: seen.last,
+      at: state.at,
+      leader: leaderOf(state.leaderStatus),
+      last: state.last,
       since: Object.fromEntries([
         ...carriedOver,
         ...found.map((each) => [keyOf(each.name, each), each.since] as const),
@@ -85,21 +85,21 @@ type Verdict = {
   readonly unknown?: Omit<UnknownProblem, "name"> | undefined;
 };
 
-function examine(problem: Problem, seen: Seen): Verdict {
+function evaluateProblem(problem: Problem, state: ClusterState): Verdict {
   const values: Partial<Record<FactName, unknown>> = {};
   for (const name of problem.needs) {
-    const fact = seen.facts[name];
+    const fact = state.facts[name];
     if ("unknown" in fact) {
       const reason = fact.first === undefined ? fact.reason : "needs-second-poll";
       return { findings: [], unknown: { ...explainUnknown(fact.unknown), ...(reason && { reason }) } };
     }
     values[name] = fact.value;
   }
-  const findings = problem.find({ ...seen, ...(values as Facts) });
+  const findings = problem.find({ ...state, ...(values as Facts) });
   if (findings.length > 0) return { findings };
-  const why = problem.doubt?.(seen);
+  const why = problem.doubt?.(state);
   const doubt = why === undefined ? undefined : explainUnknown(why);
-  return { findings, unknown: explainMissing(seen.last.missingMetrics?.value, problem.metrics) ?? doubt };
+  return { findings, unknown: explainMissing(state.last.missingMetrics?.value, problem.metrics) ?? doubt };
 }
 
 function explainUnknown(cause: Failure | string): Omit<UnknownProblem, "name"> {
@@ -111,14 +111,14 @@ function explainUnknown(cause: Failure | string): Omit<UnknownProblem, "name"> {
 function toFound(
   problem: Problem,
   finding: Finding,
-  { seen, since: known }: { readonly seen: Seen; readonly since: Memory["since"] },
+  { state, since: known }: { readonly state: ClusterState; readonly since: ClusterMemory["since"] },
 ): FoundProblem {
   const { name, severity, traits, alert, forbidsAt, settlesMs } = problem;
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
-  const names = { cluster: seen.cluster, node, mount };
-  const since = Math.min(seen.at, finding.since ?? known[keyOf(name, finding)] ?? seen.at);
+  const names = { cluster: state.cluster, node, mount };
+  const since = Math.min(state.at, finding.since ?? known[keyOf(name, finding)] ?? state.at);
   return {
     name,
     severity,
@@ -128,7 +128,7 @@ function toFound(
     node,
     ...(mount !== undefined && { mount }),
     since,
-    isSettled: seen.at - since >= settlesMs,
+    isSettled: state.at - since >= settlesMs,
     says: fill(says, names),
     helps: fill(helps, names),
     ...(isReworded && { general: { says: fill(problem.says, names), helps: fill(problem.helps, names) } }),
@@ -146,7 +146,7 @@ function keyOf(
 }
 
 /** The worst first, then the oldest. */
-function byWeight(left: FoundProblem, right: FoundProblem): number {
+function bySeverityThenAge(left: FoundProblem, right: FoundProblem): number {
   const rank = ({ severity }: FoundProblem): number => (severity === "critical" ? 0 : 1);
   return rank(left) - rank(right) || left.since - right.since;
 }

@@ -1,11 +1,11 @@
 import type { Timestamp } from "../lib/clock.ts";
-import type { ClientSide } from "./clients/expiring.ts";
+import type { ClientDependencyStatus } from "./clients/expiring.ts";
 import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
-import type { Lead } from "./lead.ts";
+import type { LeaderStatus } from "./leader-status.ts";
 import type { NodeView } from "./observation.ts";
-import type { Problem, Remedy, Seen } from "./problem.ts";
+import type { Problem, Remedy, ClusterState } from "./problem.ts";
 import type { RaftHistory } from "./raft-history.ts";
 import type { Topology } from "./topology.ts";
 
@@ -23,25 +23,25 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
-  /** The nodes that another problem's cure stops in spite of this one's ban on restarts. */
+  /** The nodes that another problem's fix stops in spite of this one's ban on restarts. */
   readonly exempt?: readonly string[];
   /** `helps` lacks a remedy that it usually orders, and says why. */
   readonly isWithheld?: true;
   /** The problem's usual sentences, if this occurrence has its own. */
   readonly general?: Pick<Problem, "says" | "helps">;
-  /** A consequence of a seal on purpose. Its alert still fires. */
+  /** A consequence of an intentional seal. Its alert still fires. */
   readonly isIntended?: true;
 };
 
-/** What is wrong with a cluster, and what could not be determined. */
+/** The result of evaluating a cluster: its problems, and those that could not be determined. */
 export type Evaluation = {
   readonly cluster: string;
   readonly at: Timestamp;
   readonly nodes: readonly NodeView[];
-  readonly lead: Lead;
+  readonly leaderStatus: LeaderStatus;
   readonly topology: Topology;
   /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
-  readonly members: Seen["last"]["members"];
+  readonly members: ClusterState["last"]["members"];
   readonly raftHistory?: RaftHistory;
   /** The worst first. */
   readonly problems: readonly FoundProblem[];
@@ -51,15 +51,15 @@ export type Evaluation = {
   readonly unknown: readonly UnknownProblem[];
   /** Problems that were not checked, because their collector is off. */
   readonly unchecked?: readonly UnknownProblem[];
-  /** What people are doing to the cluster through sealwatch. */
+  /** The operations that people are running on the cluster through sealwatch. */
   readonly operations?: Facts["operations"] | undefined;
   /** Only in polls that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
-  readonly clients?: ClientSide;
-  readonly auditing?: Seen["facts"]["auditing"];
-  readonly namespaces?: Seen["facts"]["namespaces"];
-  readonly outcomes?: Seen["facts"]["outcomes"];
-  readonly processes?: Seen["facts"]["processes"];
+  readonly clients?: ClientDependencyStatus;
+  readonly auditing?: ClusterState["facts"]["auditing"];
+  readonly namespaces?: ClusterState["facts"]["namespaces"];
+  readonly outcomes?: ClusterState["facts"]["outcomes"];
+  readonly processes?: ClusterState["facts"]["processes"];
 };
 
 export type UnknownProblem = {

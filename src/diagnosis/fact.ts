@@ -3,7 +3,7 @@ import type { Failure } from "../lib/failure.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
-import type { Lead } from "./lead.ts";
+import type { LeaderStatus } from "./leader-status.ts";
 import type { Observation } from "./observation.ts";
 import type { Reads } from "./reads.ts";
 
@@ -39,7 +39,7 @@ export type SlowRead = <T>(name: string, read: (call: Required<CallOptions>) => 
 
 /** The input of a fact: the nodes' responses at this poll, and further reads. */
 export type FactReads = Reads & {
-  readonly observation: Observation & { readonly lead: Lead };
+  readonly observation: Observation & { readonly leaderStatus: LeaderStatus };
   readonly slowly: SlowRead;
   /** When each of the last poll's problems began, by `NAME NODE`. For reads that are made only on suspicion. */
   readonly foundBefore?: Readonly<Record<string, Timestamp>> | undefined;
@@ -50,11 +50,11 @@ export type FactReads = Reads & {
  * It is read once per poll. The value is stored as JSON and passed back as `before` at the next poll.
  */
 export type Fact<T> = {
-  /** What the token must permit. */
+  /** The policy rules that the token needs. */
   readonly policy: readonly PolicyRule[];
   /** The metrics of Vault's own that `reads.native` must return, without their prefix. */
   readonly native?: readonly string[];
-  /** It keeps its value while the metrics are those that it has seen: their counters would seem to stand still. */
+  /** The fact keeps its last value if it has seen these cached metrics before: their counters would seem to stand still. */
   readonly comparesCounters?: true;
   /** Set if only one product reports the fact. */
   readonly only?: Exclude<Product, "unknown">;
@@ -87,7 +87,7 @@ export type Surge = {
 };
 
 /** Adds the growth since the last poll. Undefined once the counter has not grown for `gapMs`. */
-export function followSurge(
+export function updateSurge(
   before: Surge | undefined,
   more: number,
   { at, gapMs }: { readonly at: Timestamp; readonly gapMs: number },

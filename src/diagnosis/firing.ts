@@ -1,9 +1,9 @@
 import type { Timestamp } from "../lib/clock.ts";
-import { ALERTS_OF_A_SEAL, ON_PURPOSE } from "./on-purpose.ts";
+import { ALERTS_OF_A_SEAL, SEALED_ON_PURPOSE } from "./intentional-seal.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 
 /** An alert that fires for a cluster, or for sealwatch itself. Its texts are untrusted. */
-export type Firing = {
+export type FiringAlertSummary = {
   readonly name: string;
   readonly severity: string | undefined;
   readonly node: string | undefined;
@@ -15,29 +15,32 @@ export type Firing = {
 };
 
 export type FiringAlerts = {
-  readonly firing: readonly Firing[];
+  readonly firing: readonly FiringAlertSummary[];
   /** Why others may be firing too. */
   readonly unread?: string | undefined;
   /** Neither Alertmanager nor Prometheus is configured. */
   readonly isOff?: true;
 };
 
-type Named = {
+type ProblemRef = {
   readonly name: string;
   readonly alert?: string;
   readonly traits?: ProblemTraits;
   readonly node?: string | undefined;
 };
 
-export function isBehind(alert: string, problem: Named): boolean {
+export function isAlertOfProblem(alert: string, problem: ProblemRef): boolean {
   return problem.alert === alert || problem.traits?.narrowerAlerts?.includes(alert) === true;
 }
 
 /** The alerts that none of these problems stands for, pages first. */
-export function alertsBeyond(firing: readonly Firing[], found: readonly Named[]): readonly Firing[] {
-  const standsFor = ({ name, node }: Firing, problem: Named): boolean =>
+export function alertsWithoutProblem(
+  firing: readonly FiringAlertSummary[],
+  found: readonly ProblemRef[],
+): readonly FiringAlertSummary[] {
+  const standsFor = ({ name, node }: FiringAlertSummary, problem: ProblemRef): boolean =>
     (node === undefined || problem.node === undefined || node === problem.node) &&
-    (isBehind(name, problem) || (problem.name === ON_PURPOSE && ALERTS_OF_A_SEAL.has(name)));
+    (isAlertOfProblem(name, problem) || (problem.name === SEALED_ON_PURPOSE && ALERTS_OF_A_SEAL.has(name)));
   return firing
     .filter((alert) => !found.some((problem) => standsFor(alert, problem)))
     .toSorted((left, right) => Number(right.severity === "critical") - Number(left.severity === "critical"));

@@ -3,7 +3,7 @@ import type { CallOptions } from "../vault/call.ts";
 import { forwardedCall, sysHaStatus } from "../vault/endpoints/health.ts";
 import type { VaultNode } from "../vault/node.ts";
 import { callBudget } from "./call-budget.ts";
-import { findLead, viewOf, type Lead } from "./lead.ts";
+import { findLeaderStatus, viewOf, type LeaderStatus } from "./leader-status.ts";
 import type { Observation, NodeView } from "./observation.ts";
 import type { Reads } from "./reads.ts";
 
@@ -23,28 +23,36 @@ export async function isResponsive(standby: VaultNode, call: CallOptions): Promi
 }
 
 /** Finds who leads. A leader that takes no connection from us counts only if a standby still reaches it. */
-export async function withLead(reads: Reads, observation: Observation): Promise<Observation & { readonly lead: Lead }> {
-  const lead = findLead(observation.nodes, observation.entry);
-  if (lead.by !== "others") return { ...observation, lead };
-  const contact = viewOf(observation.nodes, lead.node)?.contact;
-  if (contact === "silent") return { ...observation, lead: await probeThroughStandbys(reads, observation, lead) };
-  if (contact !== "closed" && contact !== "unreached") return { ...observation, lead };
+export async function withLeaderStatus(
+  reads: Reads,
+  observation: Observation,
+): Promise<Observation & { readonly leaderStatus: LeaderStatus }> {
+  const leaderStatus = findLeaderStatus(observation.nodes, observation.entry);
+  if (leaderStatus.by !== "others") return { ...observation, leaderStatus };
+  const contact = viewOf(observation.nodes, leaderStatus.node)?.contact;
+  if (contact === "silent")
+    return { ...observation, leaderStatus: await probeThroughStandbys(reads, observation, leaderStatus) };
+  if (contact !== "closed" && contact !== "unreached") return { ...observation, leaderStatus };
   const check = async (view: NodeView): Promise<NodeView> => {
-    if (view.contact !== "answers" || view.status.health === undefined || !lead.hearing.includes(view.name))
+    if (view.contact !== "answers" || view.status.health === undefined || !leaderStatus.hearing.includes(view.name))
       return view;
     if (await reachesLeader(reads.cluster.node(view.name), callBudget(reads, 0.1))) return view;
     return { ...view, status: { ...view.status, health: { ...view.status.health, haConnectionHealthy: false } } };
   };
   const nodes = await Promise.all(observation.nodes.map(check));
-  return { ...observation, nodes, lead: findLead(nodes, observation.entry) };
+  return { ...observation, nodes, leaderStatus: findLeaderStatus(nodes, observation.entry) };
 }
 
-type Named = Extract<Lead, { readonly by: "others" }>;
+type LeaderNamedByOthers = Extract<LeaderStatus, { readonly by: "others" }>;
 
 /** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
-async function probeThroughStandbys(reads: Reads, { nodes }: Observation, lead: Named): Promise<Lead> {
+async function probeThroughStandbys(
+  reads: Reads,
+  { nodes }: Observation,
+  lead: LeaderNamedByOthers,
+): Promise<LeaderStatus> {
   const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.membership === "ours");
-  const probe = async (name: string): Promise<Named["throughStandby"]> => {
+  const probe = async (name: string): Promise<LeaderNamedByOthers["throughStandby"]> => {
     const standby = reads.cluster.node(name);
     const result = await probeThrough(reads, standby);
     return result === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : result;
@@ -60,7 +68,7 @@ async function probeThroughStandbys(reads: Reads, { nodes }: Observation, lead: 
 }
 
 /** OpenBao's standbys respond to most reads themselves, but forward these two. */
-async function probeThrough(reads: Reads, standby: VaultNode): Promise<Named["throughStandby"]> {
+async function probeThrough(reads: Reads, standby: VaultNode): Promise<LeaderNamedByOthers["throughStandby"]> {
   if (!(await standby.read(forwardedCall, callBudget(reads, 0.1)).catch(() => false))) return undefined;
   return await standby.read(sysHaStatus, callBudget(reads, 0.15)).then(
     () => "serves" as const,

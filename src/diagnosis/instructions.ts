@@ -2,13 +2,13 @@ import { exhaustive } from "../lib/exhaustive.ts";
 import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
 import { NON_MEMBER } from "../lib/raft.ts";
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
-import { isLed, viewOf } from "./lead.ts";
+import { hasConfirmedLeader, viewOf } from "./leader-status.ts";
 import { isUnsealed } from "./node-state.ts";
 import { objectionsTo, type Objection } from "./objections.ts";
 import { mayBeJoining, objectToOldData } from "./old-data.ts";
-import { ON_PURPOSE } from "./on-purpose.ts";
+import { SEALED_ON_PURPOSE } from "./intentional-seal.ts";
 import type { Remedy } from "./problem.ts";
-import { objectToPeersJson, tally, type Seat } from "./topology.ts";
+import { objectToPeersJson, tally, type TopologyMember } from "./topology.ts";
 
 /** `begun`: people have seen the instruction, and may be carrying it out. */
 type InstructionQuery = Instruction & { readonly begun: boolean };
@@ -22,9 +22,9 @@ export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean
  * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". What the work
  * itself does to its nodes is no reason.
  */
-export function objectToInstruction(whole: Evaluation, query: InstructionQuery): string | undefined {
+export function objectToInstruction(fullEvaluation: Evaluation, query: InstructionQuery): string | undefined {
   if (isAlwaysAllowed(query)) return undefined;
-  const evaluation = without(whole, ({ name }) => query.despite?.includes(name) === true);
+  const evaluation = without(fullEvaluation, ({ name }) => query.despite?.includes(name) === true);
   return objectToNonMembers(evaluation, query) ?? objectToKind(evaluation, query);
 }
 
@@ -63,22 +63,24 @@ function objectToKind(evaluation: Evaluation, query: InstructionQuery): string |
 /** A rebuild initialises an empty node, and then unseals it. */
 function objectToUnseal(evaluation: Evaluation, { nodes, outage }: InstructionQuery): string | undefined {
   const relevant = without(evaluation, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
-  return describeWorst(forbidding(relevant, "unseal", nodes));
+  return describeWorst(objectionsForNodes(relevant, "unseal", nodes));
 }
 
-function forbidding(evaluation: Evaluation, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
+function objectionsForNodes(evaluation: Evaluation, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
   return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(evaluation, remedy, node));
 }
 
 function describeWorst([worst]: readonly Objection[]): string | undefined {
-  return worst && (worst.name === ON_PURPOSE ? worst.says : `${worst.why}. ${worst.says}`);
+  return worst && (worst.name === SEALED_ON_PURPOSE ? worst.says : `${worst.why}. ${worst.says}`);
 }
 
 /** With auto-unseal, a start unseals. */
 function objectToStart(evaluation: Evaluation, { nodes }: InstructionQuery): string | undefined {
   if (evaluation.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
     return undefined;
-  return describeWorst(forbidding(evaluation, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
+  return describeWorst(
+    objectionsForNodes(evaluation, "unseal", nodes).filter(({ name }) => name === SEALED_ON_PURPOSE),
+  );
 }
 
 /** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
@@ -86,30 +88,34 @@ function objectToStop(evaluation: Evaluation, { nodes, outage }: InstructionQuer
   const named = nodes.length === 0 && outage ? evaluation.nodes.map(({ name }) => name) : nodes;
   const running = named.filter((name) => !isDown(evaluation, name));
   if (named.length > 0 && running.length === 0) return undefined;
-  return describeWorst(againstRestart(evaluation, running)) ?? (outage ? undefined : objectToLoss(evaluation, running));
+  return (
+    describeWorst(restartObjections(evaluation, running)) ?? (outage ? undefined : objectToLoss(evaluation, running))
+  );
 }
 
 /** An accepted outage waives none of these. */
-function againstRestart(evaluation: Evaluation, nodes: readonly string[]): readonly Objection[] {
+function restartObjections(evaluation: Evaluation, nodes: readonly string[]): readonly Objection[] {
   const relevant = without(evaluation, ({ traits }) => traits?.protectsQuorum === true);
-  return forbidding(relevant, "restart", nodes);
+  return objectionsForNodes(relevant, "restart", nodes);
 }
 
 /** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
-function isDown({ nodes, lead, topology }: Evaluation, name: string): boolean {
+function isDown({ nodes, leaderStatus, topology }: Evaluation, name: string): boolean {
   const view = viewOf(nodes, name);
   if (view === undefined || topology.entry?.hidesNodes === true) return false;
   if (view.contact === "answers") return !isUnsealed(view.status.state);
   if (view.contact !== "unreached") return view.contact === "closed";
-  return lead.by === "nobody" || topology.seats.some((seat) => seat.name === name && seat.health === "lost");
+  return (
+    leaderStatus.by === "nobody" || topology.members.some((member) => member.name === name && member.health === "lost")
+  );
 }
 
 /** After an election autopilot doubts every node for some seconds, so an unsealed one counts until it is lost. */
-function counts({ state, health }: Seat): boolean {
+function countsForQuorum({ state, health }: TopologyMember): boolean {
   return health === "healthy" || (state === "unsealed" && health === "doubtful");
 }
 
-const STATE_PHRASES: Readonly<Record<Seat["state"], string>> = {
+const STATE_PHRASES: Readonly<Record<TopologyMember["state"], string>> = {
   unsealed: "is unhealthy",
   unreachable: "does not answer",
   sealed: "is sealed",
@@ -123,46 +129,49 @@ const STATE_PHRASES: Readonly<Record<Seat["state"], string>> = {
 /** Why the others could not keep a leader without these nodes. */
 export function objectToLoss(evaluation: Evaluation, names: readonly string[]): string | undefined {
   const { cluster, topology } = evaluation;
-  const { ha, seats } = topology;
-  const left = seats.map((seat): Seat => ({
-    ...seat,
-    health: counts(seat) && !names.includes(seat.name) ? "healthy" : "lost",
+  const { ha, members } = topology;
+  const left = members.map((member): TopologyMember => ({
+    ...member,
+    health: countsForQuorum(member) && !names.includes(member.name) ? "healthy" : "lost",
   }));
-  if (tally({ ha, seats: left }).tolerance >= unplaced(evaluation, names)) return undefined;
+  if (tally({ ha, members: left }).tolerance >= countUnmatched(evaluation, names)) return undefined;
   const harm = ha === "raft" ? `${cluster} would have no quorum` : `no other node of ${cluster} could take over`;
-  const away = seats.filter((seat) => seat.voter && !counts(seat) && !names.includes(seat.name));
-  if (away.length === 0) return `${harm}. That needs a planned outage.`;
-  const states = away.map(({ name, state }) => `${name} ${STATE_PHRASES[state]}`).join(", ");
-  return `${harm}, because ${states}. Bring ${away.map(({ name }) => name).join(", ")} back first.`;
+  const unavailable = members.filter(
+    (member) => member.voter && !countsForQuorum(member) && !names.includes(member.name),
+  );
+  if (unavailable.length === 0) return `${harm}. That needs a planned outage.`;
+  const states = unavailable.map(({ name, state }) => `${name} ${STATE_PHRASES[state]}`).join(", ");
+  return `${harm}, because ${states}. Bring ${unavailable.map(({ name }) => name).join(", ")} back first.`;
 }
 
-/** How many of these nodes have no known seat and may yet be voters. No name at all stands for any one voter. */
-function unplaced({ nodes, topology: { seats } }: Evaluation, names: readonly string[]): number {
+/** How many of these nodes match no known member and may yet be voters. No name at all stands for any one voter. */
+function countUnmatched({ nodes, topology: { members } }: Evaluation, names: readonly string[]): number {
   if (names.length === 0) return 1;
   const isNode = (name: string): boolean => viewOf(nodes, name) !== undefined;
-  const areAllMatched = seats.every(({ name }) => isNode(name));
-  return names.filter((name) => seats.every((seat) => seat.name !== name) && !(areAllMatched && isNode(name))).length;
+  const areAllMatched = members.every(({ name }) => isNode(name));
+  return names.filter((name) => members.every((member) => member.name !== name) && !(areAllMatched && isNode(name)))
+    .length;
 }
 
 /** The data of a stopped node counts too: it may go only while the others serve without it. */
 function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string | undefined {
-  const { cluster, lead, nodes: views } = evaluation;
+  const { cluster, leaderStatus, nodes: views } = evaluation;
   const named = query.nodes.length === 0 ? views.map(({ name }) => name) : query.nodes;
   if (query.outage) {
     const open = views.find((view) => named.includes(view.name) && isUnsealed(view.status?.state));
     if (open !== undefined) return `${open.name} is still running and unsealed.`;
     // The rebuild that follows must be able to start and unseal them.
-    const seals = forbidding(evaluation, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
-    return describeWorst([...seals, ...againstRestart(evaluation, named)]);
+    const seals = objectionsForNodes(evaluation, "unseal", named).filter(({ name }) => name === SEALED_ON_PURPOSE);
+    return describeWorst([...seals, ...restartObjections(evaluation, named)]);
   }
   const nodes = named.filter((name) => viewOf(views, name)?.status?.state !== "uninitialized");
   if (named.length > 0 && nodes.length === 0) return undefined;
-  if (!isLed(lead))
+  if (!hasConfirmedLeader(leaderStatus))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
-  if (nodes.includes(lead.node)) return `${lead.node} is the active node.`;
+  if (nodes.includes(leaderStatus.node)) return `${leaderStatus.node} is the active node.`;
   // While the node stops, starts and joins, it has problems of its own.
-  const problems = forbidding(query.begun ? apartFrom(evaluation, nodes) : evaluation, "remove", nodes);
-  const members = nodes.filter((name) => evaluation.topology.seats.some((seat) => seat.name === name));
+  const problems = objectionsForNodes(query.begun ? withoutProblemsOf(evaluation, nodes) : evaluation, "remove", nodes);
+  const members = nodes.filter((name) => evaluation.topology.members.some((member) => member.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
   const known = nodes.filter((name) => !hasLeft(evaluation, name));
   return (
@@ -178,7 +187,7 @@ function hasLeft({ nodes, members, topology: { entry } }: Evaluation, name: stri
   return members.value.length > 0 && members.value.every(({ id, node }) => node !== undefined && id !== name);
 }
 
-function apartFrom(evaluation: Evaluation, names: readonly string[]): Evaluation {
+function withoutProblemsOf(evaluation: Evaluation, names: readonly string[]): Evaluation {
   return without(evaluation, ({ node }) => names.includes(node ?? ""));
 }
 
@@ -189,16 +198,16 @@ function without(evaluation: Evaluation, isIgnored: (problem: FoundProblem) => b
 
 /** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
 function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: InstructionQuery): string | undefined {
-  const { topology, lead } = evaluation;
-  const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
+  const { topology, leaderStatus } = evaluation;
+  const others = topology.members.filter(({ name, voter }) => voter && !survivors.includes(name));
   const back = others.find(({ state }) => state === "sealed" || state === "unsealed");
   if (back !== undefined) return `${back.name} is running and has its data. Start and unseal the other nodes instead.`;
   const relevant = begun
-    ? without(apartFrom(evaluation, survivors), ({ traits }) => traits?.isQuorumSealed === true)
+    ? without(withoutProblemsOf(evaluation, survivors), ({ traits }) => traits?.isQuorumSealed === true)
     : evaluation;
-  const problems = forbidding(relevant, "peers.json", []);
+  const problems = objectionsForNodes(relevant, "peers.json", []);
   if (begun) return describeWorst(problems);
-  if (isLed(lead)) return `${lead.node} is active, so the quorum is there.`;
+  if (hasConfirmedLeader(leaderStatus)) return `${leaderStatus.node} is active, so the quorum is there.`;
   const needless = objectToPeersJson(topology) ?? (topology.recovery === "none" ? "a quorum is unsealed" : undefined);
   return needless === undefined ? describeWorst(problems) : `${needless}.`;
 }

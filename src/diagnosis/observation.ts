@@ -5,9 +5,9 @@ import type { ListenerCertificate } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { SysHealth, SysLeader } from "../vault/endpoints/health.ts";
 import type { SysSealStatus } from "../vault/endpoints/seal.ts";
-import type { Entry } from "../vault/one-address/one-address.ts";
+import type { EntryAddress } from "../vault/one-address/one-address.ts";
 import type { ReportedState } from "./node-state.ts";
-import type { NodeProbe, Refusal } from "./probe-nodes.ts";
+import type { NodeProbe, FailedRequest } from "./probe-nodes.ts";
 
 /**
  * Which cluster a node belongs to, by the cluster id that it reports. `stranger`: another cluster. `unsaid`: it reports
@@ -15,7 +15,7 @@ import type { NodeProbe, Refusal } from "./probe-nodes.ts";
  */
 type ClusterMembership = "ours" | "stranger" | "disputed" | "unsaid";
 
-/** What a node says about itself. `health`, `seal` and `leader` are undefined if that request failed. */
+/** The status that a node reports for itself. `health`, `seal` and `leader` are undefined if that request failed. */
 export type NodeStatus = {
   readonly state: ReportedState;
   /** Empty when the listener hides it. */
@@ -44,7 +44,7 @@ export type NodeView = {
   readonly certificate: ListenerCertificate | undefined;
   /** Its clock's offset from ours; undefined if it did not report its time. */
   readonly clockSkewSeconds: number | undefined;
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly FailedRequest[];
 } & (
   | { readonly contact: "answers"; readonly status: NodeStatus }
   | {
@@ -58,7 +58,7 @@ export type NodeView = {
     }
 );
 
-/** What the nodes report without a token, at one moment. */
+/** The state that the nodes report without a token, at one moment. */
 export type Observation = {
   readonly cluster: string;
   readonly at: Timestamp;
@@ -67,12 +67,12 @@ export type Observation = {
   readonly expectedNodes: number;
   /** The remembered cluster id, if a majority of all nodes now agree on a different one. */
   readonly formerId: string | undefined;
-  readonly entry?: Entry | undefined;
+  readonly entry?: EntryAddress | undefined;
   /** Set on Kubernetes. Only discovery knows which pods exist. */
   readonly pods?: { readonly existing: readonly string[] | undefined } | undefined;
 };
 
-export function viewCluster(
+export function buildObservation(
   cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes"> & ClusterPlacement,
   probes: readonly NodeProbe[],
   at: Timestamp,
@@ -83,7 +83,7 @@ export function viewCluster(
     at,
     nodes: probes.map((probe) => viewNode(probe, membershipOf(probe))),
     expectedNodes: cluster.expectedNodes,
-    formerId: formerClusterId(cluster.knownIdentity, probes.map(claimOf)),
+    formerId: formerClusterId(cluster.knownIdentity, probes.map(reportedClusterId)),
     ...viewPlacement(cluster),
   };
 }
@@ -107,17 +107,17 @@ export function createMembershipResolver(
   cluster: Pick<VaultCluster, "knownIdentity">,
   probes: readonly NodeProbe[],
 ): (probe: NodeProbe) => ClusterMembership {
-  const claims = probes.map(claimOf);
+  const claims = probes.map(reportedClusterId);
   const ours = ourClusterId(cluster.knownIdentity, claims);
   const disputed = isDisputed(claims, ours);
   return (probe) => {
-    const claim = claimOf(probe);
+    const claim = reportedClusterId(probe);
     return claim === undefined ? "unsaid" : disputed ? "disputed" : isForeignId(claim, ours) ? "stranger" : "ours";
   };
 }
 
 /** The cluster id that a node reports, if any. */
-export function claimOf({ health, seal }: Pick<NodeProbe, "health" | "seal">): string | undefined {
+export function reportedClusterId({ health, seal }: Pick<NodeProbe, "health" | "seal">): string | undefined {
   return [health?.clusterId, seal?.clusterId].find((id) => id !== undefined && id !== "");
 }
 
@@ -125,7 +125,7 @@ export function claimOf({ health, seal }: Pick<NodeProbe, "health" | "seal">): s
 export function viewNode(probe: NodeProbe, membership: ClusterMembership): NodeView {
   const { node, listener, clockSkewSeconds, refusals } = probe;
   const { name, address, raftNodeId, pod } = node;
-  const seen = {
+  const base = {
     name,
     address,
     raftNodeId,
@@ -136,9 +136,9 @@ export function viewNode(probe: NodeProbe, membership: ClusterMembership): NodeV
     refusals,
   };
   const status = statusOf(probe);
-  if (status !== undefined) return { ...seen, contact: "answers", status };
+  if (status !== undefined) return { ...base, contact: "answers", status };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
-  const failed = { ...seen, contact: connectionFailureOf(probe), why };
+  const failed = { ...base, contact: connectionFailureOf(probe), why };
   if (why.reason !== "server-error") return failed;
   if (probe.leader?.raftAppliedIndex !== undefined) return { ...failed, followsRaft: true };
   return refusals.some(({ reason }) => reason === "sealed") ? { ...failed, sealedItself: true } : failed;
@@ -163,13 +163,13 @@ function connectionFailureOf({ listener, refusals }: NodeProbe): ConnectionFailu
   if (refusals.some(({ reason }) => reason !== "timeout" && reason !== "unreachable" && reason !== "aborted"))
     return "refuses-us";
   // A proxy or a port forward accepts connections even for a dead server, and then drops them at once. So a node only
-  // counts as silent if a request timed out.
+  // counts as `silent` if a request timed out.
   const waited = refusals.some(({ reason }) => reason === "timeout" || reason === "aborted");
   return listener?.connectMs !== undefined && waited ? "silent" : "unreached";
 }
 
 /** True if the requests failed in sealwatch's own name server, network or discovery. */
-export function isOwnSide({ refusals }: NodeView): boolean {
+export function isLocalFailure({ refusals }: NodeView): boolean {
   return refusals[0]?.obstacle === "own-side";
 }
 
@@ -178,9 +178,9 @@ export function isOwnSide({ refusals }: NodeView): boolean {
  * that leads to a healthy node would look fine. Never throws.
  */
 export function maskForeignNodes(cluster: VaultCluster, probes: readonly NodeProbe[]): readonly NodeProbe[] {
-  const ours = ourClusterId(cluster.knownIdentity, probes.map(claimOf));
+  const ours = ourClusterId(cluster.knownIdentity, probes.map(reportedClusterId));
   return probes.map((probe) => {
-    const claim = claimOf(probe);
+    const claim = reportedClusterId(probe);
     return isForeignId(claim, ours)
       ? masked(probe, foreignNodeFailure(cluster.name, probe.node, { claim, ours }))
       : probe;

@@ -8,12 +8,12 @@ import { storageDown } from "./problems/storage-down.ts";
 
 export const SECOND_POLL_AFTER_MS = 2000;
 
-type Waiting = { readonly clock: Clock; readonly timers: Timers; readonly signal: AbortSignal };
+type WaitOptions = { readonly clock: Clock; readonly timers: Timers; readonly signal: AbortSignal };
 
 /** For a command that prints one result and exits, so that no later scrape corrects it. Polls at most three times. */
 export async function pollUntilDecided(
   poll: () => Promise<Evaluation>,
-  { clock, timers, signal }: Waiting,
+  { clock, timers, signal }: WaitOptions,
 ): Promise<Evaluation> {
   let evaluation = await poll();
   if (needsSecondPoll(evaluation) && !mayBeOnlySlow(evaluation)) {

@@ -19,7 +19,7 @@ export const NODE_STATES = [
 ] as const satisfies readonly NodeState[];
 
 /** A request to a node that failed, with the reason. */
-export type Refusal = Failure & {
+export type FailedRequest = Failure & {
   readonly path: "sys/health" | "sys/seal-status" | "sys/leader";
   /** The reason that we could not connect, if the node itself may be fine. */
   readonly obstacle: Obstacle | undefined;
@@ -45,7 +45,7 @@ export type NodeProbe = {
   readonly clockSkewSeconds: number | undefined;
   /** Why `sys/health` failed, or `wrong-cluster` if the node belongs to another cluster and its responses are ignored. */
   readonly failure: Failure | undefined;
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly FailedRequest[];
 };
 
 export type ProbeOptions = Deadline & {
@@ -56,7 +56,7 @@ export type ProbeOptions = Deadline & {
 /**
  * After giving up on a frozen node, later reads still have two fifths of the scrape, plus a moment to record what hung.
  */
-const SHARE = 0.55;
+const DEADLINE_SHARE = 0.55;
 
 /** Queries each node for `sys/leader` and `sys/health` once per scrape, however many callers need the response. */
 export type SharedReads = {
@@ -66,12 +66,12 @@ export type SharedReads = {
 
 export function createSharedReads(deadline: Deadline): SharedReads {
   return {
-    leaderOf: onceEach(async (node) => await node.leader(callBudget(deadline, SHARE))),
-    healthOf: onceEach(async (node) => await node.health(callBudget(deadline, SHARE))),
+    leaderOf: oncePerNode(async (node) => await node.leader(callBudget(deadline, DEADLINE_SHARE))),
+    healthOf: oncePerNode(async (node) => await node.health(callBudget(deadline, DEADLINE_SHARE))),
   };
 }
 
-function onceEach<T>(fetchFrom: (node: VaultNode) => Promise<T>): (node: VaultNode) => Promise<T> {
+function oncePerNode<T>(fetchFrom: (node: VaultNode) => Promise<T>): (node: VaultNode) => Promise<T> {
   const reads = new Map<VaultNode, Promise<T>>();
   return async (node) => {
     const read = reads.get(node) ?? fetchFrom(node);
@@ -85,13 +85,13 @@ function onceEach<T>(fetchFrom: (node: VaultNode) => Promise<T>): (node: VaultNo
  * token, and never throws.
  */
 export async function probeNodes(options: ProbeOptions): Promise<readonly NodeProbe[]> {
-  const probeOptions = { ...options, call: callBudget(options, SHARE) };
+  const probeOptions = { ...options, call: callBudget(options, DEADLINE_SHARE) };
   return Promise.all(options.cluster.nodes.map((node) => probeNode(node, probeOptions)));
 }
 
 /** Queries the client address like a node, and the configured address if the nodes behind it have taken its place. */
 export async function probeBalancers(options: ProbeOptions): Promise<readonly NodeProbe[]> {
-  const probeOptions = { ...options, call: callBudget(options, SHARE) };
+  const probeOptions = { ...options, call: callBudget(options, DEADLINE_SHARE) };
   return await Promise.all(balancersOf(options.cluster).map(async (node) => await probeNode(node, probeOptions)));
 }
 
@@ -102,13 +102,13 @@ export function balancersOf(cluster: VaultCluster): readonly VaultNode[] {
   return named === undefined || found.some(({ address }) => address === named.address) ? found : [...found, named];
 }
 
-export type Question = Refusal["path"] | "listener";
+export type ProbeKind = FailedRequest["path"] | "listener";
 
 /** Without `only`, all probes are made. */
 type NodeProbeOptions = {
   readonly clock: Clock;
   readonly call: CallOptions;
-  readonly only?: readonly Question[];
+  readonly only?: readonly ProbeKind[];
 } & Partial<SharedReads>;
 
 /** Sends the requests in parallel. Never throws. */
@@ -117,8 +117,8 @@ export async function probeNode(
   { clock, call, only, healthOf, leaderOf }: NodeProbeOptions,
 ): Promise<NodeProbe> {
   const requestedAt = clock.now();
-  const readIfWanted = async <T>(question: Question, read: () => Promise<T>): Promise<T | undefined> =>
-    only === undefined || only.includes(question) ? await read() : undefined;
+  const readIfWanted = async <T>(kind: ProbeKind, read: () => Promise<T>): Promise<T | undefined> =>
+    only === undefined || only.includes(kind) ? await read() : undefined;
   let leaderMs: number | undefined;
   const [healthResult, sealResult, leaderResult, listenerResult] = await Promise.allSettled([
     readIfWanted("sys/health", async () => ({
@@ -144,14 +144,14 @@ export async function probeNode(
     clockSkewSeconds: timed && clockSkew(timed.response.serverTimeSeconds, requestedAt, timed.receivedAt),
     failure: healthResult.status === "rejected" ? toFailure(healthResult.reason) : undefined,
     refusals: [
-      ...refusalOf("sys/health", healthResult),
-      ...refusalOf("sys/seal-status", sealResult),
-      ...refusalOf("sys/leader", leaderResult),
+      ...failedRequestOf("sys/health", healthResult),
+      ...failedRequestOf("sys/seal-status", sealResult),
+      ...failedRequestOf("sys/leader", leaderResult),
     ],
   };
 }
 
-function refusalOf(path: Refusal["path"], result: PromiseSettledResult<unknown>): readonly Refusal[] {
+function failedRequestOf(path: FailedRequest["path"], result: PromiseSettledResult<unknown>): readonly FailedRequest[] {
   if (result.status === "fulfilled") return [];
   const { obstacle, internalError } = result.reason instanceof FailureError ? result.reason : {};
   return [{ path, ...toFailure(result.reason), obstacle, internalError }];
@@ -163,10 +163,10 @@ function valueOf<T>(result: PromiseSettledResult<T>): T | undefined {
 
 /** Derives the state from whichever responses arrived. */
 function nodeState({ health, seal, leader }: Pick<NodeProbe, "health" | "seal" | "leader">): NodeProbe["state"] {
-  const says = seal ?? health;
-  if (says === undefined) return "unreachable";
-  if (!says.initialized) return "uninitialized";
-  if (says.sealed) return "sealed";
+  const reported = seal ?? health;
+  if (reported === undefined) return "unreachable";
+  if (!reported.initialized) return "uninitialized";
+  if (reported.sealed) return "sealed";
   // A node that was just sealed still calls itself a standby in sys/health, so trust that only if it is unsealed.
   if (health !== undefined && !health.sealed) return health.standby ? "standby" : "active";
   if (leader !== undefined) return leader.isSelf ? "active" : "standby";

@@ -5,7 +5,7 @@ import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
-import type { Lead } from "./lead.ts";
+import type { LeaderStatus } from "./leader-status.ts";
 import type { Observation } from "./observation.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "./raft-history.ts";
@@ -24,7 +24,7 @@ export const REMEDY_LABELS: Readonly<Record<Remedy, string>> = {
 };
 
 /** Advice that has a person do something to nodes. The diagnosis withholds it while that would do harm. */
-export type Order = {
+export type RemedyAdvice = {
   /** Of several things, the most dangerous. Starting a node with its data counts as `unseal`, and an empty one as `join`. */
   readonly orders: "wipe" | "restart" | "stop" | "unseal" | "join" | "remove" | "step-down" | "sighup";
   /** Default: the problem's node. `closed-nodes` are those that are not unsealed; `chosen-nodes` a person must pick. */
@@ -37,15 +37,15 @@ export type Order = {
  * The input for finding problems. `facts` has each fact's current value or why it is missing; `last` has its last known
  * value.
  */
-export type Seen = Observation & {
-  readonly lead: Lead;
+export type ClusterState = Observation & {
+  readonly leaderStatus: LeaderStatus;
   /** Those that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
   readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
 };
 
-export function thresholdsOf({ thresholds }: Pick<Seen, "thresholds">): AlertThresholds {
+export function thresholdsOf({ thresholds }: Pick<ClusterState, "thresholds">): AlertThresholds {
   return { ...ALERT_THRESHOLDS, ...thresholds };
 }
 
@@ -80,7 +80,7 @@ export type Problem = {
   /** What to do, in one to three sentences. */
   readonly helps: string;
   /** The parts of `helps` that order a remedy. */
-  readonly orders: readonly Order[];
+  readonly orders: readonly RemedyAdvice[];
   /** The remedies that would do harm while the problem lasts, each with the reason. */
   readonly forbids?: { readonly [R in Remedy]?: string };
   /** Where they are forbidden: on the affected node (default), on all others, or on every node. */
@@ -97,22 +97,22 @@ export type Problem = {
    */
   readonly hasOwnRule?: true;
   /** Why the problem cannot be ruled out at this poll even if nothing is found; undefined if it can. */
-  readonly doubt?: (seen: Seen) => Failure | string | undefined;
+  readonly doubt?: (state: ClusterState) => Failure | string | undefined;
   /** If a telemetry filter hides one of these, finding nothing proves nothing. */
   readonly metrics?: readonly ExpectedMetric[];
   /** How long a healthy cluster can look like this, for example during an election. */
   readonly settlesMs: number;
   /** If one of these facts cannot be read, the problem is unknown and `find` is not called. */
   readonly needs: readonly FactName[];
-  readonly find: (seen: Seen & Facts) => readonly Finding[];
+  readonly find: (state: ClusterState & Facts) => readonly Finding[];
 };
 
 /** Types `find` so that it can only use the facts in `needs`. */
 export function defineProblem<const N extends FactName = never>(
   problem: Omit<Problem, "helps" | "orders" | "needs" | "find"> & {
-    readonly helps: string | readonly (string | Order)[];
+    readonly helps: string | readonly (string | RemedyAdvice)[];
     readonly needs?: readonly N[];
-    readonly find: (seen: Seen & Pick<Facts, N>) => readonly Finding[];
+    readonly find: (state: ClusterState & Pick<Facts, N>) => readonly Finding[];
   },
 ): Problem {
   const parts = [problem.helps].flat();

@@ -1,9 +1,9 @@
 import type { FoundProblem } from "./evaluation.ts";
 import type { Remedy } from "./problem.ts";
 
-type Forbidding = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
+type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
 
-const ACTS: Readonly<Record<Remedy, (target: string) => string>> = {
+const REMEDY_PHRASES: Readonly<Record<Remedy, (target: string) => string>> = {
   "step-down": () => "force a step-down",
   restart: (target) => `restart ${target}`,
   remove: (target) => `remove ${target} from raft`,
@@ -14,12 +14,12 @@ const ACTS: Readonly<Record<Remedy, (target: string) => string>> = {
 };
 
 /** "restart vault-0" */
-export function actOf(remedy: Remedy, target: string): string {
-  return ACTS[remedy](target);
+export function describeRemedy(remedy: Remedy, target: string): string {
+  return REMEDY_PHRASES[remedy](target);
 }
 
-/** A problem's prohibitions. `except` is empty, or names the nodes whose own cure is a restart. */
-export function bansOf(problem: Forbidding): readonly { remedy: Remedy; why: string; except: string }[] {
+/** A problem's prohibitions. `except` is empty, or names the nodes whose own fix is a restart. */
+export function bansOf(problem: ProblemProhibitions): readonly { remedy: Remedy; why: string; except: string }[] {
   const { forbids, exempt = [], node } = problem;
   return forbids.flatMap((ban) => {
     if (ban.remedy !== "restart" || exempt.length === 0) return [{ ...ban, except: "" }];
@@ -35,28 +35,28 @@ export type Prohibition = {
 };
 
 /** "Do not restart another node: …" */
-export function prohibitions(problems: readonly Forbidding[]): readonly string[] {
+export function prohibitions(problems: readonly ProblemProhibitions[]): readonly string[] {
   return listProhibitions(problems).map(({ acts, why }) => `Do not ${acts}: ${why}.`);
 }
 
 /** Each act is named once, and acts with the same reason share a prohibition. */
-export function listProhibitions(problems: readonly Forbidding[]): readonly Prohibition[] {
+export function listProhibitions(problems: readonly ProblemProhibitions[]): readonly Prohibition[] {
   const all = problems.flatMap((problem) =>
     bansOf(problem).map(({ remedy, why, except }) => {
       const target = targetOf(problem) + except;
-      return { act: actOf(remedy, target), remedy, target, why };
+      return { act: describeRemedy(remedy, target), remedy, target, why };
     }),
   );
   const distinct = all.filter((each) => each === all.find(({ act }) => act === each.act));
   return [...Map.groupBy(distinct, ({ why }) => why)].map(([why, bans]) => {
     const acts = [...Map.groupBy(bans, ({ remedy }) => remedy)].map(([remedy, same]) =>
-      actOf(remedy, same.map(({ target }) => target).join(" or ")),
+      describeRemedy(remedy, same.map(({ target }) => target).join(" or ")),
     );
     return { remedies: [...new Set(bans.map(({ remedy }) => remedy))], acts: acts.join(" or "), why };
   });
 }
 
-function targetOf({ node, forbidsAt }: Forbidding): string {
+function targetOf({ node, forbidsAt }: ProblemProhibitions): string {
   if (forbidsAt === "others") return "another node";
   return node === undefined || forbidsAt === "every-node" ? "any node" : node;
 }

@@ -2,15 +2,15 @@ import { z } from "zod";
 import type { Dated } from "./fact.ts";
 import type { Member } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
-import { viewOf } from "./lead.ts";
+import { viewOf } from "./leader-status.ts";
 import type { NodeView } from "./observation.ts";
 import {
   findRollback,
-  followRollback,
+  updateRollback,
   LeaderPosition,
   Rollback,
   soleLeader,
-  type Observation,
+  type RollbackInput,
 } from "./raft-rollback.ts";
 
 const NonMember = z.object({
@@ -36,7 +36,7 @@ export const RaftHistory = z.object({
 
 export type RaftHistory = z.infer<typeof RaftHistory>;
 
-type HistoryInput = Observation & {
+type HistoryInput = RollbackInput & {
   readonly last: {
     readonly raftHistory?: Dated<RaftHistory>;
     readonly members?: Dated<readonly Member[]>;
@@ -48,23 +48,23 @@ type HistoryInput = Observation & {
 const MAX_NON_MEMBERS = 50;
 
 /** Adds one observation to the history in `seen.last`. */
-export function followRaftHistory(seen: HistoryInput): RaftHistory {
-  const stored = seen.formerId === undefined ? seen.last.raftHistory?.value : undefined;
-  const before = stored ?? firstHistory(seen);
-  const suspected = before.rollback ?? findRollback(seen, before);
-  const rollback = suspected && followRollback(seen, suspected);
+export function updateRaftHistory(state: HistoryInput): RaftHistory {
+  const stored = state.formerId === undefined ? state.last.raftHistory?.value : undefined;
+  const before = stored ?? firstHistory(state);
+  const suspected = before.rollback ?? findRollback(state, before);
+  const rollback = suspected && updateRollback(state, suspected);
   if (rollback !== undefined) {
     const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
     return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
   }
-  if (wasRestored(seen, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
-  const leader = soleLeader(seen);
-  return { ...(leader === undefined ? before : withLeader(before, leader, seen)), rollback };
+  if (wasRestored(state, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
+  const leader = soleLeader(state);
+  return { ...(leader === undefined ? before : withLeader(before, leader, state)), rollback };
 }
 
 /** The way back from a recovery: the last leader runs on an older copy of its data, and needs its old peers again. */
-function wasRestored({ lead, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
-  if (leader === undefined || lead.by === "itself") return false;
+function wasRestored({ leaderStatus, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
+  if (leader === undefined || leaderStatus.by === "itself") return false;
   const indexOf = (name: string): number => {
     const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.status?.leader ?? {};
     return Math.max(raftCommittedIndex, raftAppliedIndex);
@@ -72,10 +72,10 @@ function wasRestored({ lead, nodes }: HistoryInput, { leader }: RaftHistory): bo
   return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
 }
 
-function withLeader(before: RaftHistory, leader: NodeView, seen: HistoryInput): RaftHistory {
+function withLeader(before: RaftHistory, leader: NodeView, state: HistoryInput): RaftHistory {
   const index = leader.status?.leader?.raftAppliedIndex;
-  const listed = "value" in seen.facts.members ? withMembers(before, seen.facts.members, seen) : undefined;
-  const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(seen, name, before));
+  const listed = "value" in state.facts.members ? withMembers(before, state.facts.members, state) : undefined;
+  const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(state, name, before));
   return {
     ...(listed ?? before),
     nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
@@ -84,10 +84,10 @@ function withLeader(before: RaftHistory, leader: NodeView, seen: HistoryInput): 
 }
 
 /** Versions before 1.2.0 remembered only the last member list. */
-function firstHistory(seen: HistoryInput): RaftHistory {
-  const empty = { trackedSince: seen.at, members: [], nonMembers: [] };
-  const { members } = seen.last;
-  return members === undefined || "value" in seen.facts.members ? empty : withMembers(empty, members, seen);
+function firstHistory(state: HistoryInput): RaftHistory {
+  const empty = { trackedSince: state.at, members: [], nonMembers: [] };
+  const { members } = state.last;
+  return members === undefined || "value" in state.facts.members ? empty : withMembers(empty, members, state);
 }
 
 function withMembers(before: RaftHistory, list: Dated<readonly Member[]>, { nodes }: HistoryInput): RaftHistory {

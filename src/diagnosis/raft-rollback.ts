@@ -3,8 +3,8 @@ import { DAY_MS } from "../lib/alert-thresholds.ts";
 import { quorum } from "../lib/raft.ts";
 import type { Dated, Reading } from "./fact.ts";
 import type { Member } from "./facts/members.ts";
-import { isOpen } from "./facts/operations.ts";
-import { viewOf, type Lead } from "./lead.ts";
+import { isNodeUnsealed } from "./facts/operations.ts";
+import { viewOf, type LeaderStatus } from "./leader-status.ts";
 import { isUnlisted } from "./membership.ts";
 import type { Observation, NodeView } from "./observation.ts";
 
@@ -25,8 +25,8 @@ export const Rollback = z.object({
 
 export type Rollback = z.infer<typeof Rollback>;
 
-export type Observation = Observation & {
-  readonly lead: Lead;
+export type RollbackInput = Observation & {
+  readonly leaderStatus: LeaderStatus;
   readonly facts: { readonly members: Reading<readonly Member[]> };
   readonly last: { readonly raftHistory?: Dated<unknown> };
 };
@@ -43,22 +43,22 @@ const REJOIN_MS = 30_000;
 /** A holder that was emptied and rejoined between two observations looks like one that was not. */
 const MERGED_MS = DAY_MS;
 
-export function findRollback(seen: Observation, history: History): Rollback | undefined {
-  return findFormerMemberLeading(seen, history) ?? findNodeAheadOfQuorum(seen);
+export function findRollback(state: RollbackInput, history: History): Rollback | undefined {
+  return findFormerMemberLeading(state, history) ?? findNodeAheadOfQuorum(state);
 }
 
 function findFormerMemberLeading(
-  seen: Observation,
+  state: RollbackInput,
   { nonMembers, members, leader: last }: History,
 ): Rollback | undefined {
-  const { lead, nodes, at } = seen;
-  if (lead.by !== "itself" || last === undefined) return undefined;
-  const former = nonMembers.find(({ name }) => name === lead.node || lead.rivals.includes(name));
+  const { leaderStatus, nodes, at } = state;
+  if (leaderStatus.by !== "itself" || last === undefined) return undefined;
+  const former = nonMembers.find(({ name }) => name === leaderStatus.node || leaderStatus.rivals.includes(name));
   const leader = former && viewOf(nodes, former.name);
   if (leader?.membership !== "ours") return undefined;
   const holders = [...new Set([last, ...members].map(({ name }) => name))];
   const isBehind = newestIndex(leader) < last.index;
-  const isSudden = at - (seen.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in seen.facts.members;
+  const isSudden = at - (state.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in state.facts.members;
   if (!isBehind && !(isSudden && holders.every((name) => !follows(viewOf(nodes, name), leader)))) return undefined;
   return {
     at,
@@ -72,8 +72,8 @@ function findFormerMemberLeading(
  * Needs no history and no token. Raft applies an entry only when a quorum has it, so a node that is ahead of a whole
  * quorum has another log. One that follows their leader was only queried a moment later.
  */
-function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollback | undefined {
-  const leader = soleLeader({ lead, nodes });
+function findNodeAheadOfQuorum({ leaderStatus, nodes, at, facts }: RollbackInput): Rollback | undefined {
+  const leader = soleLeader({ leaderStatus, nodes });
   if (leader === undefined) return undefined;
   const ours = nodes.filter(({ membership }) => membership === "ours");
   const followers = ours.filter((node) => follows(node, leader));
@@ -90,30 +90,37 @@ function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollbac
  * Undefined once people have decided: a holder leads without the stale nodes, or every holder was removed or emptied.
  * Equal indexes prove nothing, because a holder applies the stale leader's later writes on top of its own.
  */
-export function followRollback(seen: Observation, rollback: Rollback): Rollback | undefined {
-  const { lead, nodes, at } = seen;
-  const leader = soleLeader({ lead, nodes });
+export function updateRollback(state: RollbackInput, rollback: Rollback): Rollback | undefined {
+  const { leaderStatus, nodes, at } = state;
+  const leader = soleLeader({ leaderStatus, nodes });
   const holders = rollback.holders.filter(({ name, index }) => {
     const { status } = viewOf(nodes, name) ?? {};
     const isEmptied = status?.state === "uninitialized" || (status?.leader?.raftAppliedIndex ?? Infinity) < index;
-    return !isEmptied && !(leader !== undefined && isUnlisted(seen, name));
+    return !isEmptied && !(leader !== undefined && isUnlisted(state, name));
   });
   if (holders.length === 0) return undefined;
   if (leader === undefined) return { ...rollback, holders };
-  if (holders.some(({ name }) => name === leader.name) && leadsWithout(seen, rollback.staleNodes)) return undefined;
+  if (holders.some(({ name }) => name === leader.name) && leadsWithout(state, rollback.staleNodes)) return undefined;
   const mergedAt = holders.every(({ name }) => follows(viewOf(nodes, name), leader))
     ? (rollback.mergedAt ?? at)
     : undefined;
   return at - (mergedAt ?? at) > MERGED_MS ? undefined : { ...rollback, holders, mergedAt };
 }
 
-function leadsWithout(seen: Observation, names: readonly string[]): boolean {
-  return seen.nodes.every((node) => !names.includes(node.name) || !isOpen(node) || isUnlisted(seen, node.name));
+function leadsWithout(state: RollbackInput, names: readonly string[]): boolean {
+  return state.nodes.every(
+    (node) => !names.includes(node.name) || !isNodeUnsealed(node) || isUnlisted(state, node.name),
+  );
 }
 
 /** The node that says it is active, unless another says so too. */
-export function soleLeader({ lead, nodes }: Pick<Observation, "lead" | "nodes">): NodeView | undefined {
-  return lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+export function soleLeader({
+  leaderStatus,
+  nodes,
+}: Pick<RollbackInput, "leaderStatus" | "nodes">): NodeView | undefined {
+  return leaderStatus.by === "itself" && leaderStatus.rivals.length === 0
+    ? viewOf(nodes, leaderStatus.node)
+    : undefined;
 }
 
 /** A node that does not report it is never taken to be behind. */

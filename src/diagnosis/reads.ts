@@ -46,7 +46,7 @@ export type Reads = Deadline &
     readonly clock: Clock;
     /** The poll bypasses the response cache, as in a run or a command. */
     readonly isFresh?: boolean;
-    /** What every node reports without a token, including nodes of other clusters. */
+    /** The token-free probes of all nodes, including nodes of other clusters. */
     readonly everyProbe: () => Promise<readonly NodeProbe[]>;
     /** The same of the configured address, if it is not among the nodes. */
     readonly balancerProbes?: () => Promise<readonly NodeProbe[]>;

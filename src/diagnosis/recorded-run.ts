@@ -1,6 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 
-/** What a run has done to a cluster. Dry runs have no such record; drills do, because their calls are real. */
+/** The record of a run's effects on a cluster. Dry runs have no such record; drills do, because their calls are real. */
 export type RecordedRun = {
   readonly id: string;
   readonly startedBy: string;

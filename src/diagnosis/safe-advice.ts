@@ -1,17 +1,17 @@
-import { isOpen } from "./facts/operations.ts";
+import { isNodeUnsealed } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
-import { isLed } from "./lead.ts";
+import { hasConfirmedLeader } from "./leader-status.ts";
 import { objectionsTo } from "./objections.ts";
 import { objectToOldData } from "./old-data.ts";
-import { fill, followsFrom, type Order, type Problem, type Remedy } from "./problem.ts";
-import { actOf } from "./prohibitions.ts";
-import type { Seat } from "./topology.ts";
+import { fill, followsFrom, type RemedyAdvice, type Problem, type Remedy } from "./problem.ts";
+import { describeRemedy } from "./prohibitions.ts";
+import type { TopologyMember } from "./topology.ts";
 
-/** An order as one present problem gives it. */
-type Given = Order & { readonly problem: Problem; readonly found: FoundProblem };
+/** A remedy as one current problem advises it. */
+type ProblemRemedy = RemedyAdvice & { readonly problem: Problem; readonly found: FoundProblem };
 
-/** `ofAll` is the sentence for an order that concerns several nodes and is withheld from all. */
+/** `ofAll` is the sentence for a remedy that concerns several nodes and is withheld from all. */
 type Refusal = {
   readonly node: string | undefined;
   readonly why: string;
@@ -22,8 +22,8 @@ type Refusal = {
 /** `instead` is undefined if the order stands as it is. `why` is set if it is withheld from all its nodes. */
 type Decision = { readonly allowed: readonly string[]; readonly instead?: string; readonly why?: string };
 
-/** The prohibitions that stand against each order. */
-const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
+/** The prohibitions that block each advised remedy. */
+const BANS: Readonly<Record<RemedyAdvice["orders"], readonly Remedy[]>> = {
   wipe: ["restart", "remove", "unseal"],
   restart: ["restart", "unseal"],
   stop: ["restart"],
@@ -35,15 +35,15 @@ const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
 };
 
 /**
- * Replaces each order in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
- * of its consequences never withhold its own cure: its text says when that applies.
+ * Replaces each remedy in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
+ * of its consequences never withhold its own fix: its text says when that applies.
  */
 export function withSafeAdvice(definitions: readonly Problem[], evaluation: Evaluation): Evaluation {
-  const given = present(evaluation).flatMap((found) => {
+  const given = allProblems(evaluation).flatMap((found) => {
     const problem = definitions.find(({ name }) => name === found.name);
     return problem?.orders.map((order) => ({ ...order, problem, found })) ?? [];
   });
-  const verdicts = given.map((order) => ({ order, ...weigh(evaluation, order) }));
+  const verdicts = given.map((order) => ({ order, ...checkAdvice(evaluation, order) }));
   const shown = verdicts.filter(({ order }) => evaluation.problems.includes(order.found));
   const revise = (found: FoundProblem): FoundProblem => {
     const changes = verdicts.filter(({ order, instead }) => order.found === found && instead !== undefined);
@@ -70,11 +70,11 @@ export function withSafeAdvice(definitions: readonly Problem[], evaluation: Eval
   };
 }
 
-function present({ problems, consequences }: Evaluation): readonly FoundProblem[] {
+function allProblems({ problems, consequences }: Evaluation): readonly FoundProblem[] {
   return [...problems, ...consequences];
 }
 
-/** Two orders that are withheld for one reason give it once. */
+/** Two remedies that are withheld for the same reason state it once. */
 function swap(text: string, order: string, { instead = "", why }: Decision): string {
   const isSaid = why !== undefined && text.includes(why);
   return text
@@ -83,7 +83,7 @@ function swap(text: string, order: string, { instead = "", why }: Decision): str
     .trim();
 }
 
-function weigh(evaluation: Evaluation, order: Given): Decision {
+function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
   const targets = targetsOf(evaluation, order);
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
     const stale = node !== undefined && keepsData(order) ? objectToOldData(evaluation, node) : undefined;
@@ -104,29 +104,29 @@ function weigh(evaluation: Evaluation, order: Given): Decision {
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
 }
 
-function keepsData({ orders }: Order): boolean {
+function keepsData({ orders }: RemedyAdvice): boolean {
   return orders === "unseal" || orders === "restart";
 }
 
-function targetsOf({ nodes }: Evaluation, { at, found }: Given): readonly string[] {
+function targetsOf({ nodes }: Evaluation, { at, found }: ProblemRemedy): readonly string[] {
   if (at === undefined) return found.node === undefined ? [] : [found.node];
   return nodes
-    .filter((view) => at !== "closed-nodes" || (!isOpen(view) && view.status?.state !== "removed"))
+    .filter((view) => at !== "closed-nodes" || (!isNodeUnsealed(view) && view.status?.state !== "removed"))
     .map(({ name }) => name);
 }
 
-function refusal({ orders }: Given, node: string | undefined, why: string): string {
+function refusal({ orders }: ProblemRemedy, node: string | undefined, why: string): string {
   const target = node ?? "any node";
-  return `Do not ${orders === "stop" || orders === "wipe" || orders === "join" ? `${orders} ${target}` : actOf(orders, target)} now: ${why}`;
+  return `Do not ${orders === "stop" || orders === "wipe" || orders === "join" ? `${orders} ${target}` : describeRemedy(orders, target)} now: ${why}`;
 }
 
 /** Without a node, only what is forbidden for the whole cluster counts. */
-function objectTo(evaluation: Evaluation, order: Given, node: string | undefined): string | undefined {
-  const { cluster, lead } = evaluation;
+function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | undefined): string | undefined {
+  const { cluster, leaderStatus } = evaluation;
   const isChosen = order.at === "chosen-nodes";
   const costsVote =
     BANS[order.orders].includes("restart") && !isChosen && node !== undefined && mayVote(evaluation, node);
-  const problems = present(evaluation).filter(
+  const problems = allProblems(evaluation).filter(
     (other) =>
       !isOwn(evaluation, order, other) &&
       (costsVote || other.traits?.protectsQuorum !== true) &&
@@ -136,38 +136,40 @@ function objectTo(evaluation: Evaluation, order: Given, node: string | undefined
   const bans = isChosen ? BANS.stop : BANS[order.orders];
   const [ban] = bans.flatMap((remedy) => objectionsTo({ problems, consequences: [] }, remedy, node));
   if (ban !== undefined) return `${ban.why}.`;
-  if (order.orders === "wipe" && !isChosen && !isLed(lead))
+  if (order.orders === "wipe" && !isChosen && !hasConfirmedLeader(leaderStatus))
     return `${cluster} has no known leader, so this data may be needed.`;
   return costsVote ? objectToAbsence(evaluation, node) : undefined;
 }
 
-function isOwn(evaluation: Evaluation, { problem }: Given, other: FoundProblem): boolean {
+function isOwn(evaluation: Evaluation, { problem }: ProblemRemedy, other: FoundProblem): boolean {
   return (
     other.name === problem.name ||
-    present(evaluation).some(({ name, node }) => name === problem.name && followsFrom(other, problem, node))
+    allProblems(evaluation).some(({ name, node }) => name === problem.name && followsFrom(other, problem, node))
   );
 }
 
 function mayVote({ topology }: Evaluation, node: string): boolean {
-  return topology.seats.some(
+  return topology.members.some(
     ({ name, voter, state }) => name === node && voter && ["unsealed", "unreachable"].includes(state),
   );
 }
 
 /**
  * An unsealed node counts whatever autopilot says, because a sick leader calls the others unhealthy. A cluster that is
- * too small to spare a node has no other cure.
+ * too small to spare a node has no other fix.
  */
 function objectToAbsence(evaluation: Evaluation, node: string): string | undefined {
   const { topology } = evaluation;
-  const seats = topology.seats.map((seat): Seat => (seat.state === "unsealed" ? { ...seat, health: "healthy" } : seat));
-  const isWhole = seats.every(({ name, voter, health }) => name === node || !voter || health === "healthy");
+  const members = topology.members.map((member): TopologyMember =>
+    member.state === "unsealed" ? { ...member, health: "healthy" } : member,
+  );
+  const isWhole = members.every(({ name, voter, health }) => name === node || !voter || health === "healthy");
   if (isWhole || topology.entry?.hidesNodes === true) return undefined;
-  return objectToLoss({ ...evaluation, topology: { ...topology, seats } }, [node]);
+  return objectToLoss({ ...evaluation, topology: { ...topology, members } }, [node]);
 }
 
-/** The nodes that an order stops although `other` forbids their restart. */
-function exemptions(order: Given, allowed: readonly string[], other: FoundProblem): readonly string[] {
+/** The nodes that a remedy stops although `other` forbids their restart. */
+function exemptions(order: ProblemRemedy, allowed: readonly string[], other: FoundProblem): readonly string[] {
   if (!BANS[order.orders].includes("restart") || other.name === order.found.name) return [];
   if (order.at === "chosen-nodes" || order.at === "every-node") return [];
   return allowed.filter((node) => objectionsTo({ problems: [other], consequences: [] }, "restart", node).length > 0);

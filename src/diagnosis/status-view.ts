@@ -2,13 +2,13 @@ import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { shortList } from "../lib/short-list.ts";
 import { conditionOf, type Condition } from "./condition.ts";
-import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
+import { alertsWithoutProblem, isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluate.ts";
-import { isLed } from "./lead.ts";
+import { hasConfirmedLeader } from "./leader-status.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
-import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
+import { SEALED_ON_PURPOSE, upgradeSentence } from "./intentional-seal.ts";
 import type { NodeView, ConnectionFailure, NodeStatus } from "./observation.ts";
 import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
@@ -27,7 +27,7 @@ export type ClusterStatusView = {
   readonly serves: boolean;
   /** The worst first. */
   readonly problems: readonly ProblemView[];
-  /** What must not be done now, and why: sentences that begin with "Do not". */
+  /** The current prohibitions with their reasons: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
   /** The same as data. */
   readonly prohibitions: readonly Prohibition[];
@@ -35,9 +35,9 @@ export type ClusterStatusView = {
   readonly hasOldData?: boolean;
   /** `unknown` and `notChecked` in one short line; undefined if everything was checked. */
   readonly gaps?: string | undefined;
-  /** What could not be determined, one line per reason. */
+  /** The problems that could not be determined, one line per reason. */
   readonly unknown: readonly string[];
-  /** What this product or configuration never shows, in one line; empty if there is nothing. */
+  /** The checks that this product or configuration never allows, in one line; empty if there are none. */
   readonly notChecked?: string;
   /** The firing alerts that no problem stands for, such as those on trends. */
   readonly firing?: readonly AlertView[];
@@ -48,7 +48,7 @@ export type ClusterStatusView = {
   readonly nodes: readonly NodeStatusView[];
 };
 
-export type AlertView = Firing & {
+export type AlertView = FiringAlertSummary & {
   readonly says: string;
   /** Its problem was checked and not found. */
   readonly isOver: boolean;
@@ -84,15 +84,15 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
   const nodes = evaluation.nodes.map((view) => withRole(buildNodeView(view), evaluation));
   const notKnown = [
     ...singleAddressGaps(evaluation),
-    ...groupByCause([...unknownWorthSaying(evaluation), ...unreadAlerts(evaluation)]),
+    ...groupByCause([...relevantUnknowns(evaluation), ...unreadAlerts(evaluation)]),
   ];
-  const firing = alertsBeyond(evaluation.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
+  const firing = alertsWithoutProblem(evaluation.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
     buildAlertView(alert, evaluation),
   );
   const upgrade = evaluation.operations?.upgrade;
   const isServing =
     (evaluation.topology.entry?.hidesNodes === true
-      ? isLed(evaluation.lead)
+      ? hasConfirmedLeader(evaluation.leaderStatus)
       : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
@@ -121,15 +121,15 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
 }
 
 /** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */
-export function unknownWorthSaying({ problems, unknown, lead }: Evaluation): readonly UnknownProblem[] {
-  return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE)
+export function relevantUnknowns({ problems, unknown, leaderStatus }: Evaluation): readonly UnknownProblem[] {
+  return leaderStatus.by !== "itself" && problems.some(({ name }) => name === SEALED_ON_PURPOSE)
     ? []
     : unknown.filter(({ reason }) => reason !== "needs-node-address");
 }
 
 function withRole(
   node: NodeStatusView,
-  { topology: { entry, seats, nonMembers }, raftHistory }: Evaluation,
+  { topology: { entry, members, nonMembers }, raftHistory }: Evaluation,
 ): NodeStatusView {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
@@ -137,7 +137,7 @@ function withRole(
     return raftHistory?.rollback === undefined
       ? { ...node, word: `${node.word}, not a member`, detail: "can only join empty" }
       : { ...node, word: `${node.word}, old data`, detail: "" };
-  return seats.some(({ name, voter }) => name === node.name && !voter)
+  return members.some(({ name, voter }) => name === node.name && !voter)
     ? { ...node, word: `${node.word}, non-voter` }
     : node;
 }
@@ -146,23 +146,23 @@ function unreadAlerts({ alerts }: Evaluation): readonly UnknownProblem[] {
   return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, reason: "read-failed" }];
 }
 
-function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Evaluation): string {
+function notCheckedLine({ unknown, unchecked = [], alerts, leaderStatus }: Evaluation): string {
   const byCause = Map.groupBy(
     [...unknown.filter(({ reason }) => reason === "not-reported"), ...unchecked],
     ({ why }) => why,
   );
   const parts = [...byCause].map(([why, of]) => `${of.map(({ name }) => name).join(", ")} (${why})`);
   if (alerts?.isOff === true) parts.push("trends (no Alertmanager or Prometheus configured)");
-  return parts.length === 0 || lead.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
+  return parts.length === 0 || leaderStatus.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
 }
 
 /** An alert resolves after its problem, and Alertmanager never sends the resolution of one that it has inhibited meanwhile. */
 function isRefuted(alert: string, { unknown }: Evaluation): boolean {
-  const behind = PROBLEMS.filter((problem) => isBehind(alert, problem) && problem.hasOwnRule !== true);
+  const behind = PROBLEMS.filter((problem) => isAlertOfProblem(alert, problem) && problem.hasOwnRule !== true);
   return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));
 }
 
-function buildAlertView(alert: Firing, evaluation: Evaluation): AlertView {
+function buildAlertView(alert: FiringAlertSummary, evaluation: Evaluation): AlertView {
   const { name, node, summary } = alert;
   const isOver = isRefuted(name, evaluation);
   const mayHaveEnded = isOver || alert.mayHaveEnded === true;
@@ -181,21 +181,23 @@ function formatServingState(condition: Condition, warnings: number): string {
 
 /** Gives the first reason that people can do something about. What is never checked here is only named. */
 function gapsLine(evaluation: Evaluation, notKnown: readonly Gap[]): string | undefined {
-  const { unknown, unchecked = [], alerts, lead } = evaluation;
+  const { unknown, unchecked = [], alerts, leaderStatus } = evaluation;
   // Before anything else, people must hear that the seal may be deliberate.
-  const [first = notKnown[0]] = groupByCause(unknown.filter(({ name }) => name === ON_PURPOSE));
+  const [first = notKnown[0]] = groupByCause(unknown.filter(({ name }) => name === SEALED_ON_PURPOSE));
   if (first !== undefined) {
     const hasMore = notKnown.some(
       ({ cause, subjects }) => cause !== first.cause || subjects.length > first.subjects.length,
     );
-    return `Not checked: ${fewOf(first.subjects)}, because ${first.cause}.${hasMore ? " `sealwatch doctor` lists more." : ""}`;
+    return `Not checked: ${shortenNames(first.subjects)}, because ${first.cause}.${hasMore ? " `sealwatch doctor` lists more." : ""}`;
   }
   const never = [...unknown.filter(({ reason }) => reason === "not-reported"), ...unchecked].map(({ name }) => name);
   const names = [...(alerts?.isOff === true ? ["trends"] : []), ...never];
-  return names.length === 0 || lead.by !== "itself" ? undefined : `Not checked in this setup: ${fewOf(names)}.`;
+  return names.length === 0 || leaderStatus.by !== "itself"
+    ? undefined
+    : `Not checked in this setup: ${shortenNames(names)}.`;
 }
 
-function fewOf(names: readonly string[]): string {
+function shortenNames(names: readonly string[]): string {
   return shortList(names, names.length > 3 ? 2 : 3);
 }
 
@@ -205,7 +207,7 @@ function buildProblemView(problem: FoundProblem, at: Timestamp): ProblemView {
   const { impact } = problem.traits ?? {};
   const marked = {
     ...(problem.general && { general: problem.general }),
-    ...(problem.name === ON_PURPOSE && problem.forbids.length > 0 && { hasProhibition: true as const }),
+    ...(problem.name === SEALED_ON_PURPOSE && problem.forbids.length > 0 && { hasProhibition: true as const }),
     ...((impact === "maintenance" || impact === "advisory") && { isMaintenance: true as const }),
   };
   return { ...view, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
@@ -258,7 +260,7 @@ function problemAge({ since, isSettled }: Pick<FoundProblem, "since" | "isSettle
   return isSettled ? age : `${age} (may be transient)`;
 }
 
-/** What helps, with the runbook's name if there is one. */
+/** The advice, with the runbook's name if there is one. */
 export function problemAdvice({ helps, runbook }: Pick<FoundProblem, "helps" | "runbook">): string {
   return runbook === undefined || helps.endsWith(` ${runbook}.`) ? helps : `${helps} (runbook ${runbook})`;
 }
@@ -275,7 +277,7 @@ export function onThisStorage(
   }));
 }
 
-/** What must not be done while these problems last, and why; empty if nothing is forbidden. */
+/** Describes the remedies that these problems forbid, and why; empty if there are none. */
 export function describeForbiddenRemedies(problems: readonly FoundProblem[]): string {
   const each = problems.flatMap((problem) =>
     bansOf(problem).map(({ remedy, why, except }) => `${REMEDY_LABELS[remedy]}${except}, because ${why}`),

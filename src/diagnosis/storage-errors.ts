@@ -1,6 +1,6 @@
 import { SLOW_WRITE_MS } from "./limits.ts";
 import type { NodeView } from "./observation.ts";
-import type { Seen } from "./problem.ts";
+import type { ClusterState } from "./problem.ts";
 import { topologyOf } from "./topology.ts";
 
 type StorageErrors = {
@@ -12,21 +12,21 @@ type StorageErrors = {
 };
 
 /** Distinguishes storage errors from others while the storage type is unknown. */
-const OF_STORAGE =
+const STORAGE_ERROR =
   /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
 
 /** The storage has responded, and the node cannot use what it got. */
-const OF_KEYS = /decrypt|seal type/u;
+const KEY_ERROR = /decrypt|seal type/u;
 
 const TIMES_OUT = "it runs, and its calls that read the storage time out";
 
 /** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
-export function findStorageErrors(seen: Seen): StorageErrors {
-  const { storage } = topologyOf(seen);
-  const candidates = seen.nodes.filter(usesStorage);
+export function findStorageErrors(state: ClusterState): StorageErrors {
+  const { storage } = topologyOf(state);
+  const candidates = state.nodes.filter(usesStorage);
   if (storage === "raft" || candidates.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
   // One node that waits may be taking over.
-  const { nodes: waiting = [], isOnlySlow = false } = seen.last.storageWaits?.value ?? {};
+  const { nodes: waiting = [], isOnlySlow = false } = state.last.storageWaits?.value ?? {};
   const hangs = waiting.length > 1 && !isOnlySlow;
   const failing = candidates.flatMap((node) => {
     const error =
@@ -43,23 +43,23 @@ export function findStorageErrors(seen: Seen): StorageErrors {
 }
 
 /** The nodes that time out only because their storage is slow. */
-export function waitingForSlowStorage({ last: { storageWaits } }: Seen): readonly string[] {
+export function waitingForSlowStorage({ last: { storageWaits } }: ClusterState): readonly string[] {
   return storageWaits?.value.isOnlySlow === true ? storageWaits.value.nodes : [];
 }
 
 /** Every request with a token reads the storage, so it is then slow whatever the audit devices do. */
-export function hasSlowReads(seen: Seen): boolean {
-  const { storageSpeed } = seen.facts;
+export function hasSlowReads(state: ClusterState): boolean {
+  const { storageSpeed } = state.facts;
   const readMs = "value" in storageSpeed ? (storageSpeed.value?.read.recent?.ms ?? 0) : 0;
-  const { isOnlySlow = false, isLockSlow = false } = seen.last.storageWaits?.value ?? {};
+  const { isOnlySlow = false, isLockSlow = false } = state.last.storageWaits?.value ?? {};
   return readMs >= SLOW_WRITE_MS.withoutRaft || isOnlySlow || isLockSlow;
 }
 
 /** The nodes whose failures the storage does not explain. */
-export function withWorkingStorage(seen: Seen): readonly NodeView[] {
-  const { failing } = findStorageErrors(seen);
-  return seen.nodes.filter(
-    ({ name }) => failing.every(({ node }) => node !== name) && !waitingForSlowStorage(seen).includes(name),
+export function withWorkingStorage(state: ClusterState): readonly NodeView[] {
+  const { failing } = findStorageErrors(state);
+  return state.nodes.filter(
+    ({ name }) => failing.every(({ node }) => node !== name) && !waitingForSlowStorage(state).includes(name),
   );
 }
 
@@ -75,7 +75,7 @@ function waits({ refusals }: NodeView): boolean {
 function errorOf({ refusals }: NodeView, isStorageKnown: boolean): string | undefined {
   const [error] = refusals
     .flatMap(({ internalError }) => internalError ?? [])
-    .filter((text) => !OF_KEYS.test(text) && (isStorageKnown || OF_STORAGE.test(text)))
+    .filter((text) => !KEY_ERROR.test(text) && (isStorageKnown || STORAGE_ERROR.test(text)))
     .toSorted((left, right) => left.length - right.length);
   return error;
 }

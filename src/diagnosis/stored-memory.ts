@@ -4,7 +4,7 @@ import type { Logger } from "../lib/logger.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
 import { Operations } from "./facts/operations.ts";
-import type { Memory } from "./evaluate.ts";
+import type { ClusterMemory } from "./evaluate.ts";
 import { RaftHistory } from "./raft-history.ts";
 
 /** Stores one text per cluster. */
@@ -24,7 +24,7 @@ export type StoredMemory = DiagnosisMemory & {
 type StoredMemoryOptions = {
   /** Without `save`, polls are remembered in this process only. */
   readonly store: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
-  /** sealwatch's version. Of another version's memory only the lasting facts are used. */
+  /** sealwatch's version. Of another version's memory only the durable facts are used. */
   readonly version: string;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -38,8 +38,8 @@ const AFTER_SCRAPE_MS = 1000;
 
 /** Writes in the background: a poll never waits for the store, and works without it. */
 export function createStoredMemory({ store, version, timers, logger }: StoredMemoryOptions): StoredMemory {
-  const held = new Map<string, Memory>();
-  const stored = new Map<string, Memory>();
+  const held = new Map<string, ClusterMemory>();
+  const stored = new Map<string, ClusterMemory>();
   const waiting = new Map<string, () => void>();
   const write = async (cluster: string): Promise<void> => {
     waiting.get(cluster)?.();
@@ -70,7 +70,7 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
           const memory = readMemory(text, version);
           if (memory === undefined || memory.at === stored.get(cluster)?.at) continue;
           stored.set(cluster, memory);
-          held.set(cluster, join(memory, held.get(cluster)));
+          held.set(cluster, mergeMemories(memory, held.get(cluster)));
         }
       } catch (error) {
         logger.warn("cannot read what was seen of the clusters before", { why: toFailure(error).message });
@@ -80,16 +80,16 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
   };
 }
 
-function isDue(memory: Memory, stored: Memory | undefined): boolean {
+function isDue(memory: ClusterMemory, stored: ClusterMemory | undefined): boolean {
   if (stored === undefined || Math.abs(memory.at - stored.at) >= STORE_EVERY_MS) return true;
   const [now, before] = [memory, stored].map(({ since }) => Object.keys(since).toSorted().join("\n"));
   return now !== before;
 }
 
 /** Merges the stored memory with this process's own polls. */
-function join(before: Memory, now: Memory | undefined): Memory {
+function mergeMemories(before: ClusterMemory, now: ClusterMemory | undefined): ClusterMemory {
   if (now === undefined) return before;
-  if (before.at > now.at) return join(now, before);
+  if (before.at > now.at) return mergeMemories(now, before);
   const since = Object.entries(now.since).map(([key, at]) => [key, Math.min(at, before.since[key] ?? at)] as const);
   const facts = [...Object.entries(before.last), ...Object.entries(now.last)].toSorted(
     ([, left], [, right]) => left.at - right.at,
@@ -97,7 +97,7 @@ function join(before: Memory, now: Memory | undefined): Memory {
   // What the operations say depends on all earlier polls, so a poll that could not read the store does not replace them.
   const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
   // Likewise a history that began before the stored one was loaded.
-  const trackedSince = ({ last }: Memory): number => last.raftHistory?.value.trackedSince ?? Infinity;
+  const trackedSince = ({ last }: ClusterMemory): number => last.raftHistory?.value.trackedSince ?? Infinity;
   const { raftHistory } = trackedSince(before) < trackedSince(now) ? before.last : now.last;
   return {
     ...now,
@@ -107,7 +107,7 @@ function join(before: Memory, now: Memory | undefined): Memory {
 }
 
 const Dated = z.object({ value: z.unknown(), at: z.number() });
-const Stored = z.object({
+const StoredRecord = z.object({
   version: z.string(),
   at: z.number(),
   leader: z.string().optional(),
@@ -119,7 +119,7 @@ const Stored = z.object({
 const TO_STORED: ReadonlyMap<string, string> = new Map(Object.entries({ status: "word", membership: "kin" }));
 const FROM_STORED: ReadonlyMap<string, string> = new Map([...TO_STORED].map(([field, stored]) => [stored, field]));
 
-function renameBalancerFields(memory: Memory, names: ReadonlyMap<string, string>): Memory {
+function renameBalancerFields(memory: ClusterMemory, names: ReadonlyMap<string, string>): ClusterMemory {
   const { balancers } = memory.last;
   if (balancers === undefined) return memory;
   const value = balancers.value.map(
@@ -129,7 +129,7 @@ function renameBalancerFields(memory: Memory, names: ReadonlyMap<string, string>
   return { ...memory, last: { ...memory.last, balancers: { ...balancers, value } } };
 }
 
-export function writeMemory(memory: Memory, version: string): string {
+export function writeMemory(memory: ClusterMemory, version: string): string {
   return JSON.stringify({ version, ...renameBalancerFields(memory, TO_STORED) });
 }
 
@@ -142,7 +142,7 @@ const Member = z.looseObject({
 });
 
 /** Facts that cannot be read again during an outage. They survive an upgrade of sealwatch if they have this shape. */
-const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
+const DURABLE_FACTS: ReadonlyMap<string, z.ZodType> = new Map(
   Object.entries({
     layout: z.strictObject({ storage: z.string(), members: z.array(Member).optional() }),
     members: z.array(Member),
@@ -154,14 +154,14 @@ const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
 );
 
 /** Undefined if the text is invalid. */
-export function readMemory(text: string, version: string): Memory | undefined {
+export function readMemory(text: string, version: string): ClusterMemory | undefined {
   try {
-    const { version: writer, ...memory } = Stored.parse(JSON.parse(text));
+    const { version: writer, ...memory } = StoredRecord.parse(JSON.parse(text));
     if (writer === version) return renameBalancerFields(memory, FROM_STORED);
-    const lasting = Object.entries(memory.last).filter(
-      ([name, { value }]) => LASTING.get(name)?.safeParse(value).success === true,
+    const durable = Object.entries(memory.last).filter(
+      ([name, { value }]) => DURABLE_FACTS.get(name)?.safeParse(value).success === true,
     );
-    return { at: memory.at, since: memory.since, last: Object.fromEntries(lasting) };
+    return { at: memory.at, since: memory.since, last: Object.fromEntries(durable) };
   } catch {
     return undefined;
   }

@@ -5,19 +5,19 @@ import type { Progress } from "./facts/progress.ts";
 import { withoutRole, type NodeState } from "./node-state.ts";
 import { storageOf } from "./observation.ts";
 import type { Observation, NodeView } from "./observation.ts";
-import type { Seen } from "./problem.ts";
+import type { ClusterState } from "./problem.ts";
 import { findNonMembers, type RaftHistory } from "./raft-history.ts";
 import { findWaitingPods } from "./waiting-pods.ts";
 
-/** What a cluster is made of, and what it takes for it to have a leader. All counting of a quorum is done here. */
-export type Topology = Tally & {
+/** A cluster's members and the quorum that it needs for a leader. All quorum counting is done here. */
+export type Topology = QuorumTally & {
   /** As the nodes call it: `raft`, `postgresql`, `consul`, `file` …; undefined if none has said. */
   readonly storage: string | undefined;
   /** How a leader is chosen: by a quorum, by a lock in the shared storage, or not at all. Raft until a node says otherwise. */
   readonly ha: "raft" | "lock" | "none";
   readonly entry: Observation["entry"];
   /** In the order of the members. */
-  readonly seats: readonly Seat[];
+  readonly members: readonly TopologyMember[];
   /** The configured nodes that raft does not list, or that have older data than the cluster. */
   readonly nonMembers: readonly string[];
   /** Raft has never listed its members, so every node is taken for a voter. */
@@ -25,7 +25,7 @@ export type Topology = Tally & {
   readonly recovery: Recovery;
 };
 
-export type Tally = {
+export type QuorumTally = {
   /** The nodes that can lead, dead ones included. Without raft these are all nodes. */
   readonly voters: number;
   readonly healthy: number;
@@ -36,7 +36,7 @@ export type Tally = {
 };
 
 /** A member of raft, or a node without raft. */
-export type Seat = {
+export type TopologyMember = {
   /** The node's name, or the raft id of a member that is not configured. */
   readonly name: string;
   readonly voter: boolean;
@@ -63,19 +63,28 @@ export function findTopology(sources: TopologySources): Topology {
   const ha = haOf(sources);
   const nonMembers = nonMembersOf(sources);
   // Without a leader the list may come from a node with old data.
-  const seats = seatsOf(sources).filter(({ name }) => sources.isCurrent || !nonMembers.includes(name));
-  const counts = tally({ ha, seats });
+  const current = topologyMembersOf(sources).filter(({ name }) => sources.isCurrent || !nonMembers.includes(name));
+  const counts = tally({ ha, members: current });
   const isAssumed = ha === "raft" && members.length === 0;
-  return { ...counts, storage, ha, entry, seats, nonMembers, isAssumed, recovery: recoveryOf(seats, counts.needed) };
+  return {
+    ...counts,
+    storage,
+    ha,
+    entry,
+    members: current,
+    nonMembers,
+    isAssumed,
+    recovery: recoveryOf(current, counts.needed),
+  };
 }
 
 /** The topology at one poll of the diagnosis. */
-export function topologyOf(seen: Seen): Topology {
-  const { facts, last, nodes } = seen;
+export function topologyOf(state: ClusterState): Topology {
+  const { facts, last, nodes } = state;
   const isCurrent = "value" in facts.members;
   const layout = last.layout?.value;
   return findTopology({
-    ...seen,
+    ...state,
     storage: storageOf(nodes) ?? layout?.storage,
     members: (isCurrent ? undefined : layout?.members) ?? last.members?.value,
     isCurrent,
@@ -95,11 +104,11 @@ function nonMembersOf({ nodes, members = [], isCurrent, history }: TopologySourc
 /** With `ha_storage`, raft chooses the leader while the data is elsewhere. */
 function haOf({ storage, members, nodes, entry }: TopologySources): Topology["ha"] {
   if (members === undefined ? (storage ?? "raft") === "raft" : members.length > 0 || storage === "raft") return "raft";
-  const said = nodes.find(({ status }) => status?.leader !== undefined)?.status?.leader?.haEnabled;
-  return (said ?? (nodes.length > 1 || entry !== undefined)) ? "lock" : "none";
+  const haEnabled = nodes.find(({ status }) => status?.leader !== undefined)?.status?.leader?.haEnabled;
+  return (haEnabled ?? (nodes.length > 1 || entry !== undefined)) ? "lock" : "none";
 }
 
-function seatsOf(sources: TopologySources): readonly Seat[] {
+function topologyMembersOf(sources: TopologySources): readonly TopologyMember[] {
   const { nodes, members = [], isCurrent, progress, at } = sources;
   const listed =
     members.length > 0
@@ -119,9 +128,9 @@ function seatsOf(sources: TopologySources): readonly Seat[] {
   });
 }
 
-const HEALTH: Partial<Record<Seat["state"], MemberHealth>> = { unsealed: "healthy", unreachable: "doubtful" };
+const HEALTH: Partial<Record<TopologyMember["state"], MemberHealth>> = { unsealed: "healthy", unreachable: "doubtful" };
 
-function seatState(node: NodeView | undefined): Seat["state"] {
+function seatState(node: NodeView | undefined): TopologyMember["state"] {
   if (node === undefined) return "unreachable";
   if (node.membership === "stranger") return "foreign";
   if (node.contact === "closed") return "stopped";
@@ -129,42 +138,47 @@ function seatState(node: NodeView | undefined): Seat["state"] {
   return withoutRole(node.status.state);
 }
 
-function recoveryOf(seats: readonly Seat[], needed: number): Recovery {
-  const suffices = (...states: readonly Seat["state"][]): boolean =>
-    seats.filter(({ voter, state, health }) => voter && (health === "healthy" || states.includes(state))).length >=
+function recoveryOf(members: readonly TopologyMember[], needed: number): Recovery {
+  const suffices = (...states: readonly TopologyMember["state"][]): boolean =>
+    members.filter(({ voter, state, health }) => voter && (health === "healthy" || states.includes(state))).length >=
     needed;
   if (suffices("unsealed")) return "none";
   if (suffices("unsealed", "sealed", "waiting")) return "unseal";
   return suffices("unsealed", "sealed", "waiting", "stopped", "unreachable") ? "start" : "rebuild";
 }
 
-type Counted = Pick<Topology, "ha"> & { readonly seats: readonly Pick<Seat, "name" | "voter" | "health">[] };
+type TallyInput = Pick<Topology, "ha"> & {
+  readonly members: readonly Pick<TopologyMember, "name" | "voter" | "health">[];
+};
 
-export function tally({ ha, seats }: Counted): Tally {
-  const voters = seats.filter(({ voter }) => voter);
+export function tally({ ha, members }: TallyInput): QuorumTally {
+  const voters = members.filter(({ voter }) => voter);
   const healthy = voters.filter(({ health }) => health === "healthy").length;
   const needed = ha === "raft" ? quorum(voters.length) : 1;
   return { voters: voters.length, healthy, needed, tolerance: healthy - needed };
 }
 
 /** The counts while a node is sealed or restarts. */
-export function whileAway({ ha, seats }: Counted, name: string): Tally {
-  return tally({ ha, seats: seats.map((seat) => (seat.name === name ? { ...seat, health: "lost" } : seat)) });
+export function tallyWithNodeDown({ ha, members }: TallyInput, name: string): QuorumTally {
+  return tally({
+    ha,
+    members: members.map((member) => (member.name === name ? { ...member, health: "lost" } : member)),
+  });
 }
 
 /** The counts after a member has left raft. */
-export function afterRemoval({ ha, seats }: Counted, name: string | undefined): Tally {
-  return tally({ ha, seats: seats.filter((seat) => seat.name !== name) });
+export function tallyAfterRemoval({ ha, members }: TallyInput, name: string | undefined): QuorumTally {
+  return tally({ ha, members: members.filter((member) => member.name !== name) });
 }
 
 /** The names of the voters in one of these states. */
-export function votersThatAre({ seats }: Topology, ...states: readonly Seat["state"][]): readonly string[] {
-  return seats.filter(({ voter, state }) => voter && states.includes(state)).map(({ name }) => name);
+export function votersInState({ members }: Topology, ...states: readonly TopologyMember["state"][]): readonly string[] {
+  return members.filter(({ voter, state }) => voter && states.includes(state)).map(({ name }) => name);
 }
 
 /** Whether these nodes can have a leader without the others. */
-export function canElect({ seats, needed }: Topology, names: readonly string[]): boolean {
-  return seats.filter(({ voter, name }) => voter && names.includes(name)).length >= needed;
+export function canElect({ members, needed }: Topology, names: readonly string[]): boolean {
+  return members.filter(({ voter, name }) => voter && names.includes(name)).length >= needed;
 }
 
 /** "3 voters, 2 healthy", or "3 nodes on consul, 2 healthy". */
@@ -176,11 +190,11 @@ export function describeVoters({ ha, storage = "other storage", voters, healthy 
 /** Why `peers.json` is no remedy for this cluster now; undefined if it may be. */
 export function objectToPeersJson(topology: Topology): string | undefined {
   const { ha, storage, entry, recovery } = topology;
-  const sealed = votersThatAre(topology, "sealed");
+  const sealed = votersInState(topology, "sealed");
   if (ha !== "raft")
     return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can become active`;
   if (recovery === "unseal")
-    return canElect(topology, votersThatAre(topology, "unsealed", "sealed", "unreachable"))
+    return canElect(topology, votersInState(topology, "unsealed", "sealed", "unreachable"))
       ? `unsealing ${sealed.join(", ")} restores the quorum`
       : `the missing pods may only be waiting until ${sealed.join(", ")} is unsealed`;
   return entry?.hidesNodes === true ? "sealwatch has one address, and cannot ask the nodes behind it" : undefined;

@@ -1,8 +1,8 @@
 import type { Facts } from "./facts/index.ts";
-import { viewOf } from "./lead.ts";
-import type { Seen } from "./problem.ts";
+import { viewOf } from "./leader-status.ts";
+import type { ClusterState } from "./problem.ts";
 import { waitingForSlowStorage } from "./storage-errors.ts";
-import { topologyOf, votersThatAre, canElect } from "./topology.ts";
+import { topologyOf, votersInState, canElect } from "./topology.ts";
 
 /**
  * A node that the others name as leader, and that accepts connections but does not respond at all:
@@ -13,18 +13,20 @@ import { topologyOf, votersThatAre, canElect } from "./topology.ts";
  */
 type UnresponsiveLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
 
-export function findUnresponsiveLeader(seen: Seen & Pick<Facts, "leaderless">): UnresponsiveLeader | undefined {
-  const { nodes, lead, leaderless } = seen;
-  if (lead.by !== "others" || viewOf(nodes, lead.node)?.contact !== "silent") return undefined;
-  const { node } = lead;
-  if (waitingForSlowStorage(seen).includes(node)) return undefined;
+export function findUnresponsiveLeader(
+  state: ClusterState & Pick<Facts, "leaderless">,
+): UnresponsiveLeader | undefined {
+  const { nodes, leaderStatus, leaderless } = state;
+  if (leaderStatus.by !== "others" || viewOf(nodes, leaderStatus.node)?.contact !== "silent") return undefined;
+  const { node } = leaderStatus;
+  if (waitingForSlowStorage(state).includes(node)) return undefined;
   const { lastLeader, wasReplaced, servedAt } = leaderless;
   if (servedAt !== undefined) return { node, does: "serves" };
   // HashiCorp's standbys keep reporting the old leader's heartbeat for 15 s after it is gone.
-  if (lead.hearing.length > 0) return { node, does: (lastLeader ?? node) === node ? "hangs" : "takes-over" };
+  if (leaderStatus.hearing.length > 0) return { node, does: (lastLeader ?? node) === node ? "hangs" : "takes-over" };
   if (lastLeader !== node || wasReplaced) return { node, does: "takes-over" };
-  const topology = topologyOf(seen);
-  const others = votersThatAre(topology, "unsealed", "unreachable").filter((name) => name !== node);
+  const topology = topologyOf(state);
+  const others = votersInState(topology, "unsealed", "unreachable").filter((name) => name !== node);
   if (!canElect(topology, others)) return { node, does: "may-be-dead" };
   // The others still hear it through raft, or they would have elected a new leader. HashiCorp's separate heartbeat may
   // be gone already, because a step-down stops that one first.
@@ -32,7 +34,7 @@ export function findUnresponsiveLeader(seen: Seen & Pick<Facts, "leaderless">): 
 }
 
 /** True if even `sys/health` times out, whatever else the node still serves. */
-export function hangsAtHealth(nodes: Seen["nodes"], name: string): boolean {
+export function hangsAtHealth(nodes: ClusterState["nodes"], name: string): boolean {
   return (
     viewOf(nodes, name)?.refusals.some(({ path, reason }) => path === "sys/health" && reason === "timeout") === true
   );

@@ -1,9 +1,9 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { FACTS } from "./facts/index.ts";
-import { isOpen } from "./facts/operations.ts";
+import { isNodeUnsealed } from "./facts/operations.ts";
 import type { FoundProblem, Evaluation } from "./evaluate.ts";
-import { isLed, leaderOf, viewOf } from "./lead.ts";
-import { ON_PURPOSE } from "./on-purpose.ts";
+import { hasConfirmedLeader, leaderOf, viewOf } from "./leader-status.ts";
+import { SEALED_ON_PURPOSE } from "./intentional-seal.ts";
 import { PROBLEMS } from "./problems/index.ts";
 
 /** How often to poll, so that a fault is confirmed within 25 s. */
@@ -13,7 +13,7 @@ export const WATCH_EVERY_MS = 5000;
 const CONFIRMED_MS = 18_000;
 
 /** Three polls, of which the last two bypass the cache. The first may come 15 s after the fault: audited reads are shared. */
-const CONFIRMED_AFRESH_MS = 8000;
+const CONFIRMED_UNCACHED_MS = 8000;
 
 /** Autopilot calls a stopped node unhealthy within this time. */
 const AUTOPILOT_MS = 30_000;
@@ -39,19 +39,21 @@ const OUTAGES: ReadonlySet<string> = new Set(
 export type Onsets = {
   readonly outage: Timestamp | undefined;
   /** The nodes that are sealed or do not respond. */
-  readonly away: ReadonlyMap<string, Timestamp>;
-  /** Who leads and who is away, and since when that is so. A change makes every read at once. */
+  readonly unavailable: ReadonlyMap<string, Timestamp>;
+  /** Who leads and who is unavailable, and since when that is so. A change triggers every read at once. */
   readonly roles: { readonly are: string; readonly since: Timestamp };
   /** An audited read has shown a critical problem that is not confirmed yet. */
   readonly hasSuspicion: boolean;
 };
 
-export function followOnsets({ at, nodes, problems, lead }: Evaluation, before: Onsets | undefined): Onsets {
-  const away = new Map(nodes.filter((view) => !isOpen(view)).map(({ name }) => [name, before?.away.get(name) ?? at]));
-  const are = JSON.stringify([leaderOf(lead), ...away.keys()]);
+export function updateOnsets({ at, nodes, problems, leaderStatus }: Evaluation, before: Onsets | undefined): Onsets {
+  const unavailable = new Map(
+    nodes.filter((view) => !isNodeUnsealed(view)).map(({ name }) => [name, before?.unavailable.get(name) ?? at]),
+  );
+  const are = JSON.stringify([leaderOf(leaderStatus), ...unavailable.keys()]);
   return {
     outage: problems.some(({ name }) => OUTAGES.has(name)) ? (before?.outage ?? at) : undefined,
-    away,
+    unavailable,
     roles: before?.roles.are === are ? before.roles : { are, since: at },
     hasSuspicion: problems.some(
       ({ name, severity, since }) => severity === "critical" && AUDITED.has(name) && at - since < CONFIRMED_MS,
@@ -60,8 +62,10 @@ export function followOnsets({ at, nodes, problems, lead }: Evaluation, before: 
 }
 
 /** True if a card waits only for confirmation, or for autopilot's current report on a node that is unavailable. */
-export function needsFreshPoll({ away, hasSuspicion }: Onsets, now: Timestamp): boolean {
-  return hasSuspicion || [...away.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS);
+export function needsFreshPoll({ unavailable, hasSuspicion }: Onsets, now: Timestamp): boolean {
+  return (
+    hasSuspicion || [...unavailable.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS)
+  );
 }
 
 /** The critical problems that people must hear of now, each dated from its first sign. */
@@ -77,23 +81,23 @@ function isConfirmed({ name, since, traits }: FoundProblem, { roles }: Onsets, a
   if (traits?.urgency === "when-settled") return false;
   if (at - since >= CONFIRMED_MS) return true;
   // No election or restart explains it while the roles have lasted that long.
-  return AUDITED.has(name) && at - since >= CONFIRMED_AFRESH_MS && at - roles.since >= CONFIRMED_MS;
+  return AUDITED.has(name) && at - since >= CONFIRMED_UNCACHED_MS && at - roles.since >= CONFIRMED_MS;
 }
 
-function onsetOf({ name, traits }: FoundProblem, { outage, away }: Onsets): Timestamp | undefined {
+function onsetOf({ name, traits }: FoundProblem, { outage, unavailable }: Onsets): Timestamp | undefined {
   if (OUTAGES.has(name)) return outage;
   // The node that went last put the quorum at risk.
-  return traits?.urgency === "by-nodes" && away.size > 0 ? Math.max(...away.values()) : undefined;
+  return traits?.urgency === "by-nodes" && unavailable.size > 0 ? Math.max(...unavailable.values()) : undefined;
 }
 
-/** An upgrade takes one node away at a time, which stops only a cluster with none to spare. A rollback stops all. */
+/** An upgrade takes one node down at a time, which stops only a cluster with none to spare. A rollback stops all. */
 function isPartOfUpgrade(
   { name, since, traits }: FoundProblem,
   { at, operations, nodes, topology }: Evaluation,
 ): boolean {
   if (operations?.upgrade === undefined || at - since >= UPGRADE_MS) return false;
-  if (name === ON_PURPOSE) return operations.seals.every(({ run }) => run === operations.upgrade?.run);
-  if (nodes.filter((view) => !isOpen(view)).length > 1) return false;
+  if (name === SEALED_ON_PURPOSE) return operations.seals.every(({ run }) => run === operations.upgrade?.run);
+  if (nodes.filter((view) => !isNodeUnsealed(view)).length > 1) return false;
   return traits?.expectedDuring === "upgrade" || (OUTAGES.has(name) && topology.voters === topology.needed);
 }
 
@@ -102,17 +106,20 @@ export function isOver(
   { name, node, mount }: Pick<FoundProblem, "name" | "node"> & { readonly mount?: string | undefined },
   evaluation: Evaluation,
 ): boolean {
-  const { problems, consequences, unknown, unchecked = [], lead, nodes, topology } = evaluation;
+  const { problems, consequences, unknown, unchecked = [], leaderStatus, nodes, topology } = evaluation;
   const found = [...problems, ...consequences];
   if ([...unknown, ...unchecked].some((each) => each.name === name)) return false;
-  if (OUTAGES.has(name)) return isLed(lead) && !found.some((each) => OUTAGES.has(each.name));
+  if (OUTAGES.has(name)) return hasConfirmedLeader(leaderStatus) && !found.some((each) => OUTAGES.has(each.name));
   if (found.some((each) => each.name === name && each.node === node && each.mount === mount)) return false;
   const view = node === undefined ? undefined : viewOf(nodes, node);
-  if (view === undefined) return isLed(lead);
+  if (view === undefined) return hasConfirmedLeader(leaderStatus);
   // A member that matches no configured node could be this one.
-  const hasLeft = topology.seats.every((seat) => seat.name !== node && viewOf(nodes, seat.name) !== undefined);
+  const hasLeft = topology.members.every((member) => member.name !== node && viewOf(nodes, member.name) !== undefined);
   const { traits } = PROBLEMS.find((each) => each.name === name) ?? {};
-  return isOpen(view) || (isLed(lead) && (hasLeft || (traits?.urgency === "by-nodes" && topology.tolerance > 0)));
+  return (
+    isNodeUnsealed(view) ||
+    (hasConfirmedLeader(leaderStatus) && (hasLeft || (traits?.urgency === "by-nodes" && topology.tolerance > 0)))
+  );
 }
 
 /** The alert that Alertmanager sends for a problem, with the shipped rules and inhibitions. */

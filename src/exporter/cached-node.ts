@@ -5,7 +5,7 @@ import { autopilotState, raftConfiguration } from "../vault/endpoints/raft.ts";
 import type { CachedResponse, CacheRequester, ResponseCache } from "../vault/response-cache.ts";
 import type { VaultNode } from "../vault/node.ts";
 
-export type Pacing = {
+export type CacheContext = {
   /** Without a cache, reads are shared only within the poll. */
   readonly cache: ResponseCache | undefined;
   readonly requester: CacheRequester;
@@ -26,7 +26,7 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  */
 export function createCachedNode(
   node: VaultNode,
-  { cache, requester, readInvalidationKey, hasOtherStorage, got }: Pacing,
+  { cache, requester, readInvalidationKey, hasOtherStorage, got }: CacheContext,
 ): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
   const readCached = async <T>(
@@ -39,23 +39,23 @@ export function createCachedNode(
     const invalidationKey = interval.invalidationKey && readInvalidationKey(interval.invalidationKey);
     // A first read does not wait for it.
     invalidationKey?.catch(() => undefined);
-    const lasting = {
+    const lifetime = {
       intervals: interval.intervals,
       intervalsIfAbsent: hasOtherStorage() ? interval.intervalsWithoutRaft : undefined,
     };
     const response = await cache.get(
-      { ...lasting, key, path: request.path, what, invalidationKey, call, read },
+      { ...lifetime, key, path: request.path, what, invalidationKey, call, read },
       requester,
     );
     got.set(what, response);
     return response.value;
   };
-  const once = async <T>({ response: form, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
+  const once = async <T>({ response: schema, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
     // Two endpoints may have the same path and parse the response differently.
     const key = JSON.stringify(request);
     const responses = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
-    const response = responses.get(form) ?? readCached(request, read, call);
-    reads.set(key, responses.set(form, response));
+    const response = responses.get(schema) ?? readCached(request, read, call);
+    reads.set(key, responses.set(schema, response));
     return (await response) as T;
   };
   return {

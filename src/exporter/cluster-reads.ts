@@ -14,12 +14,12 @@ import { FailureError } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { sysMetrics } from "../vault/endpoints/server.ts";
 import { tokenLookupSelf } from "../vault/endpoints/tokens.ts";
-import type { CacheRequester, Reader } from "../vault/response-cache.ts";
+import type { CacheRequester, ReaderKind } from "../vault/response-cache.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
 import { readInvalidationKey, signalsOf } from "./invalidation-keys.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
-import { createCachedNode, readName, type Pacing } from "./cached-node.ts";
+import { createCachedNode, readName, type CacheContext } from "./cached-node.ts";
 
 /** The reads of one cluster that collectors share. Each is made once per scrape, on first use. */
 export type ClusterReads = Omit<CollectContext, "note">;
@@ -32,7 +32,7 @@ export type ReadOptions = Deadline &
     /** Supplies `native`, if something else reads the active node's metrics anyway. */
     readonly samplesOf?: ((cluster: string) => ReturnType<Reads["native"]>) | undefined;
     /** Default: `fresh`. */
-    readonly reader?: Reader;
+    readonly reader?: ReaderKind;
   };
 
 /** Creates the reads of one scrape, or of any other poll of a cluster. No node is called yet. */
@@ -43,7 +43,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const cache = cluster.responseCache?.isOn() === true ? cluster.responseCache : undefined;
   const requester = { reader, clock, at: cache === undefined ? 0 : clock.now() };
   let hasOtherStorage = false;
-  const pacing: Pacing = {
+  const cacheContext: CacheContext = {
     cache,
     requester,
     readInvalidationKey: async (invalidationKey) => await readInvalidationKey(invalidationKey, reads, names),
@@ -52,7 +52,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   };
   const withCache = (probe: NodeProbe): NodeProbe => ({
     ...probe,
-    node: cache ? createCachedNode(probe.node, pacing) : probe.node,
+    node: cache ? createCachedNode(probe.node, cacheContext) : probe.node,
   });
   const everyProbe = once(async () => {
     const all = await probeNodes(options);
@@ -62,7 +62,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   });
   const probes = once(async () => maskForeignNodes(cluster, await everyProbe()));
   const found = once(async () => await activeNode({ ...options, probes }));
-  const active = once(async () => createCachedNode(await found(), pacing));
+  const active = once(async () => createCachedNode(await found(), cacheContext));
   const reads: ClusterReads = {
     ...limits,
     cluster,
@@ -77,14 +77,14 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
       if (cache === undefined) return undefined;
       const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);
       // Passthrough reads the page at the configured address.
-      const pageOf = (name = ""): CacheRequester | undefined => pacing.got.get(readName(name, sysMetrics))?.by;
+      const pageOf = (name = ""): CacheRequester | undefined => cacheContext.got.get(readName(name, sysMetrics))?.by;
       const by = pageOf(node.name) ?? pageOf(cluster.oneAddress?.entry()?.name);
       return by === requester ? undefined : by?.at;
     },
     auditedRead: once(async () => {
       const node = await active();
-      const result = await readAudited(node, clock, callBudget(limits, SHARE));
-      return { ...result, ms: pacing.got.get(readName(node.name, tokenLookupSelf))?.tookMs ?? result.ms };
+      const result = await readAudited(node, clock, callBudget(limits, DEADLINE_SHARE));
+      return { ...result, ms: cacheContext.got.get(readName(node.name, tokenLookupSelf))?.tookMs ?? result.ms };
     }),
   };
   return reads;
@@ -96,7 +96,7 @@ function once<T>(start: () => Promise<T>): () => Promise<T> {
 }
 
 /** The share of the deadline for finding the active node: small enough that one more call to it still fits. */
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /**
  * Throws reason `no-leader`, or `wrong-cluster` if the node that says it is active belongs to another cluster. That
@@ -107,7 +107,7 @@ export async function activeNode(
 ): Promise<VaultNode> {
   const [active, probes] = await Promise.all([
     context.cluster.activeNode({
-      ...callBudget(context, SHARE),
+      ...callBudget(context, DEADLINE_SHARE),
       leaderOf: context.leaderOf,
       healthOf: context.healthOf,
     }),

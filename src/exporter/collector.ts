@@ -29,8 +29,8 @@ export type FamilyDeclaration = Pick<Family, "name" | "help" | "type"> & { reado
  */
 export type CollectContext = Reads & {
   /**
-   * What every node says without a token, read once so that a page does not contradict itself. A node of another
-   * cluster counts as unreachable.
+   * The token-free probes of all nodes, read once so that a page does not contradict itself. A node of another cluster
+   * counts as unreachable.
    */
   readonly probes: () => Promise<readonly NodeProbe[]>;
   /**
@@ -41,7 +41,7 @@ export type CollectContext = Reads & {
 };
 
 /** Work that runs on its own schedule from the start of the program, not during a scrape. */
-export type Background = {
+export type BackgroundWork = {
   /** Called again when the configured clusters change; starts only what is not running yet. */
   readonly start: () => void;
   readonly stop: () => Promise<void>;
@@ -67,12 +67,12 @@ export type Collector = {
    * need no token.
    */
   readonly perNode?: readonly string[];
-  readonly background?: Background;
+  readonly background?: BackgroundWork;
   readonly collect: (context: CollectContext) => Promise<readonly Family[]>;
 };
 
-/** What one collector returned for one cluster. Even with a failure there may be some families. */
-export type Outcome = {
+/** One collector's result for one cluster. Even with a failure there may be some families. */
+export type CollectorOutcome = {
   readonly cluster: string;
   readonly collector: string;
   readonly families: readonly Family[];
@@ -95,7 +95,10 @@ export function counter(name: Family["name"], help: string, labels: readonly str
  * Awaits one part of a collector's work. A failure is noted and returns undefined, so that the other parts are still
  * shown.
  */
-export async function orNoted<T>({ note }: Pick<CollectContext, "note">, part: Promise<T>): Promise<T | undefined> {
+export async function awaitOrNoteFailure<T>(
+  { note }: Pick<CollectContext, "note">,
+  part: Promise<T>,
+): Promise<T | undefined> {
   try {
     return await part;
   } catch (error) {
@@ -115,11 +118,11 @@ export async function activeProbe({ active, probes }: Pick<CollectContext, "acti
 }
 
 /** No scrape takes longer, so a larger step back in time means that the clock was set. */
-const LONGEST_MS = 120_000;
+const MAX_SCRAPE_MS = 120_000;
 
 /** Whether a scrape's responses are older than the known ones: concurrent scrapes may end in any order. */
 export function wasRequestedBefore(requestedAt: Timestamp, known: Timestamp): boolean {
-  return requestedAt < known && known - requestedAt <= LONGEST_MS;
+  return requestedAt < known && known - requestedAt <= MAX_SCRAPE_MS;
 }
 
 /** The nodes' probes and that of a configured load balancer, which has the same series. */

@@ -9,7 +9,7 @@ import {
 } from "./collector.ts";
 
 type Health = NonNullable<NodeProbe["health"]>;
-type Reading = { readonly family: FamilyDeclaration; readonly read: (health: Health) => Sample };
+type CompatMetric = { readonly family: FamilyDeclaration; readonly read: (health: Health) => Sample };
 
 const NOTE = "As in grapeshot/vault_exporter; no sample while the node does not answer sys/health.";
 
@@ -21,7 +21,7 @@ const up: FamilyDeclaration = {
 };
 
 /** The metrics besides `vault_up`, computed as grapeshot/vault_exporter computed them. */
-const READINGS: readonly Reading[] = [
+const COMPAT_METRICS: readonly CompatMetric[] = [
   flag("vault_initialized", "1 if this node says that Vault is initialised.", ({ initialized }) => initialized),
   flag("vault_sealed", "1 if the node is sealed.", ({ sealed }) => sealed),
   flag("vault_standby", "1 if the node is a standby, and also while it is sealed.", ({ standby }) => standby),
@@ -65,12 +65,12 @@ const READINGS: readonly Reading[] = [
 export const compat: Collector = {
   name: "compat",
   help: "The nine metrics of the grapeshot/vault_exporter family, from sys/health, without a token.",
-  families: [up, ...READINGS.map(({ family }) => family)],
+  families: [up, ...COMPAT_METRICS.map(({ family }) => family)],
   policy: [],
-  perNode: [up.name, ...READINGS.map(({ family }) => family.name)],
+  perNode: [up.name, ...COMPAT_METRICS.map(({ family }) => family.name)],
   collect: async (context) => {
     const found = await addressProbes(context);
-    return [upFamily(found), ...READINGS.map((reading) => familyOf(reading, found))];
+    return [upFamily(found), ...COMPAT_METRICS.map((reading) => familyOf(reading, found))];
   },
 };
 
@@ -82,7 +82,7 @@ function upFamily(probes: readonly NodeProbe[]): Family {
   return withSamples(up, samples);
 }
 
-function familyOf({ family, read }: Reading, probes: readonly NodeProbe[]): Family {
+function familyOf({ family, read }: CompatMetric, probes: readonly NodeProbe[]): Family {
   const samples = probes.flatMap(({ node, health }) => {
     if (health === undefined) return [];
     const { labels, value } = read(health);
@@ -91,7 +91,7 @@ function familyOf({ family, read }: Reading, probes: readonly NodeProbe[]): Fami
   return withSamples(family, samples);
 }
 
-function flag(name: FamilyDeclaration["name"], meaning: string, read: (health: Health) => boolean): Reading {
+function flag(name: FamilyDeclaration["name"], meaning: string, read: (health: Health) => boolean): CompatMetric {
   return { family: declare(name, meaning, []), read: (health) => ({ value: Number(read(health)) }) };
 }
 

@@ -8,7 +8,7 @@ import type { InvalidationKey } from "../vault/endpoint.ts";
 import { healthLicense } from "../vault/endpoints/enterprise.ts";
 import { fitsAny } from "./native/family-rules.ts";
 
-/** What each node says without a token, as far as it stays the same while nothing happens. */
+/** A fingerprint of each node's token-free status, which is stable while nothing happens. */
 export function signalsOf({ oneAddress }: VaultCluster, probes: readonly NodeProbe[]): ReadonlyMap<string, string> {
   const entry = oneAddress?.entry();
   const signalOf = ({ node, state, health, seal, leader }: NodeProbe): unknown => {
@@ -19,7 +19,7 @@ export function signalsOf({ oneAddress }: VaultCluster, probes: readonly NodePro
   return new Map(probes.map((probe) => [probe.node.name, JSON.stringify(signalOf(probe))]));
 }
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /**
  * The present value of an invalidation key, from what the poll reads anyway: `names` are those that `native` returns.
@@ -32,11 +32,11 @@ export async function readInvalidationKey(
 ): Promise<string | undefined> {
   try {
     if (invalidationKey === "members") {
-      const { servers } = await (await reads.active()).autopilotState(callBudget(reads, SHARE));
+      const { servers } = await (await reads.active()).autopilotState(callBudget(reads, DEADLINE_SHARE));
       return inOrder(servers.map(({ id, address, status }) => [id, address, status]));
     }
     if (invalidationKey === "license")
-      return JSON.stringify(await (await reads.active()).read(healthLicense, callBudget(reads, SHARE)));
+      return JSON.stringify(await (await reads.active()).read(healthLicense, callBudget(reads, DEADLINE_SHARE)));
     if (!names.includes(invalidationKey.metric)) return undefined;
     const fits = fitsAny([invalidationKey.metric]);
     const samples = (await reads.native()).filter(({ name }) => fits(name));

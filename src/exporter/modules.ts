@@ -4,7 +4,7 @@ import type { Collector } from "./collector.ts";
 import { compat } from "./compat.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
 
-/** What one kind of scrape runs. */
+/** The collectors and settings of one kind of scrape. */
 export type ScrapeModule = {
   readonly collectors: readonly Collector[];
   /** The deadline if Prometheus sends none; default: the exporter's. */
@@ -16,7 +16,7 @@ export type ScrapeModule = {
 /** The module of `/metrics`, and of `/probe` if no other is named. */
 export const DEFAULT_MODULE = "default";
 
-/** What may be scraped, and how. */
+/** The targets and modules that may be scraped. */
 export type ExporterSetup = {
   readonly clusters: readonly VaultCluster[];
   /** By name; `default` is always there. */

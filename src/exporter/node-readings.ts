@@ -3,14 +3,14 @@ import type { ListenerCertificate } from "../vault/call.ts";
 import { gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "./collector.ts";
 
 /** How one family is read from a node's probe. An unknown value has no sample. */
-type Reading = { readonly family: FamilyDeclaration; readonly read: (probe: NodeProbe) => readonly Sample[] };
+type NodeMetric = { readonly family: FamilyDeclaration; readonly read: (probe: NodeProbe) => readonly Sample[] };
 
 const ONLY_UP = "No sample while the node cannot be asked (sealwatch_node_up 0).";
 
 const ONLY_UNSEALED = "Only while the node is unsealed.";
 
 /** A number about a node; undefined means unknown and gives no sample. */
-function reading(name: Family["name"], help: string, value: (probe: NodeProbe) => number | undefined): Reading {
+function reading(name: Family["name"], help: string, value: (probe: NodeProbe) => number | undefined): NodeMetric {
   return {
     family: gauge(name, help, ["vault_node"]),
     read: (probe) => {
@@ -26,7 +26,7 @@ function info(
   help: string,
   labels: readonly string[],
   read: (probe: NodeProbe) => Readonly<Record<string, string>> | undefined,
-): Reading {
+): NodeMetric {
   return {
     family: gauge(name, help, ["vault_node", ...labels]),
     read: (probe) => {
@@ -36,7 +36,7 @@ function info(
   };
 }
 
-export function readFamily({ family, read }: Reading, probes: readonly NodeProbe[]): Family {
+export function readFamily({ family, read }: NodeMetric, probes: readonly NodeProbe[]): Family {
   return withSamples(
     family,
     probes.flatMap((probe) =>
@@ -47,7 +47,7 @@ export function readFamily({ family, read }: Reading, probes: readonly NodeProbe
 
 const NOT_REPORTED_HELP = "No sample if the node does not report it: Vault before 1.19, OpenBao.";
 
-export const STATE_READINGS: readonly Reading[] = [
+export const STATE_READINGS: readonly NodeMetric[] = [
   reading(
     "sealwatch_node_up",
     "1 if the node answered sys/health or sys/seal-status as a Vault server of this cluster does, 0 if not. Always a sample for every configured node.",
@@ -144,7 +144,7 @@ export function versionOf({ health, seal }: Pick<NodeProbe, "health" | "seal">):
   return [health?.version, seal?.version].find((version) => version !== undefined && version !== "");
 }
 
-export const SEAL_READINGS: readonly Reading[] = [
+export const SEAL_READINGS: readonly NodeMetric[] = [
   reading(
     "sealwatch_node_seal_threshold",
     "Key shares that an unseal needs. With auto-unseal these are recovery keys, which can unseal nothing.",
@@ -183,33 +183,33 @@ export const SEAL_READINGS: readonly Reading[] = [
   ),
 ];
 
-const ALSO_BAD =
+const ANY_CERTIFICATE_HELP =
   "Also for a certificate that sealwatch does not accept. No sample for http:// and while no TLS connection can be made.";
 
-export const LISTENER_READINGS: readonly Reading[] = [
+export const LISTENER_READINGS: readonly NodeMetric[] = [
   certificateReading(
     "sealwatch_node_certificate_not_before_timestamp_seconds",
-    `When the listener's certificate becomes valid, as a Unix time. ${ALSO_BAD}`,
+    `When the listener's certificate becomes valid, as a Unix time. ${ANY_CERTIFICATE_HELP}`,
     ({ notBefore }) => notBefore / 1000,
   ),
   certificateReading(
     "sealwatch_node_certificate_not_after_timestamp_seconds",
-    `When the listener's certificate expires, as a Unix time. ${ALSO_BAD}`,
+    `When the listener's certificate expires, as a Unix time. ${ANY_CERTIFICATE_HELP}`,
     ({ notAfter }) => notAfter / 1000,
   ),
   certificateReading(
     "sealwatch_node_certificate_chain_not_after_timestamp_seconds",
-    `When the first certificate expires in the chain from the listener's up to the CA, as a Unix time. ${ALSO_BAD}`,
+    `When the first certificate expires in the chain from the listener's up to the CA, as a Unix time. ${ANY_CERTIFICATE_HELP}`,
     ({ chainNotAfter }) => chainNotAfter / 1000,
   ),
   certificateReading(
     "sealwatch_node_certificate_name_mismatch",
-    `1 if the listener's certificate lacks the name that we expect (tls.serverName, else the host of the address), 0 if not. ${ALSO_BAD}`,
+    `1 if the listener's certificate lacks the name that we expect (tls.serverName, else the host of the address), 0 if not. ${ANY_CERTIFICATE_HELP}`,
     ({ nameMismatch }) => Number(nameMismatch),
   ),
   certificateReading(
     "sealwatch_node_certificate_trusted",
-    `1 if tls.caFile (else the system's CAs) vouches for the listener's certificate now, 0 if not: unknown CA, expired, not yet valid. ${ALSO_BAD}`,
+    `1 if tls.caFile (else the system's CAs) vouches for the listener's certificate now, 0 if not: unknown CA, expired, not yet valid. ${ANY_CERTIFICATE_HELP}`,
     ({ trusted }) => Number(trusted),
   ),
   {
@@ -223,10 +223,10 @@ export const LISTENER_READINGS: readonly Reading[] = [
 ];
 
 function certificateReading(
-  name: Reading["family"]["name"],
+  name: NodeMetric["family"]["name"],
   help: string,
   value: (certificate: ListenerCertificate) => number,
-): Reading {
+): NodeMetric {
   return reading(name, help, ({ listener }) => listener?.certificate && value(listener.certificate));
 }
 

@@ -1,6 +1,6 @@
 import { pathOf } from "../diagnosis/facts/outcomes.ts";
 import type { Evaluation } from "../diagnosis/evaluate.ts";
-import type { MountOutcomes } from "../diagnosis/outcomes/follow.ts";
+import type { MountOutcomes } from "../diagnosis/outcomes/client-outcomes.ts";
 import { counter, withSamples, withValue, type Family, type FamilyDeclaration } from "./collector.ts";
 
 const MAX_MOUNTS = 50;

@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import type { CallEnd, ObserveCall, ObservedCall } from "../vault/observe-transport.ts";
-import type { Outcome } from "./collector.ts";
+import type { CollectorOutcome } from "./collector.ts";
 
-export type CollectorResult = Omit<Outcome, "families">;
+export type CollectorResult = Omit<CollectorOutcome, "families">;
 
 /** Everything about one scrape except its metrics. */
 export type ProbeRecord = {
@@ -73,8 +73,8 @@ export type CallRecorder = {
 /** Limits the recorded calls of one scrape, which normally makes a few for each node. */
 const MAX_CALLS = 1000;
 
-type Log = { readonly startedAt: number; readonly calls: Noted[] };
-type Noted = ObservedCall & { readonly afterMs: number; durationMs?: number; end?: CallEnd };
+type Log = { readonly startedAt: number; readonly calls: CallEntry[] };
+type CallEntry = ObservedCall & { readonly afterMs: number; durationMs?: number; end?: CallEnd };
 
 /** Uses `AsyncLocalStorage`, so that collectors need not pass anything along. */
 export function createCallRecorder(clock: Clock): CallRecorder {
@@ -83,7 +83,7 @@ export function createCallRecorder(clock: Clock): CallRecorder {
     observe: (call) => {
       const log = current.getStore();
       if (log === undefined || log.calls.length >= MAX_CALLS) return () => {};
-      const noted: Noted = { ...call, afterMs: clock.now() - log.startedAt };
+      const noted: CallEntry = { ...call, afterMs: clock.now() - log.startedAt };
       log.calls.push(noted);
       return (end) => {
         noted.durationMs = clock.now() - log.startedAt - noted.afterMs;

@@ -23,7 +23,7 @@ export function readProbeRequest(query: Readonly<Record<string, unknown>>, setup
   const { target: targetName, module: moduleName = DEFAULT_MODULE, debug = "false" } = query;
   const unknown = Object.keys(query).find((name) => !PARAMETERS.includes(name));
   if (unknown !== undefined)
-    return refuse(`there is no parameter "${shown(unknown)}"${suggestion(shown(unknown), PARAMETERS)}`);
+    return refuse(`there is no parameter "${sanitize(unknown)}"${suggestion(sanitize(unknown), PARAMETERS)}`);
   if (typeof targetName !== "string" || targetName === "")
     return refuse("the query needs one target, the name of a cluster or of a node: /probe?target=NAME");
   if (typeof moduleName !== "string") return refuse("the query has several modules; name one");
@@ -38,18 +38,20 @@ function findRequest(
   { clusters, modules }: ExporterSetup,
 ): ProbeReading {
   const found = findTarget(clusters, targetName);
-  if (!found.ok) return refuse(`"${shown(targetName)}": ${found.why}`);
+  if (!found.ok) return refuse(`"${sanitize(targetName)}": ${found.why}`);
   const module = modules.get(moduleName);
   if (module === undefined)
-    return refuse(`no module is called "${shown(moduleName)}"${suggestion(shown(moduleName), [...modules.keys()])}`);
-  const fitting = fit(module, found.target);
+    return refuse(
+      `no module is called "${sanitize(moduleName)}"${suggestion(sanitize(moduleName), [...modules.keys()])}`,
+    );
+  const fitting = restrictToTarget(module, found.target);
   if (fitting.collectors.length === 0 && (fitting.passthrough?.mode ?? "off") === "off")
     return refuse(`module ${moduleName} has no collector for a single node; probe the cluster, or name another module`);
   return { ok: true, request: { target: found.target, moduleName, module: fitting, debug } };
 }
 
 /** For a single node, only collectors with `perNode` run; they need no token. */
-function fit(module: ScrapeModule, { node }: ProbeTarget): ScrapeModule {
+function restrictToTarget(module: ScrapeModule, { node }: ProbeTarget): ScrapeModule {
   if (node === undefined) return module;
   return { ...module, collectors: module.collectors.filter(({ perNode = [] }) => perNode.length > 0) };
 }
@@ -83,14 +85,14 @@ function findTarget(clusters: readonly VaultCluster[], targetName: string): Targ
   const [target] = found.filter(({ name }) => name === targetName).concat(found);
   if (target === undefined) {
     const known = [...clusters.map(({ name }) => name), ...nodes.map(({ name }) => name)];
-    return { ok: false, why: `no cluster or node has this name${suggestion(shown(targetName), known)}` };
+    return { ok: false, why: `no cluster or node has this name${suggestion(sanitize(targetName), known)}` };
   }
   if (target.name === targetName || found.length === 1) return { ok: true, target };
   return { ok: false, why: `several nodes have this name; write one of ${found.map(({ name }) => name).join(", ")}` };
 }
 
 /** Shortens and redacts text from a query, because the response quotes it. */
-function shown(text: string): string {
+function sanitize(text: string): string {
   const safe = redact(text);
   return safe.length > 60 ? `${safe.slice(0, 60)}…` : safe;
 }

@@ -12,14 +12,14 @@ import { createRulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory } from "./probe-history.ts";
 import { readProbeRequest, type ProbeRequest } from "./probe-request.ts";
 import { createFailureLog, createLastSuccess, scrape, type ScrapeDeadline, type ScrapeState } from "./scrape.ts";
-import type { Self } from "./self.ts";
+import type { SelfMetrics } from "./self.ts";
 
 export type MetricsRouterOptions = {
   /** Called at every scrape, so that a reload applies from the next one on. */
   readonly setup: () => ExporterSetup;
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly self: Self;
+  readonly self: SelfMetrics;
   readonly recorder: CallRecorder;
   readonly history: ProbeHistory;
   readonly observe?: ScrapeState["observe"];

@@ -8,7 +8,7 @@ import {
   type Collector,
   type Family,
   type FamilyDeclaration,
-  type Outcome,
+  type CollectorOutcome,
   type Sample,
 } from "./collector.ts";
 
@@ -89,8 +89,8 @@ export const SCRAPE_FAMILIES: readonly FamilyDeclaration[] = [
  */
 export function scrapeFamilies(
   clusters: readonly VaultCluster[],
-  outcomes: readonly Outcome[],
-  lastSuccess: { readonly of: (outcome: Outcome) => Timestamp },
+  outcomes: readonly CollectorOutcome[],
+  lastSuccess: { readonly of: (outcome: CollectorOutcome) => Timestamp },
 ): readonly Family[] {
   const expected = withSamples(
     expectedNodes,
@@ -101,19 +101,22 @@ export function scrapeFamilies(
     expected,
     ...discoveryFamilies(clusters),
     ...authFamilies(clusters),
-    ...roundFamilies(outcomes),
+    ...collectorStatusFamilies(outcomes),
     withSamples(collectorLastSuccess, since),
-    ...joined(outcomes),
+    ...mergeFamilies(outcomes),
   ];
 }
 
 /** For a probe of a single node: only the `perNode` families, because one node cannot speak for its cluster. */
-export function nodeFamilies(outcomes: readonly Outcome[], collectors: readonly Collector[]): readonly Family[] {
+export function nodeFamilies(
+  outcomes: readonly CollectorOutcome[],
+  collectors: readonly Collector[],
+): readonly Family[] {
   const names = collectors.flatMap(({ perNode = [] }) => perNode);
-  return [...roundFamilies(outcomes), ...joined(outcomes).filter(({ name }) => names.includes(name))];
+  return [...collectorStatusFamilies(outcomes), ...mergeFamilies(outcomes).filter(({ name }) => names.includes(name))];
 }
 
-function joined(outcomes: readonly Outcome[]): readonly Family[] {
+function mergeFamilies(outcomes: readonly CollectorOutcome[]): readonly Family[] {
   const byName = new Map<string, Family>();
   for (const { cluster, families } of outcomes) {
     for (const family of families) {
@@ -125,7 +128,7 @@ function joined(outcomes: readonly Outcome[]): readonly Family[] {
   return [...byName.values()];
 }
 
-function roundFamilies(outcomes: readonly Outcome[]): readonly Family[] {
+function collectorStatusFamilies(outcomes: readonly CollectorOutcome[]): readonly Family[] {
   return [
     withSamples(
       collectorSuccess,
@@ -138,7 +141,10 @@ function roundFamilies(outcomes: readonly Outcome[]): readonly Family[] {
   ];
 }
 
-function samplesOf(outcomes: readonly Outcome[], read: (outcome: Outcome) => number): readonly Sample[] {
+function samplesOf(
+  outcomes: readonly CollectorOutcome[],
+  read: (outcome: CollectorOutcome) => number,
+): readonly Sample[] {
   return outcomes.map((outcome) =>
     inCluster(outcome.cluster, { labels: { collector: outcome.collector }, value: read(outcome) }),
   );

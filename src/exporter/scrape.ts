@@ -5,9 +5,9 @@ import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { isDrSecondary } from "../vault/endpoints/health.ts";
-import type { Reader } from "../vault/response-cache.ts";
+import type { ReaderKind } from "../vault/response-cache.ts";
 import { createReads, type ClusterReads, type ReadOptions } from "./cluster-reads.ts";
-import type { CollectContext, Collector, Family, Outcome } from "./collector.ts";
+import type { CollectContext, Collector, Family, CollectorOutcome } from "./collector.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
 import { createPassthrough, passthroughFamilies } from "./native/passthrough.ts";
 import { createRulesCache, type RulesCache } from "./native/rules-cache.ts";
@@ -15,25 +15,25 @@ import type { CallRecorder, ProbeHistory, ProbeRecord } from "./probe-history.ts
 import type { ProbeRequest } from "./probe-request.ts";
 import { nodeFamilies, scrapeFamilies } from "./scrape-families.ts";
 
-/** What lasts from one scrape to the next. */
+/** The state that lasts from one scrape to the next. */
 export type ScrapeState = {
   readonly clock: Clock;
   readonly recorder: CallRecorder;
   readonly history: ProbeHistory;
   readonly lastSuccess: LastSuccess;
   readonly rules: RulesCache;
-  readonly logFailures: (outcomes: readonly Outcome[]) => void;
+  readonly logFailures: (outcomes: readonly CollectorOutcome[]) => void;
   /** Called with the outcomes of each scrape of whole clusters. */
-  readonly observe: (outcomes: readonly Outcome[]) => void;
+  readonly observe: (outcomes: readonly CollectorOutcome[]) => void;
 };
 
 export type ScrapeDeadline = Deadline & { readonly disconnected: AbortSignal };
 
-type Scraped = { readonly families: readonly Family[]; readonly record: ProbeRecord };
+type ScrapeResult = { readonly families: readonly Family[]; readonly record: ProbeRecord };
 
 type Scrape = NativePage & {
   /** Undefined if the client disconnected: the calls that this cut off are not failures, so nothing is recorded. */
-  readonly scraped: Promise<Scraped | undefined>;
+  readonly scraped: Promise<ScrapeResult | undefined>;
 };
 
 /** Starts one scrape: runs the collectors of a module on a target, records how that went, and joins their families. */
@@ -75,7 +75,7 @@ export type CollectOptions = Deadline & {
   readonly clock: Clock;
   readonly rules?: RulesCache;
   /** Default: `view`. */
-  readonly reader?: Reader;
+  readonly reader?: ReaderKind;
 };
 
 type NativePage = {
@@ -128,12 +128,12 @@ export function prepareReads(
 export async function collect(
   options: CollectOptions,
   clusters = prepareReads(options).reads,
-): Promise<readonly Outcome[]> {
+): Promise<readonly CollectorOutcome[]> {
   const running = clusters.flatMap((reads) => options.collectors.map((collector) => runCollector(collector, reads)));
   return await Promise.all(running);
 }
 
-async function runCollector(collector: Collector, reads: ClusterReads): Promise<Outcome> {
+async function runCollector(collector: Collector, reads: ClusterReads): Promise<CollectorOutcome> {
   const { cluster, clock } = reads;
   const startedAt = clock.now();
   const failures: Failure[] = [];
@@ -180,14 +180,15 @@ async function isOnDrSecondary({ probes }: ClusterReads): Promise<boolean> {
 
 /** When each collector last succeeded, since the start of the program. */
 type LastSuccess = {
-  readonly note: (outcomes: readonly Outcome[]) => void;
+  readonly note: (outcomes: readonly CollectorOutcome[]) => void;
   /** 0 if it never did. */
-  readonly of: (outcome: Pick<Outcome, "cluster" | "collector">) => Timestamp;
+  readonly of: (outcome: Pick<CollectorOutcome, "cluster" | "collector">) => Timestamp;
 };
 
 export function createLastSuccess(clock: Clock): LastSuccess {
   const times = new Map<string, Timestamp>();
-  const key = ({ cluster, collector }: Pick<Outcome, "cluster" | "collector">): string => `${cluster}/${collector}`;
+  const key = ({ cluster, collector }: Pick<CollectorOutcome, "cluster" | "collector">): string =>
+    `${cluster}/${collector}`;
   return {
     note: (outcomes) => {
       for (const outcome of outcomes) if (outcome.failure === undefined) times.set(key(outcome), clock.now());
@@ -197,7 +198,7 @@ export function createLastSuccess(clock: Clock): LastSuccess {
 }
 
 /** Logs a failing collector when the reason changes and when it recovers, not at every scrape. */
-export function createFailureLog(logger: Logger): (outcomes: readonly Outcome[]) => void {
+export function createFailureLog(logger: Logger): (outcomes: readonly CollectorOutcome[]) => void {
   const failing = new Map<string, FailureReason>();
   return (outcomes) => {
     for (const { cluster, collector, failure } of outcomes) {

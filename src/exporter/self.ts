@@ -3,7 +3,7 @@ import type { ExposedFamily } from "../lib/metrics/family.ts";
 import { readRegistry } from "../lib/metrics/registry.ts";
 
 /** The program's metrics about itself: version, process and runtime. */
-export type Self = { readonly families: () => Promise<readonly ExposedFamily[]> };
+export type SelfMetrics = { readonly families: () => Promise<readonly ExposedFamily[]> };
 
 /** prom-client ends the names of these gauges in `_total`, which is for counters, so promtool refuses them. */
 const MISNAMED = ["nodejs_active_resources_total", "nodejs_active_handles_total", "nodejs_active_requests_total"];
@@ -31,7 +31,7 @@ type SelfOptions = {
 };
 
 /** The registry is created at the first scrape and lives as long as the process. */
-export function createSelf(options: SelfOptions): Self {
+export function createSelfMetrics(options: SelfOptions): SelfMetrics {
   let opening: Promise<Registry> | undefined;
   return { families: async () => (await readRegistry(await (opening ??= openRegistry(options)))).map(asLag) };
 }

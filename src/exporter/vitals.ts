@@ -1,5 +1,5 @@
 import type { Clock, Timestamp } from "../lib/clock.ts";
-import type { Outcome } from "./collector.ts";
+import type { CollectorOutcome } from "./collector.ts";
 
 /** One of the few numbers that the pages show of each cluster, with its last hours. */
 export type Vital = {
@@ -18,7 +18,7 @@ export type Vital = {
 
 /** Remembers what the scrapes found, in this process only. It makes no request, and needs no Prometheus. */
 export type Vitals = {
-  readonly note: (outcomes: readonly Outcome[]) => void;
+  readonly note: (outcomes: readonly CollectorOutcome[]) => void;
   readonly of: (cluster: string) => readonly Vital[];
 };
 
@@ -35,10 +35,10 @@ type Rule = {
   readonly collector: string;
   readonly worst: (...values: number[]) => number;
   /** The values of which the worst counts. `before` is what the same collector found the time before. */
-  readonly read: (now: Outcome, before: Outcome | undefined) => readonly number[];
+  readonly read: (now: CollectorOutcome, before: CollectorOutcome | undefined) => readonly number[];
 };
 
-const gauge = (metric: string) => (outcome: Outcome) => samplesOf(outcome, metric).map(({ value }) => value);
+const gauge = (metric: string) => (outcome: CollectorOutcome) => samplesOf(outcome, metric).map(({ value }) => value);
 
 const RULES = [
   {
@@ -72,7 +72,10 @@ const RULES = [
 
 export const VITAL_COLLECTORS: readonly string[] = RULES.map(({ collector }) => collector);
 
-type VitalHistory = Pick<Vital, "value" | "why" | "points"> & { readonly at: Timestamp; readonly outcome: Outcome };
+type VitalHistory = Pick<Vital, "value" | "why" | "points"> & {
+  readonly at: Timestamp;
+  readonly outcome: CollectorOutcome;
+};
 
 export function createVitals(clock: Clock): Vitals {
   const histories = new Map<string, VitalHistory>();
@@ -82,7 +85,7 @@ export function createVitals(clock: Clock): Vitals {
         for (const rule of RULES.filter(({ collector }) => collector === outcome.collector)) {
           const key = `${outcome.cluster} ${rule.name}`;
           if (!hasSameCount(outcome, histories.get(key)?.outcome))
-            histories.set(key, follow(rule, { outcome, at: clock.now() }, histories.get(key)));
+            histories.set(key, updateHistory(rule, { outcome, at: clock.now() }, histories.get(key)));
         }
     },
     of: (cluster) =>
@@ -93,11 +96,11 @@ export function createVitals(clock: Clock): Vitals {
   };
 }
 
-function isWithoutRaft({ collector, families, failure, outOfSight }: Outcome): boolean {
+function isWithoutRaft({ collector, families, failure, outOfSight }: CollectorOutcome): boolean {
   return collector === "raft" && families.length === 0 && (failure ?? outOfSight) === undefined;
 }
 
-function follow(
+function updateHistory(
   rule: Rule,
   { outcome, at }: Pick<VitalHistory, "outcome" | "at">,
   before: VitalHistory | undefined,
@@ -114,7 +117,7 @@ function follow(
 }
 
 /** Our own reads count as requests, so the same count is a shared response, with no new mean in it. */
-function hasSameCount(now: Outcome, before: Outcome | undefined): boolean {
+function hasSameCount(now: CollectorOutcome, before: CollectorOutcome | undefined): boolean {
   const [later, earlier] = [now, before].map((outcome) => samplesOf(outcome, "sealwatch_requests_total")[0]?.value);
   return later !== undefined && later === earlier;
 }
@@ -132,7 +135,7 @@ function toVital(
 }
 
 /** Counters of another leader, or of a restarted one, cannot be compared. */
-function meanLatency(now: Outcome, before: Outcome | undefined): readonly number[] {
+function meanLatency(now: CollectorOutcome, before: CollectorOutcome | undefined): readonly number[] {
   const growth = (metric: string): number => {
     const [[later], [earlier]] = [samplesOf(now, metric), samplesOf(before, metric)];
     if (later === undefined || later.labels?.["vault_node"] !== earlier?.labels?.["vault_node"]) return -1;
@@ -142,6 +145,6 @@ function meanLatency(now: Outcome, before: Outcome | undefined): readonly number
   return requests > 0 && seconds >= 0 ? [seconds / requests] : [];
 }
 
-function samplesOf(outcome: Outcome | undefined, metric: string) {
+function samplesOf(outcome: CollectorOutcome | undefined, metric: string) {
   return outcome?.families.find(({ name }) => name === metric)?.samples ?? [];
 }

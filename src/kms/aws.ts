@@ -207,7 +207,7 @@ function verdictOnStatus(status: number, rights: string): Verdict {
   return ["refused", said, "check aws.keyId, and that aws.endpoint is KMS"];
 }
 
-/** A failure of STS says nothing about KMS, so it is never reported as a fault of the key service. */
+/** A failure of STS says nothing about KMS, so it is never reported as a fault of KMS. */
 function verdictOnLogin(error: unknown, { roleArn }: AwsKeyOptions): Verdict {
   const verdict = verdictOn(error, DESCRIBE);
   const [reason, why] = verdict;

@@ -1,6 +1,6 @@
 import type { KeyClient, KeyClientOptions, KeyProperties, KeyRotationPolicy } from "@azure/keyvault-keys";
 import { createEntraLogin, type EntraLoginOptions } from "../cloud/azure-login.ts";
-import { cloudFailure, findCause, ExplainedError, Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { cloudFailure, findCause, ExplainedError, HttpStatusError, type Verdict } from "../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudResponse, type Send } from "../cloud/cloud-transport.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import { shellWord } from "../lib/shell-word.ts";
@@ -17,13 +17,13 @@ type AzureKeyOptions = EntraLoginOptions & {
   readonly clock: Clock;
 };
 
-/** The ways to Entra ID and to the vault. */
-export type AzureWays = { readonly logIn: ReturnType<typeof createEntraLogin>; readonly send: Send };
+/** The connections to Entra ID and to the vault. */
+export type AzureConnections = { readonly logIn: ReturnType<typeof createEntraLogin>; readonly send: Send };
 
 /** A description has about 2 KB. */
 const LIMITS = { ...CLOUD_LIMITS, attempts: 2, bodyBytes: 1024 * 1024 };
 
-export function azureWays(options: EntraLoginOptions): AzureWays {
+export function createAzureConnections(options: EntraLoginOptions): AzureConnections {
   return {
     logIn: createEntraLogin(options, LIMITS, "azure.clientSecret"),
     send: createTransport({ limits: LIMITS, proxies: options.proxies, errorCodeOf }),
@@ -40,14 +40,17 @@ const ROUND_TRIP: Task = { verb: "encrypt and decrypt with", rights: "the key pe
 const ALGORITHM = "RSA-OAEP-256";
 
 /** A key of Azure Key Vault or of a managed HSM. The SDK is heavy, so it is only loaded at the first read. */
-export function createAzureKey(options: AzureKeyOptions, { logIn, send }: AzureWays = azureWays(options)): Key {
+export function createAzureKey(
+  options: AzureKeyOptions,
+  { logIn, send }: AzureConnections = createAzureConnections(options),
+): Key {
   const { name, keyName, version } = options;
   const { origin } = new URL(options.vaultUrl);
   const id = [origin, "keys", keyName, ...(version === undefined ? [] : [version])].join("/");
   const request = async <T>(task: Task, signal: AbortSignal, call: (client: KeyClient) => Promise<T>): Promise<T> => {
     try {
       const { KeyClient: Client } = await import("@azure/keyvault-keys");
-      const pipeline = { httpClient: carrier(send, signal), retryOptions: { maxRetries: 0 } };
+      const pipeline = { httpClient: createHttpClient(send, signal), retryOptions: { maxRetries: 0 } };
       return await call(new Client(origin, await logIn(signal), pipeline));
     } catch (error) {
       throw cloudFailure(error, { what: `${task.verb} key ${id}`, signal, explain: (each) => explain(each, task) });
@@ -75,7 +78,7 @@ export function createAzureKey(options: AzureKeyOptions, { logIn, send }: AzureW
 }
 
 /** The SDK begins without a token, and learns from the 401 response for which service it needs one. */
-function carrier(send: Send, signal: AbortSignal): NonNullable<KeyClientOptions["httpClient"]> {
+function createHttpClient(send: Send, signal: AbortSignal): NonNullable<KeyClientOptions["httpClient"]> {
   return {
     sendRequest: async (request) => {
       const { method, url, body } = request;
@@ -87,7 +90,7 @@ function carrier(send: Send, signal: AbortSignal): NonNullable<KeyClientOptions[
         signal,
         expectsChallenge: !request.headers.has("authorization"),
       });
-      if (status === 401 && !("www-authenticate" in headers)) throw new Refusal(status, "");
+      if (status === 401 && !("www-authenticate" in headers)) throw new HttpStatusError(status, "");
       return { request, status, headers: headersOf(headers), bodyAsText: text };
     },
   };
@@ -108,13 +111,13 @@ async function describeKey(client: KeyClient, options: AzureKeyOptions, id: stri
     const { properties } = await client.getKey(keyName, version === undefined ? {} : { version });
     return descriptionOf(properties, id, clock.now());
   } catch (error) {
-    const refusal = findCause(error, Refusal);
+    const refusal = findCause(error, HttpStatusError);
     if (refusal?.serviceCode === "KeyDisabled")
       return { state: "disabled", deletionAt: undefined, command: enabling(id) };
     if (refusal?.status !== 404) throw error;
   }
   const { properties } = await client.getDeletedKey(keyName).catch((error: unknown) => {
-    if (findCause(error, Refusal)?.status === 404) throw error;
+    if (findCause(error, HttpStatusError)?.status === 404) throw error;
     const why = "there is no such key or version; it may be soft-deleted, but the deleted keys cannot be read";
     throw new ExplainedError("not-found", why, "look with `az keyvault key show-deleted`, and do not restart any node");
   });
@@ -168,7 +171,7 @@ function errorCodeOf({ text }: CloudResponse): string | undefined {
   return /"(KeyDisabled|ForbiddenByFirewall|ForbiddenByConnection)"/u.exec(text)?.[1];
 }
 
-function explain({ status, serviceCode }: Refusal, { rights }: Task): Verdict | undefined {
+function explain({ status, serviceCode }: HttpStatusError, { rights }: Task): Verdict | undefined {
   if (serviceCode === "KeyDisabled") return ["refused", "the key is disabled", "ask its owner to enable it"];
   if (serviceCode !== "")
     return ["denied", "the vault's firewall refuses sealwatch's network", "admit it, or use a private endpoint"];

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { cloudFailure, ExplainedError, type Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { cloudFailure, ExplainedError, type HttpStatusError, type Verdict } from "../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudResponse } from "../cloud/cloud-transport.ts";
 import { createGcsLogin, type GcsLoginOptions } from "../cloud/google-login.ts";
 import { parseIsoTime } from "../lib/iso-time.ts";
@@ -40,19 +40,19 @@ export function createGcpKey(options: GcpKeyOptions): Key {
   const id = version === undefined ? keyName : `${keyName}/cryptoKeyVersions/${version}`;
   const send = createTransport({ limits: LIMITS, proxies: options.proxies, errorCodeOf });
   const logIn = createGcsLogin({ ...options, section: "gcp" }, LIMITS);
-  const request = async <T>(task: Task, signal: AbortSignal, [path, responseSchema, question]: Call<T>): Promise<T> => {
+  const request = async <T>(task: Task, signal: AbortSignal, [path, responseSchema, payload]: Call<T>): Promise<T> => {
     try {
       const { text } = await send({
-        method: question === undefined ? "GET" : "POST",
+        method: payload === undefined ? "GET" : "POST",
         url: new URL(`/v1/${path}`, endpoint).href,
         headers: { ...(await logIn(signal)), "content-type": "application/json" },
-        body: question && JSON.stringify(question),
+        body: payload && JSON.stringify(payload),
         signal,
       });
       return responseSchema.parse(JSON.parse(text));
     } catch (error) {
       const what = `${task.verb} key ${id} at ${new URL(endpoint).host}`;
-      throw cloudFailure(ofLogin(error), { what, signal, explain: (refusal) => explain(refusal, task) });
+      throw cloudFailure(toLoginError(error), { what, signal, explain: (refusal) => explain(refusal, task) });
     }
   };
   return {
@@ -67,8 +67,8 @@ export function createGcpKey(options: GcpKeyOptions): Key {
       return { ...descriptionOf(primary, keyName), rotatesAt: nextRotationTime };
     },
     roundTrip: async (plain, signal) => {
-      const question = { plaintext: Buffer.from(plain).toString("base64") };
-      const encrypted = await request(ROUND_TRIP, signal, [`${id}:encrypt`, Encrypted, question]);
+      const payload = { plaintext: Buffer.from(plain).toString("base64") };
+      const encrypted = await request(ROUND_TRIP, signal, [`${id}:encrypt`, Encrypted, payload]);
       const { plaintext } = await request(ROUND_TRIP, signal, [`${keyName}:decrypt`, Decrypted, encrypted]);
       return Buffer.from(plaintext, "base64");
     },
@@ -105,8 +105,8 @@ function commandFor(state: KeyState, keyName: string, version: string): string |
   return state === "disabled" ? gcloud("enable") : undefined;
 }
 
-/** A login service that fails says nothing about Cloud KMS, so it must not look like a fault of the key service. */
-function ofLogin(error: unknown): unknown {
+/** A login service that fails says nothing about Cloud KMS, so it must not look like a fault of the KMS. */
+function toLoginError(error: unknown): unknown {
   if (!(error instanceof ExplainedError)) return error;
   const [reason, why, advice] = error.verdict;
   return reason === "server-error" ? new ExplainedError("unreachable", why, advice) : error;
@@ -118,7 +118,7 @@ function errorCodeOf({ text }: CloudResponse): string | undefined {
   return text.includes('"BILLING_DISABLED"') ? "BillingDisabled" : undefined;
 }
 
-function explain({ status, serviceCode }: Refusal, task: Task): Verdict | undefined {
+function explain({ status, serviceCode }: HttpStatusError, task: Task): Verdict | undefined {
   if (serviceCode === "ServiceDisabled")
     return ["denied", "the Cloud KMS API is disabled in a project", "enable it in the key's and in the identity's"];
   if (serviceCode === "BillingDisabled") return ["denied", "billing is disabled in the project", "enable it"];

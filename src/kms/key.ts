@@ -20,7 +20,7 @@ export type KeyDescription = {
   /** Why the rotation is unknown although the configuration requests it. */
   readonly rotationFailure?: Failure | undefined;
   readonly expiresAt?: Timestamp | undefined;
-  /** What the state does not say, each a clause such as `its deletion is allowed`. */
+  /** Further details, each a clause such as `its deletion is allowed`. */
   readonly remarks?: readonly string[] | undefined;
   /** The provider's command that makes the key usable again. */
   readonly command?: string | undefined;
@@ -30,13 +30,13 @@ export type KeyIdentity = {
   /** Label `key`. */
   readonly name: string;
   readonly provider: Provider;
-  /** What its service calls it. */
+  /** Its id in the KMS. */
   readonly id: string;
 };
 
 /**
- * A key at its key service, seen with sealwatch's own identity. A node's identity may have other rights. Both calls
- * throw `FailureError`, which never contains the credentials, and end soon after an abort.
+ * A key in its KMS, seen with sealwatch's own identity. A node's identity may have other permissions. Both calls throw
+ * `FailureError`, which never contains the credentials, and return soon after an abort.
  */
 export type Key = KeyIdentity & {
   readonly describe: (signal: AbortSignal) => Promise<KeyDescription>;

@@ -13,7 +13,7 @@ export type KeyReading = {
   readonly roundTrip?: "worked" | Failure;
 };
 
-/** What went wrong in a read, the gravest first. */
+/** The failures of a read, the most severe first. */
 export function failuresOf({ failure, roundTrip, description }: KeyReading): readonly Failure[] {
   return [failure, roundTrip, description?.rotationFailure].filter((each) => typeof each === "object");
 }

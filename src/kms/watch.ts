@@ -16,7 +16,7 @@ export type KeyWatch = {
   readonly report: () => KeyReport;
   /** All that went wrong in that read. */
   readonly failures: () => readonly Failure[];
-  /** Begins the first read; a second call does nothing. */
+  /** Starts the first read; a second call does nothing. */
   readonly start: () => void;
   readonly stop: () => void;
 };

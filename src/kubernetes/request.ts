@@ -82,10 +82,10 @@ const BY_RBAC = /\bcannot [a-z]+ resource "/u;
 /** With a 4xx the API server says that it changed nothing. After any other failure, only the probe can tell. */
 function failChange(request: Request<unknown>, error: unknown): never {
   const status = kubernetesStatusOf(error) ?? 500;
-  const said = messageOf(error);
-  if (status >= 500 || status === 401 || BY_RBAC.test(said)) throw kubernetesFailure(callOf(request), error);
+  const serverMessage = messageOf(error);
+  if (status >= 500 || status === 401 || BY_RBAC.test(serverMessage)) throw kubernetesFailure(callOf(request), error);
   const advice = ADVICE[status] ?? "ask the owner of the Kubernetes cluster";
-  const message = `cannot ${request.task} at the Kubernetes API: answered ${status} (${said}); nothing was changed: ${advice}`;
+  const message = `cannot ${request.task} at the Kubernetes API: answered ${status} (${serverMessage}); nothing was changed: ${advice}`;
   throw new FailureError({ reason: "refused", retryable: true, message }, { cause: error });
 }
 

@@ -83,7 +83,7 @@ export type StatefulSet = Revision & {
   readonly isOrdered: boolean;
   /** Scaling down deletes the volume claims. */
   readonly deletesClaimsWhenScaled: boolean;
-  /** What its labels, annotations and owners say manages it. */
+  /** Its managers, according to its labels, annotations and owners. */
   readonly managers: readonly Manager[];
 };
 
@@ -160,8 +160,8 @@ export type Host = {
 export type SelfHealerState = SelfHealer & {
   readonly resourceVersion: string;
   readonly isActive: boolean;
-  /** What restoring it puts back, as JSON; undefined if it is active, or was not stopped by sealwatch. */
+  /** The setting to restore, as JSON; undefined if it is active, or was not stopped by sealwatch. */
   readonly stoppedFrom: string | undefined;
-  /** What stopping it takes away, as JSON. */
+  /** The setting that stopping it removes, as JSON. */
   readonly setting: string;
 };

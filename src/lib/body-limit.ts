@@ -5,8 +5,8 @@ const MARKS: readonly number[] = [...new TextEncoder().encode("<{[,")];
 const MAX_VALUE_BYTES = 2 * 1024 * 1024;
 
 /**
- * Follows a body that an SDK will parse, which can take a hundred times its size. Given each chunk in turn, the function
- * says which limit is exceeded, if any.
+ * Measures a body that an SDK will parse, which can take a hundred times its size. Given each chunk in turn, the
+ * function says which limit is exceeded, if any.
  */
 export function createBodyLimit(
   maxBytes: number,

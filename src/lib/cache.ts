@@ -1,6 +1,6 @@
 import { cacheAge, type Clock, type Timestamp } from "./clock.ts";
 
-type Keeping = {
+type CacheOptions = {
   readonly clock: Clock;
   /** Counted from the beginning of the read. */
   readonly forMs: number;
@@ -9,7 +9,7 @@ type Keeping = {
 };
 
 /** Caches a result. Concurrent callers share one read; after a failure the next caller reads again. */
-export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailure }: Keeping): () => Promise<T> {
+export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailure }: CacheOptions): () => Promise<T> {
   let held: { readonly at: Timestamp; readonly response: Promise<T> } | undefined;
   return async () => {
     const now = clock.now();
@@ -23,7 +23,7 @@ export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailu
 }
 
 /** Caches the first successful result forever. */
-export function onceItWorks<T>(read: () => Promise<T>): () => Promise<T> {
+export function cacheFirstSuccess<T>(read: () => Promise<T>): () => Promise<T> {
   return cachedRead(read, { clock: { now: () => 0 }, forMs: Infinity });
 }
 

@@ -17,9 +17,9 @@ export type Chart = {
 
 /** How the numbers of one chart or comparison are written: in one unit, with enough decimals to tell them apart. */
 export type Scale = {
-  /** What a value is divided by before it is written. */
+  /** A value is divided by this before it is formatted. */
   readonly divisor: number;
-  /** What stands after the number, with its space: ` ms`; empty for plain numbers. */
+  /** The text after the number, with its space: ` ms`; empty for plain numbers. */
   readonly suffix: string;
   readonly decimals: number;
 };
@@ -48,8 +48,8 @@ export function scaleOf(values: readonly number[], unit: string): Scale {
   return { divisor, suffix: suffix === "" ? "" : ` ${suffix}`, decimals: decimalsFor(scaled) };
 }
 
-/** Writes a value: `1,204 leases`, `420 ms`; "no value" when it is not finite. */
-export function writeScaled(value: number, { divisor, suffix, decimals }: Scale): string {
+/** Formats a value: `1,204 leases`, `420 ms`; "no value" when it is not finite. */
+export function formatScaled(value: number, { divisor, suffix, decimals }: Scale): string {
   if (!Number.isFinite(value)) return "no value";
   const rounded = Number((value / divisor).toFixed(decimals));
   // Never "-0".

@@ -54,16 +54,16 @@ export function foreignNodeFailure(
   return { reason: "wrong-cluster", retryable: false, message: `${what}: ${why}; ${todo}` };
 }
 
-type Claiming = {
+type NodeClaim = {
   readonly node: { readonly name: string };
   readonly health: { readonly clusterId: ClusterClaim } | undefined;
 };
 
-export function disputeFailure(cluster: string, nodes: readonly Claiming[]): Failure {
-  const said = nodes.flatMap(({ node, health }) =>
+export function disputeFailure(cluster: string, nodes: readonly NodeClaim[]): Failure {
+  const reported = nodes.flatMap(({ node, health }) =>
     isNamed(health?.clusterId) ? [`${node.name}: ${health.clusterId}`] : [],
   );
-  const why = `its nodes name several cluster ids (${said.join(", ")}), and none is known as ours`;
+  const why = `its nodes name several cluster ids (${reported.join(", ")}), and none is known as ours`;
   const message = `cannot identify the leader of ${cluster}: ${why}; set clusterId to the right one`;
   return { reason: "wrong-cluster", retryable: false, message };
 }

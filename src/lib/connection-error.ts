@@ -58,7 +58,7 @@ const CODES: Readonly<Partial<Record<ConnectionCause, readonly string[]>>> = {
 /** The TLS alerts with which a server refuses a client's certificate, or the lack of one. */
 const CLIENT_CERTIFICATE_ALERT = /^ERR_SSL_.*ALERT_(?:.*CERTIFICATE|UNKNOWN_CA)/u;
 
-/** What differs from one client to the next: mostly advice, which names its keys in the configuration. */
+/** The texts that differ from one client to the next: mostly advice, which names its keys in the configuration. */
 export type ConnectionHints = {
   /** Named in the sentence; by default the server is "it". */
   readonly address?: string;

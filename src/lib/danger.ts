@@ -1,6 +1,6 @@
 import { exhaustive } from "./exhaustive.ts";
 
-/** What a call can do to a cluster, weakest first. */
+/** The danger levels of a call, lowest first. */
 export const DANGERS = ["observe", "reversible", "disruptive", "destructive"] as const;
 
 export type Danger = (typeof DANGERS)[number];

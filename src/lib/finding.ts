@@ -18,8 +18,8 @@ export function formatFinding(finding: Finding): string {
 }
 
 /** A part of the configuration that is wrong. The program runs without it. */
-export type LeftOut = {
-  /** What people call it: `cluster prod`, `slack`. */
+export type SkippedConfigPart = {
+  /** Its display name: `cluster prod`, `slack`. */
   readonly part: string;
   /** The section that it belongs to, for instance `clusters` or `exporter.modules`. */
   readonly section: string;

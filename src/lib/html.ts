@@ -19,7 +19,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** What a page can show. Objects are excluded, so that `[object Object]` cannot appear. */
+/** The values that a page can show. Objects are excluded, so that `[object Object]` cannot appear. */
 export type HtmlValue = Html | string | number | boolean | null | undefined | readonly HtmlValue[];
 
 /**

@@ -18,7 +18,7 @@ export function canonicalJson(value: Json): string {
 }
 
 /** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real response is near these. */
-const MOST = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
+const LIMITS = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
 
 /** Too short to do harm. It covers the longest audit record that is read, which a client must not be able to hide. */
 const ALWAYS_READ = 1_100_000;
@@ -38,7 +38,7 @@ export function isJsonBomb(text: string): boolean {
       outerKeys.push(keys);
       [containers, keys] = [containers + 1, 0];
     }
-    if (containers > MOST.containers || values > MOST.values || keys > MOST.keysOfOneObject) return true;
+    if (containers > LIMITS.containers || values > LIMITS.values || keys > LIMITS.keysOfOneObject) return true;
   }
   return false;
 }

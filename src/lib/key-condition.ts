@@ -20,4 +20,4 @@ export const KEY_CONDITIONS = [
 export type KeyCondition = (typeof KEY_CONDITIONS)[number];
 
 /** Goes with everything that sealwatch reports about a key. */
-export const OWN_VIEW = "This was seen with sealwatch's own identity and network; a node's may differ.";
+export const OWN_IDENTITY_NOTE = "This was seen with sealwatch's own identity and network; a node's may differ.";

@@ -1,4 +1,4 @@
-/** What a check or an action needs from Kubernetes, before the configuration says where. */
+/** A permission that a check or an action needs from Kubernetes, before the configuration says where. */
 export type KubernetesNeed =
   /** On any such object in the cluster's namespace. */
   | (Permission & { readonly on: "namespace" })

@@ -93,7 +93,7 @@ export type Kubernetes = Awaited<ReturnType<typeof openKubernetes>>;
 export type KubernetesCall = {
   /** Verb and resource: `list the pods of namespace vault`. */
   readonly task: string;
-  /** What a Role must permit for it. */
+  /** The permission that a Role must grant for it. */
   readonly needs: string;
 };
 

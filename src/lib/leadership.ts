@@ -22,7 +22,7 @@ export type LeaderResponses = {
  * fallback. It does not count when `sys/leader` timed out: an OpenBao that hangs in a step-down keeps calling itself
  * active in `sys/health`.
  */
-export function claimsLead({ leader, health, refusals }: LeaderResponses): boolean {
+export function claimsLeadership({ leader, health, refusals }: LeaderResponses): boolean {
   const hangs = refusals.some(
     ({ path, reason }) => path === "sys/leader" && (reason === "timeout" || reason === "aborted"),
   );
@@ -40,25 +40,27 @@ export function leadsSince({ leader }: Pick<LeaderResponses, "leader">): Timesta
  * cut off keeps its claim until it notices.
  */
 export function rankLeaders<T extends LeaderResponses>(responses: readonly T[]): readonly T[] {
-  return responses.filter(claimsLead).toSorted((left, right) => (leadsSince(right) ?? 0) - (leadsSince(left) ?? 0));
+  return responses
+    .filter(claimsLeadership)
+    .toSorted((left, right) => (leadsSince(right) ?? 0) - (leadsSince(left) ?? 0));
 }
 
 /** The leaders, or else the only configured address if it forwards to one. */
-export function waysToLeader<T extends LeaderResponses>(responses: readonly T[]): readonly T[] {
+export function routesToLeader<T extends LeaderResponses>(responses: readonly T[]): readonly T[] {
   return [...rankLeaders(responses), ...responses.filter(({ leader }) => leader?.forwards === true)];
 }
 
 /** The leader that one node names. `name` is undefined when no configured node has that address. */
-export type LeaderNamed = { readonly name: string | undefined; readonly address: string };
+export type NamedLeader = { readonly name: string | undefined; readonly address: string };
 
 /**
  * The leader that a node names; undefined when it names none. The response may be stale: a standby keeps naming a dead
  * leader for minutes. It is only shown to people. NEVER send a token to an address that came from a response.
  */
-export function leaderNamed(
+export function findLeaderNamedBy(
   { leader, node }: LeaderResponses,
   all: readonly LeaderResponses[],
-): LeaderNamed | undefined {
+): NamedLeader | undefined {
   if (leader === undefined) return undefined;
   if (leader.isSelf) return { name: node.name, address: leader.leaderAddress };
   if (leader.leaderAddress === "") return undefined;

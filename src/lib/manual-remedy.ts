@@ -1,4 +1,4 @@
-/** What a runbook may ask a person to do to nodes. */
+/** The actions on nodes that a runbook may ask a person to take. */
 export const MANUAL_REMEDIES = ["restart", "stop", "wipe", "unseal", "peers.json"] as const;
 export type ManualRemedy = (typeof MANUAL_REMEDIES)[number];
 
@@ -8,7 +8,7 @@ export type Instruction = {
   readonly nodes: readonly string[];
   /** The cluster is meant to go down, or is being rebuilt. */
   readonly outage: boolean;
-  /** The problems whose prohibitions do not apply, because this is their cure. */
+  /** The problems whose prohibitions do not apply, because this is their fix. */
   readonly despite?: readonly string[] | undefined;
 };
 

@@ -5,4 +5,4 @@ export const REVOCATION_LIST_NAME = /^[a-z0-9][a-z0-9_-]{0,63}$/u;
  * At most this many tokens per call, because the approvers must be able to review them. For a larger leak, close the
  * role or revoke the prefix.
  */
-export const MOST_REVOKED = 100;
+export const MAX_REVOKED = 100;

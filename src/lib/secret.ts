@@ -29,8 +29,8 @@ export class Secret {
 export type SecretForm = { readonly name: string; readonly form: RegExp };
 
 /*
- * What must never leave the process: Vault and OpenBao tokens, Slack tokens and webhook URLs, key shares, recovery
- * keys, PEM private keys and JWTs.
+ * The secrets that must never leave the process: Vault and OpenBao tokens, Slack tokens and webhook URLs, key shares,
+ * recovery keys, PEM private keys and JWTs.
  *
  * Key shares have no prefix. They are 32 or 33 bytes, as 44 characters of base64 or 64 or 66 of hex. These look alike
  * and are let through:

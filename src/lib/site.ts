@@ -1,7 +1,7 @@
 export const SERVER_COMMANDS = ["start", "stop", "restart", "install", "verify"] as const;
 export type ServerCommand = (typeof SERVER_COMMANDS)[number];
 
-/** What a team has configured about the work by hand on one cluster. */
+/** A team's settings for manual work on one cluster. */
 export type Site = {
   readonly commands?:
     { readonly [name in Exclude<ServerCommand, "verify">]?: readonly string[] | undefined } | undefined;

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { KEY_CONDITIONS, KEY_PROVIDERS } from "../lib/key-condition.ts";
 import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
-import { MADE_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
+import { GENERATED_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
 import { BACKEND_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
 import { accessorOf } from "../sandbox/vault/token-access.ts";
 import { ScriptedResponse } from "./scripted-response.ts";
@@ -41,7 +41,7 @@ const ON_NODES = {
   restoreOther: Nodes.optional().describe("The same with a snapshot of another cluster."),
 };
 
-/** What `kms.keys` finds. It does not touch the nodes, which `kms` does. */
+/** The result of `kms.keys`. Unlike `kms`, it does not affect the nodes. */
 export const KeySetting = z.strictObject({
   provider: z.enum(KEY_PROVIDERS).optional().describe("Its provider; at first aws."),
   state: z.enum(KEY_CONDITIONS).optional().describe("What sealwatch finds when it asks; at first enabled."),
@@ -63,7 +63,7 @@ const CertificateKind = z.enum([
 ]);
 export type CertificateKind = z.infer<typeof CertificateKind>;
 
-/** What `sealwatch.read-access` finds. It does not touch the token of the other checks, which `deny` does. */
+/** The result of `sealwatch.read-access`. Unlike `deny`, it does not affect the token of the other checks. */
 const OwnTokenSetting = z.strictObject({
   from: z
     .enum(["file", "variable", "approle", "kubernetes", "jwt", "cert", "none"])
@@ -108,7 +108,7 @@ export const Change = z
       .enum(ROOT_TOKEN_STEPS)
       .optional()
       .describe(
-        `The servers let key holders make one without or only with a login; a ceremony is begun, in place of any other; a share is entered; the token is made, with the accessor ${accessorOf(MADE_ROOT_TOKEN)}; it is revoked.`,
+        `The servers let key holders make one without or only with a login; a ceremony is begun, in place of any other; a share is entered; the token is made, with the accessor ${accessorOf(GENERATED_ROOT_TOKEN)}; it is revoked.`,
       ),
     database: z.enum(DATABASE_FAULTS).optional().describe("What is wrong with the connection database/config/orders."),
     backend: z

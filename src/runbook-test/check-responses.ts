@@ -3,11 +3,11 @@ import { suggestion } from "../lib/nearest.ts";
 import type { Call } from "../config/sections/calls.ts";
 import {
   REPLY_KEYS,
-  subjectOf,
+  targetOf,
   type ScriptedResponse,
-  type OwnCalls,
+  type CustomCalls,
   type Reply,
-  type Subject,
+  type ResponseTarget,
 } from "./scripted-response.ts";
 import type { Change } from "./change.ts";
 import type { RunbookTestFile } from "./test-file.ts";
@@ -15,7 +15,7 @@ import type { RunbookTestFile } from "./test-file.ts";
 export type Problem = { readonly path: DocumentPath; readonly rule: string; readonly message: string };
 
 /** Finds responses that could never be used: for unknown names, for parts that a call lacks, or with another transport's keys. */
-export function checkResponses(file: RunbookTestFile, own: OwnCalls): readonly Problem[] {
+export function checkResponses(file: RunbookTestFile, own: CustomCalls): readonly Problem[] {
   const list = (responses: readonly ScriptedResponse[] | undefined, at: DocumentPath): readonly Problem[] =>
     (responses ?? []).flatMap((response, index) => checkResponse(response, [...at, "answers", index], own));
   const changes = (all: readonly Change[] | undefined, at: DocumentPath): readonly Problem[] =>
@@ -31,20 +31,20 @@ export function checkResponses(file: RunbookTestFile, own: OwnCalls): readonly P
   ];
 }
 
-type Wire = "request" | "program" | "probe";
+type Transport = "request" | "program" | "probe";
 
 /** The parts of a call that can have a response; an absent part does not exist. */
-type Parts = {
+type CallParts = {
   readonly inputs: readonly string[];
-  readonly call: Wire;
-  readonly proof: Wire | undefined;
-  readonly deliver: Wire | undefined;
+  readonly call: Transport;
+  readonly proof: Transport | undefined;
+  readonly deliver: Transport | undefined;
   /** Its preconditions look for a program or a secret file. */
   readonly hasFiles: boolean;
 };
 
-function checkResponse(response: ScriptedResponse, at: DocumentPath, own: OwnCalls): readonly Problem[] {
-  const subject = subjectOf(response);
+function checkResponse(response: ScriptedResponse, at: DocumentPath, own: CustomCalls): readonly Problem[] {
+  const subject = targetOf(response);
   const { name } = subject;
   const parts = partsOf(subject, own);
   if (parts === undefined) return [unknownName(subject, at, own)];
@@ -78,7 +78,7 @@ function checkResponse(response: ScriptedResponse, at: DocumentPath, own: OwnCal
   ];
 }
 
-function partsOf({ kind, name }: Subject, { calls, exec }: OwnCalls): Parts | undefined {
+function partsOf({ kind, name }: ResponseTarget, { calls, exec }: CustomCalls): CallParts | undefined {
   if (kind === "probe") return { inputs: [], call: "probe", proof: undefined, deliver: undefined, hasFiles: false };
   if (kind === "exec") {
     const found = exec.find((each) => each.name === name);
@@ -98,18 +98,18 @@ function partsOf({ kind, name }: Subject, { calls, exec }: OwnCalls): Parts | un
   const hasFiles = call.danger !== "reading" && (call.program ?? call.http ?? deliver ?? proof?.program) !== undefined;
   return {
     inputs: Object.keys(inputs),
-    call: wireOf(call),
-    proof: proof && wireOf(proof),
+    call: transportOf(call),
+    proof: proof && transportOf(proof),
     deliver: deliver && "request",
     hasFiles,
   };
 }
 
-function wireOf({ program }: Call | NonNullable<Call["proof"]>): Wire {
+function transportOf({ program }: Call | NonNullable<Call["proof"]>): Transport {
   return program === undefined ? "request" : "program";
 }
 
-function unknownName({ kind, name }: Subject, at: DocumentPath, own: OwnCalls): Problem {
+function unknownName({ kind, name }: ResponseTarget, at: DocumentPath, own: CustomCalls): Problem {
   const section = kind === "exec" ? "exec" : "calls";
   const known = own[section].map((each) => each.name);
   const message =
@@ -119,13 +119,14 @@ function unknownName({ kind, name }: Subject, at: DocumentPath, own: OwnCalls): 
   return { path: [...at, kind], rule: "unknown-call", message };
 }
 
-const TRANSPORT_KEYS: Readonly<Record<Wire, { readonly keys: readonly (keyof Reply)[]; readonly rule: string }>> = {
-  request: { keys: ["status", "body", "fails"], rule: "a request is answered with `status` and `body`" },
-  program: { keys: ["exit", "output", "fails"], rule: "a program answers with `exit` and `output`" },
-  probe: { keys: ["status", "fails"], rule: "a probe reads only `status`" },
-};
+const TRANSPORT_KEYS: Readonly<Record<Transport, { readonly keys: readonly (keyof Reply)[]; readonly rule: string }>> =
+  {
+    request: { keys: ["status", "body", "fails"], rule: "a request is answered with `status` and `body`" },
+    program: { keys: ["exit", "output", "fails"], rule: "a program answers with `exit` and `output`" },
+    probe: { keys: ["status", "fails"], rule: "a probe reads only `status`" },
+  };
 
-function checkReply(reply: Reply | undefined, wire: Wire | undefined, at: DocumentPath): readonly Problem[] {
+function checkReply(reply: Reply | undefined, wire: Transport | undefined, at: DocumentPath): readonly Problem[] {
   if (reply === undefined || wire === undefined) return [];
   const problem = (key: keyof Reply, message: string): Problem => ({ path: [...at, key], rule: "answer", message });
   const { keys, rule } = TRANSPORT_KEYS[wire];

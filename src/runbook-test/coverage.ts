@@ -102,10 +102,10 @@ function takenAt(run: OpenRun, event: RunEvent, entry: CatalogEntry): readonly s
 
 const GATE = { GateAgreed: "agreed", GateRejected: "rejected", GateExpired: "expired", GateVoided: "voided" } as const;
 
-type Succeeded = Extract<RunEvent, { type: "StepSucceeded" }>;
-type Unsuccessful = Extract<RunEvent, { type: "StepFailed" | "StepStuck" }>;
+type SuccessEvent = Extract<RunEvent, { type: "StepSucceeded" }>;
+type FailureEvent = Extract<RunEvent, { type: "StepFailed" | "StepStuck" }>;
 
-function whenItSucceeds({ step: path, result, unexpected }: Succeeded, entry: CatalogEntry): readonly string[] {
+function whenItSucceeds({ step: path, result, unexpected }: SuccessEvent, entry: CatalogEntry): readonly string[] {
   const step = stepAtPath(entry, path);
   if (step === undefined) return [];
   if ("causes" in step) {
@@ -118,7 +118,7 @@ function whenItSucceeds({ step: path, result, unexpected }: Succeeded, entry: Ca
 
 const DONE: Partial<Record<StepKind, string>> = { wait: "came true", ask: "answered", manual: "done" };
 
-function whenItFails({ phase }: OpenRun, { failure }: Unsuccessful): readonly string[] {
+function whenItFails({ phase }: OpenRun, { failure }: FailureEvent): readonly string[] {
   if (failure.reason === "timeout") return ["timed out"];
   if (failure.reason !== "refused") return [];
   return phase.name === "planning" ? ["refused by the facts"] : phase.name === "checking" ? ["otherwise"] : [];

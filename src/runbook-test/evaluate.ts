@@ -2,20 +2,20 @@ import { isDeepStrictEqual } from "node:util";
 import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
-import type { Performance } from "./play.ts";
+import type { TestExecution } from "./execute.ts";
 import { toReleasedWording, toCurrentWording, withoutBinaryCheck } from "./released-quotes.ts";
 import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
-export function evaluateExecution(played: Performance, expected: Expectation): readonly Difference[] {
-  const problems = problemsIn(played);
-  // A play that broke off differs in everything that follows, and those differences would hide the cause.
+export function evaluateExecution(execution: TestExecution, expected: Expectation): readonly Difference[] {
+  const problems = problemsIn(execution);
+  // An execution that stopped early differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
-  const facts = factsOf(played);
-  const says = expected.says.filter((quote) => !isQuoteOf(played.outputs.map(oneLine), quote));
+  const facts = actualResultsOf(execution);
+  const says = expected.says.filter((quote) => !isQuoteOf(execution.outputs.map(oneLine), quote));
   return [
     ...compareReached(expected, facts.path),
-    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(played, expected) }),
+    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(execution, expected) }),
   ];
 }
 
@@ -40,7 +40,7 @@ function namesStep(name: string, step: string): boolean {
  * An included runbook has its own tests, so its steps are compared only if the expected path names one of them. A step
  * that a dry run cannot decide on is compared only if the path names it.
  */
-function pathToCompare({ events }: Performance, { path = [] }: Expectation): readonly string[] {
+function pathToCompare({ events }: TestExecution, { path = [] }: Expectation): readonly string[] {
   const leftOut = events
     .flatMap((event) => (event.type === "IncludeBegun" ? [`${event.step}.`] : []))
     .filter((inside) => !path.some((step) => step.startsWith(inside)));
@@ -57,20 +57,20 @@ function pathOf(events: readonly RunEvent[]): readonly string[] {
 }
 
 /**
- * Compares a play with a crash to the same play without one. The run must end the same way or report an unknown
+ * Compares an execution with a crash to the same test without one. The run must end the same way or report an unknown
  * outcome, repeat no call that may be made only once, keep its hash chain intact, and not be left open.
  */
-export function evaluateCrash(played: Performance, whole: Performance): readonly Difference[] {
-  const [before, after] = [factsOf(whole), factsOf(played)];
+export function evaluateCrash(execution: TestExecution, baseline: TestExecution): readonly Difference[] {
+  const [before, after] = [actualResultsOf(baseline), actualResultsOf(execution)];
   const differences = [
-    ...problemsIn(played),
-    ...(played.crashed ? [] : [{ what: "crash", lines: ["the program was not killed: the play went another way"] }]),
-    ...repeatedCalls(played, whole),
+    ...problemsIn(execution),
+    ...(execution.crashed ? [] : [{ what: "crash", lines: ["the program was not killed: the play went another way"] }]),
+    ...repeatedCalls(execution, baseline),
   ];
-  if (played.leftToPeople) return differences;
+  if (execution.leftToPeople) return differences;
   const { path, outcome, cluster } = before;
   // An aborted run has a time limit for its `onCancel` steps, so a crash may cut them short.
-  const wanted = ranOutOfTime(played) ? path.slice(0, after.path.length) : path;
+  const wanted = ranOutOfTime(execution) ? path.slice(0, after.path.length) : path;
   return [
     ...differences,
     ...compareLists("path", wanted, after.path),
@@ -80,25 +80,25 @@ export function evaluateCrash(played: Performance, whole: Performance): readonly
   ];
 }
 
-export function describeCrash(point: CrashPoint, { lastEvent }: Performance): string {
-  if (point.kind === "call") return `at call ${point.number}, ${FATES[point.fate]}`;
+export function describeCrash(point: CrashPoint, { lastEvent }: TestExecution): string {
+  if (point.kind === "call") return `at call ${point.number}, ${CALL_OUTCOME_LABELS[point.fate]}`;
   return `after append ${point.number}${lastEvent === undefined ? "" : ` (${lastEvent})`}`;
 }
 
-function ranOutOfTime({ run }: Performance): boolean {
+function ranOutOfTime({ run }: TestExecution): boolean {
   if (run?.status !== "finished" || run.cancelling === undefined) return false;
   return run.finishedAt >= run.cancelling.deadline;
 }
 
-const FATES = {
+const CALL_OUTCOME_LABELS = {
   lost: "before it reached the cluster",
   answered: "after it took effect and before its answer came",
   late: "while it was under way, to reach the cluster later",
 } as const;
 
-function repeatedCalls(played: Performance, whole: Performance): readonly Difference[] {
-  const allowed = countOnce(whole);
-  const lines = [...countOnce(played)].flatMap(([call, times]) =>
+function repeatedCalls(execution: TestExecution, baseline: TestExecution): readonly Difference[] {
+  const allowed = countOnce(baseline);
+  const lines = [...countOnce(execution)].flatMap(([call, times]) =>
     times > (allowed.get(call) ?? 0)
       ? [`${call}: ${times} times, and ${allowed.get(call) ?? 0} without the crash`]
       : [],
@@ -106,13 +106,13 @@ function repeatedCalls(played: Performance, whole: Performance): readonly Differ
   return lines.length === 0 ? [] : [{ what: "repeated calls", lines }];
 }
 
-function countOnce({ calls }: Performance): ReadonlyMap<string, number> {
+function countOnce({ calls }: TestExecution): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { once } of calls) if (once !== undefined) counts.set(once, (counts.get(once) ?? 0) + 1);
   return counts;
 }
 
-function problemsIn({ problems, brokenAt, holdsLock, run }: Performance): readonly Difference[] {
+function problemsIn({ problems, brokenAt, holdsLock, run }: TestExecution): readonly Difference[] {
   return [
     ...(problems.length === 0 ? [] : [{ what: "play", lines: problems }]),
     ...(brokenAt === undefined ? [] : [{ what: "chain", lines: [`event ${brokenAt} does not fit the chain`] }]),
@@ -123,8 +123,8 @@ function problemsIn({ problems, brokenAt, holdsLock, run }: Performance): readon
   ];
 }
 
-/** The result of a play, in the terms of a test's `expect`. */
-export type Facts = {
+/** The result of an execution, in the terms of a test's `expect`. */
+export type ActualResults = {
   readonly path: readonly string[];
   readonly outcome: string;
   readonly calls: readonly string[];
@@ -138,10 +138,10 @@ export type Facts = {
   readonly commands: readonly string[];
   /** Every text that people saw, in order, with white space collapsed. */
   readonly said: readonly string[];
-  readonly cluster: Performance["cluster"];
+  readonly cluster: TestExecution["cluster"];
 };
 
-function factsOf({ events, run, calls, cluster }: Performance): Facts {
+function actualResultsOf({ events, run, calls, cluster }: TestExecution): ActualResults {
   return {
     path: pathOf(events),
     outcome: run === undefined ? "not started" : run.status === "finished" ? run.result : "open",
@@ -163,7 +163,7 @@ function factsOf({ events, run, calls, cluster }: Performance): Facts {
   };
 }
 
-function checklistOf(event: RunEvent, run: Performance["run"]): readonly string[] {
+function checklistOf(event: RunEvent, run: TestExecution["run"]): readonly string[] {
   const text =
     event.type === "GateOpened" && run !== undefined ? briefingOf(run, event.gate.step).meanwhile : undefined;
   return text === undefined ? [] : [text];
@@ -218,7 +218,7 @@ export function textsOf(event: RunEvent): readonly string[] {
 
 export type Difference = { readonly what: string; readonly lines: readonly string[] };
 
-export function compare(expected: Expectation, facts: Facts): readonly Difference[] {
+export function compare(expected: Expectation, facts: ActualResults): readonly Difference[] {
   const { gates, failures } = expected;
   return [
     ...(expected.path === undefined ? [] : compareLists("path", expected.path, facts.path)),
@@ -227,10 +227,10 @@ export function compare(expected: Expectation, facts: Facts): readonly Differenc
     ...compareLists(
       "gates",
       gates.map(formatFields),
-      facts.gates.map((gate, index) => formatFields(only(gate, gates[index]))),
+      facts.gates.map((gate, index) => formatFields(pickExpected(gate, gates[index]))),
     ),
     ...compareLists("failures", failures.map(formatFields), facts.failures.map(formatFields)),
-    ...said(expected, facts),
+    ...compareTexts(expected, facts),
     ...(expected.commands === undefined
       ? []
       : compareLists(
@@ -263,10 +263,10 @@ function compareLists(what: string, expected: readonly string[], got: readonly s
   return isDeepStrictEqual(expected, got) ? [] : [{ what, lines: diff(expected, got) }];
 }
 
-function said({ says, saysNot }: Expectation, { said: texts }: Facts): readonly Difference[] {
+function compareTexts({ says, saysNot }: Expectation, { said: texts }: ActualResults): readonly Difference[] {
   const missing = says.filter((quote) => !isQuoteOf(texts, quote));
   const unwanted = saysNot.filter((text) => texts.some((each) => each.includes(oneLine(text))));
-  const lines = missing.flatMap((wanted) => [`- ${wanted}`, ...mostLike(wanted, texts).map((text) => `+ ${text}`)]);
+  const lines = missing.flatMap((wanted) => [`- ${wanted}`, ...mostSimilar(wanted, texts).map((text) => `+ ${text}`)]);
   return [
     ...(lines.length === 0 ? [] : [{ what: "says", lines }]),
     ...(unwanted.length === 0 ? [] : [{ what: "saysNot", lines: unwanted.map((line) => `+ ${line}`) }]),
@@ -281,14 +281,14 @@ function isQuoteOf(texts: readonly string[], quote: string): boolean {
 }
 
 /** The text that shares the most words with the wanted one; empty if no text shares any. */
-function mostLike(wanted: string, texts: readonly string[]): readonly string[] {
+function mostSimilar(wanted: string, texts: readonly string[]): readonly string[] {
   const words = new Set(oneLine(wanted).split(" "));
   const shared = texts.map((text) => text.split(" ").filter((word) => words.has(word)).length);
   const most = Math.max(0, ...shared);
   return most === 0 ? [] : texts.filter((_text, index) => shared[index] === most).slice(0, 1);
 }
 
-function clusterEnd({ cluster }: Expectation, facts: Facts): readonly Difference[] {
+function clusterEnd({ cluster }: Expectation, facts: ActualResults): readonly Difference[] {
   if (cluster === undefined) return [];
   const { leader, members, sealed } = cluster;
   return [
@@ -299,7 +299,7 @@ function clusterEnd({ cluster }: Expectation, facts: Facts): readonly Difference
 }
 
 /** Drops the fields that the test does not mention. */
-function only(gate: Facts["gates"][number], expected: object | undefined): object {
+function pickExpected(gate: ActualResults["gates"][number], expected: object | undefined): object {
   const keys = Object.keys(expected ?? gate);
   return Object.fromEntries(Object.entries(gate).filter(([key]) => keys.includes(key)));
 }

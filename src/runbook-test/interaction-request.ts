@@ -2,12 +2,12 @@ import type { Actor } from "../people/access/person.ts";
 import { CONTINUE, requiredPhrase } from "../runs/engine/guard.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
-import { personNamed } from "./users.ts";
+import { getUser } from "./users.ts";
 import { actionOf } from "./interactions.ts";
 import type { Interaction } from "./test-file.ts";
 
 // oxlint-disable-next-line complexity -- one case a deed
-export function requestOf(interaction: Interaction, by: Actor, { run, users }: Standing): RunRequest {
+export function requestOf(interaction: Interaction, by: Actor, { run, users }: RequestContext): RunRequest {
   const { id: runId, phase, cluster } = run;
   const { at: step } = interaction;
   const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
@@ -20,7 +20,7 @@ export function requestOf(interaction: Interaction, by: Actor, { run, users }: S
         ...common,
         type: "approve",
         gateId,
-        ...seen(phase),
+        ...shownPlanHash(phase),
         ...(interaction.approve === true ? {} : { phrase: text }),
       };
     case "breakGlass":
@@ -42,7 +42,7 @@ export function requestOf(interaction: Interaction, by: Actor, { run, users }: S
     case "note":
       return { ...common, type: "note", text };
     case "assign":
-      return { ...common, type: "assign", to: personNamed(users, text) };
+      return { ...common, type: "assign", to: getUser(users, text) };
     case "breakLock":
       return { ...common, type: "break-lock", reason: text };
     default:
@@ -50,9 +50,9 @@ export function requestOf(interaction: Interaction, by: Actor, { run, users }: S
   }
 }
 
-type Standing = { readonly run: OpenRun; readonly users: ReadonlyMap<string, Actor> };
+type RequestContext = { readonly run: OpenRun; readonly users: ReadonlyMap<string, Actor> };
 
-function seen(phase: Phase): { readonly planHash?: string } {
+function shownPlanHash(phase: Phase): { readonly planHash?: string } {
   return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
 }
 

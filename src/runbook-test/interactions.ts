@@ -1,5 +1,5 @@
 import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
-import type { Asking, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
+import type { AskingPhase, ManualPhase, OpenRun, Phase } from "../runs/engine/run.ts";
 import { actionsOf, type UserAction, type Interaction } from "./test-file.ts";
 
 /** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
@@ -9,7 +9,7 @@ export function unscriptedConfirmation({ phase }: OpenRun, next: Interaction | u
   return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
 }
 
-export function defaultInteraction(phase: Asking | Manual): Interaction {
+export function defaultInteraction(phase: AskingPhase | ManualPhase): Interaction {
   const here = { at: phase.step, by: "starter" };
   if (phase.name === "manual") return { ...here, confirm: true };
   const answer = "default" in phase.answer ? phase.answer.default : undefined;
@@ -22,7 +22,7 @@ export function actionOf(interaction: Interaction): UserAction {
   return action;
 }
 
-/** Empty for what the clock or Alertmanager does. */
+/** Empty for an action of the clock or Alertmanager. */
 export function actorsOf(interaction: Interaction): readonly string[] {
   const action = actionOf(interaction);
   if (action === "expire" || action === "alert") return [];
@@ -30,7 +30,16 @@ export function actorsOf(interaction: Interaction): readonly string[] {
 }
 
 /** The phases in which a run waits, for people or for the cluster. */
-const STANDS: readonly Phase["name"][] = ["gate", "asking", "manual", "waiting", "locking", "held", "stuck", "unknown"];
+const WAITING_PHASES: readonly Phase["name"][] = [
+  "gate",
+  "asking",
+  "manual",
+  "waiting",
+  "locking",
+  "held",
+  "stuck",
+  "unknown",
+];
 
 /**
  * The phases in which each action is possible. Other actions are possible whenever the run waits, or any time with
@@ -50,13 +59,13 @@ const PHASES: Partial<Record<UserAction, readonly Phase["name"][]>> = {
 };
 
 /** Whether the interaction is possible now. One that expects a refusal is possible in any waiting phase of its step. */
-export function fits(interaction: Interaction, run: OpenRun): boolean {
+export function canPerform(interaction: Interaction, run: OpenRun): boolean {
   const { phase } = run;
   if (phase.name === "between" || phase.step !== interaction.at) return false;
-  if (interaction.refused !== undefined) return STANDS.includes(phase.name);
+  if (interaction.refused !== undefined) return WAITING_PHASES.includes(phase.name);
   if (interaction.confirm !== undefined && isWithdrawn(phase)) return false;
-  const possible = PHASES[actionOf(interaction)] ?? STANDS;
-  return possible.includes(phase.name) || (possible === STANDS && interaction.after !== undefined);
+  const possible = PHASES[actionOf(interaction)] ?? WAITING_PHASES;
+  return possible.includes(phase.name) || (possible === WAITING_PHASES && interaction.after !== undefined);
 }
 
 export function describeInteraction(interaction: Interaction): string {

@@ -3,7 +3,7 @@ import { SELF_HEALER_KINDS } from "../lib/kubernetes-role.ts";
 
 const Names = z.array(z.string().min(1));
 
-/** How the simulated Kubernetes is from now on. What is left out stays as it is. */
+/** The new state of the simulated Kubernetes. Omitted fields keep their value. */
 export const KubernetesChange = z.strictObject({
   api: z.enum(["up", "down"]).optional().describe("Whether the API server answers; at first up."),
   deny: Names.optional().describe("What the Role lacks, such as `create pods/eviction`; at first nothing."),

@@ -10,13 +10,13 @@ import { formatFinding, type Finding } from "../lib/finding.ts";
 import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
-import type { OwnCalls } from "./scripted-response.ts";
+import type { CustomCalls } from "./scripted-response.ts";
 import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
 import { type RunbookTestFile, settingOf, type PreparedTest } from "./test-file.ts";
 
 /** The part of the name before this is the runbook's id. */
-const ENDING = ".test.yaml";
+const TEST_FILE_SUFFIX = ".test.yaml";
 
 export type TestSuite = {
   readonly file: string;
@@ -27,7 +27,7 @@ export type TestSuite = {
 
 type LoadedTests = { readonly suites: readonly TestSuite[]; readonly findings: readonly Finding[] };
 
-/** `named` goes before a test file's `config`; `fallback` is used without either, if it is there. */
+/** `named` overrides a test file's `config`; `fallback` is used without either, if it is there. */
 type ConfigChoice = { readonly named?: string | undefined; readonly fallback?: string };
 
 /** Loads test files and directories of them, each with the runbook beside it. Never throws: problems are findings. */
@@ -50,7 +50,7 @@ export async function loadTests(paths: readonly string[], config: ConfigChoice =
 async function filesAt(path: string): Promise<readonly (string | Finding)[]> {
   try {
     if (!(await stat(path)).isDirectory()) return [testFileOf(path)];
-    const names = (await readdir(path)).filter((name) => name.endsWith(ENDING)).sort();
+    const names = (await readdir(path)).filter((name) => name.endsWith(TEST_FILE_SUFFIX)).sort();
     return names.map((name) => join(path, name));
   } catch (error) {
     return [unreadableFile(path, error)];
@@ -64,7 +64,9 @@ async function folderOf(path: string): Promise<string> {
 
 /** The path of a runbook stands for its test file. */
 function testFileOf(path: string): string {
-  return path.endsWith(ENDING) || !path.endsWith(".yaml") ? path : path.replace(/[.]yaml$/u, ENDING);
+  return path.endsWith(TEST_FILE_SUFFIX) || !path.endsWith(".yaml")
+    ? path
+    : path.replace(/[.]yaml$/u, TEST_FILE_SUFFIX);
 }
 
 async function loadOne(
@@ -74,8 +76,8 @@ async function loadOne(
 ): Promise<TestSuite | readonly Finding[]> {
   const text = await readText(file, decodeYaml).catch((error: unknown) => unreadableFile(file, error));
   if (typeof text !== "string") return [text];
-  const id = basename(file, ENDING);
-  const own = await ownCallsOf(file, text, config);
+  const id = basename(file, TEST_FILE_SUFFIX);
+  const own = await readCustomCalls(file, text, config);
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
   const { runbooks, parts, findings } = await loadCatalog({
@@ -93,7 +95,7 @@ async function loadOne(
 const NamesConfig = z.object({ config: z.string().min(1).optional() });
 
 /** Read apart from the rest of the test file, so that a mistake there does not make the runbook's calls unknown. */
-async function ownCallsOf(
+async function readCustomCalls(
   file: string,
   text: string,
   { named, fallback }: ConfigChoice,
@@ -109,12 +111,12 @@ async function ownCallsOf(
     : await loadCallsAndExec(fallback, { isNamed: false });
 }
 
-type Loaded = { readonly entry: CatalogEntry; readonly own: OwnCalls; readonly registry: Registry };
+type SuiteDependencies = { readonly entry: CatalogEntry; readonly own: CustomCalls; readonly registry: Registry };
 
-function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry }: Loaded): TestSuite {
+function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry }: SuiteDependencies): TestSuite {
   const { cluster, inputs, answers, people, tests } = written;
   const program = compileProgram(entry.runbook, entry.included, registry, registry.actions);
-  // Compiled once for all plays, because compiling takes longer than a play.
+  // Compiled once for all executions, because compiling takes longer than running a test.
   const compile: CompileRun = () => program;
   const users = createUsers(people);
   return {

@@ -4,8 +4,8 @@ import { showValues, type StepProgram } from "../runs/engine/program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { PreparedTest } from "./test-file.ts";
 
-/** Notes the outputs behind each default sentence, which earlier versions showed and so their tests expect. */
-export function notingOutputs({ compile, entry }: PreparedTest, outputs: Set<string>): CompileRun {
+/** Records the outputs behind each default sentence, which earlier versions showed and so their tests expect. */
+export function withOutputRecording({ compile, entry }: PreparedTest, outputs: Set<string>): CompileRun {
   const noting = (text: StepProgram["shows"]): StepProgram["shows"] =>
     text &&
     ((scope) => {

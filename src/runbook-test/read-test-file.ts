@@ -4,7 +4,7 @@ import type { Finding } from "../lib/finding.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
-import type { OwnCalls } from "./scripted-response.ts";
+import type { CustomCalls } from "./scripted-response.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkResponses, type Problem } from "./check-responses.ts";
 import { createUsers } from "./users.ts";
@@ -21,7 +21,7 @@ type TestFileSource = {
   /** The runbook's id by the file's name. */
   readonly id: string;
   readonly entry: CatalogEntry | undefined;
-  readonly own?: OwnCalls;
+  readonly own?: CustomCalls;
 };
 
 /** Never throws. Reports every unknown step, node, input and person at once. */
@@ -181,9 +181,9 @@ function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): rea
   return [{ path: at, rule: "unknown-step", message }];
 }
 
-type Named = { readonly path: DocumentPath; readonly rule: string; readonly what: string };
+type NameUse = { readonly path: DocumentPath; readonly rule: string; readonly what: string };
 
-function nameProblems(name: string, known: readonly string[], { path, rule, what }: Named): readonly Problem[] {
+function nameProblems(name: string, known: readonly string[], { path, rule, what }: NameUse): readonly Problem[] {
   return known.includes(name)
     ? []
     : [{ path, rule, message: `there is no ${what} "${name}"${suggestion(name, known)}` }];

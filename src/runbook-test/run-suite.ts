@@ -3,14 +3,14 @@ import type { RunEvent } from "../runs/engine/events.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
 import { describeCrash, evaluateCrash, evaluateExecution, oneLine, textsOf, type Difference } from "./evaluate.ts";
 import type { TestSuite } from "./load-tests.ts";
-import { play, type Performance } from "./play.ts";
+import { executeTest, type TestExecution } from "./execute.ts";
 import { withoutShippedSteps } from "./shipped-steps.ts";
 import { crashPoints, type CrashPoint } from "./environment/test-environment.ts";
 import type { PreparedTest } from "./test-file.ts";
 
-/** A failed play, with everything needed to see why it failed. */
+/** A failed execution, with everything needed to see why it failed. */
 export type TestFailure = {
-  /** Where the program was killed; undefined for the play without a crash. */
+  /** Where the process was killed; undefined for the execution without a crash. */
   readonly crash: string | undefined;
   readonly point: CrashPoint | undefined;
   readonly differences: readonly Difference[];
@@ -20,9 +20,9 @@ export type TestFailure = {
 type TestResult = {
   readonly name: string;
   readonly flops: readonly TestFailure[];
-  /** How often the program was killed. */
+  /** How often the process was killed. */
   readonly crashes: number;
-  /** How many of those plays ended with a call whose effect people had to check. */
+  /** How many of those executions ended with a call whose effect people had to check. */
   readonly leftToPeople: number;
   /** Refusals at steps that a shipped runbook no longer asks. */
   readonly unchecked?: readonly string[];
@@ -36,21 +36,21 @@ export type SuiteResult = {
 };
 
 type SuiteOptions = {
-  /** Plays each test again for every point at which the program can be killed. */
+  /** Runs each test again for every point at which the process can be killed. */
   readonly crashEverywhere: boolean;
   /** Leaves some of those points out; default: none. */
-  readonly choosePoints?: (all: readonly CrashPoint[], result: Performance) => readonly CrashPoint[];
+  readonly choosePoints?: (all: readonly CrashPoint[], result: TestExecution) => readonly CrashPoint[];
   readonly wanted: (name: string) => boolean;
   readonly played?: (result: TestResult) => void;
 };
 
 export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise<SuiteResult> {
   const tests: TestResult[] = [];
-  const whole: Performance[] = [];
+  const whole: TestExecution[] = [];
   for (const prepared of suite.tests.filter(({ test }) => options.wanted(test.name))) {
-    const played = await play(prepared);
-    const result = await resultOf(prepared, played, options);
-    whole.push(played);
+    const execution = await executeTest(prepared);
+    const result = await resultOf(prepared, execution, options);
+    whole.push(execution);
     tests.push(result);
     options.played?.(result);
   }
@@ -64,39 +64,47 @@ export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise
 
 async function resultOf(
   prepared: PreparedTest,
-  played: Performance,
+  execution: TestExecution,
   { crashEverywhere, choosePoints = (all) => all }: SuiteOptions,
 ): Promise<TestResult> {
   const { name, expect } = prepared.test;
-  const differences = evaluateExecution(played, withoutShippedSteps(expect, prepared.entry));
+  const differences = evaluateExecution(execution, withoutShippedSteps(expect, prepared.entry));
   if (differences.length > 0) {
-    const failure = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
+    const failure = { crash: undefined, point: undefined, differences, timeline: formatTimeline(execution.events) };
     return { name, flops: [failure], crashes: 0, leftToPeople: 0 };
   }
-  const { unchecked = [] } = played;
+  const { unchecked = [] } = execution;
   const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
   if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
-  return { ...passed, ...(await crashAt(choosePoints(crashPoints(played.boundaries), played), prepared, played)) };
+  return {
+    ...passed,
+    ...(await crashAt(choosePoints(crashPoints(execution.boundaries), execution), prepared, execution)),
+  };
 }
 
 async function crashAt(
   points: readonly CrashPoint[],
   prepared: PreparedTest,
-  whole: Performance,
+  whole: TestExecution,
 ): Promise<Omit<TestResult, "name">> {
   const failures: TestFailure[] = [];
   let leftToPeople = 0;
   for (const point of points) {
-    const played = await play(prepared, point);
-    const differences = evaluateCrash(played, whole);
-    if (played.leftToPeople) leftToPeople++;
+    const execution = await executeTest(prepared, point);
+    const differences = evaluateCrash(execution, whole);
+    if (execution.leftToPeople) leftToPeople++;
     if (differences.length === 0) continue;
-    failures.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });
+    failures.push({
+      crash: describeCrash(point, execution),
+      point,
+      differences,
+      timeline: formatTimeline(execution.events),
+    });
   }
   return { flops: failures, crashes: points.length, leftToPeople };
 }
 
-export function testText({
+export function formatTestResult({
   name,
   flops: failures,
   crashes,
@@ -112,7 +120,7 @@ export function testText({
   ];
 }
 
-export function coverageText({ runbook, coverage }: SuiteResult): readonly string[] {
+export function formatCoverage({ runbook, coverage }: SuiteResult): readonly string[] {
   const { taken, missed } = coverage;
   const all = taken.length + missed.length;
   const head = `${runbook}: ${taken.length} of ${all} branches taken (${percent(coverage)} %)`;
@@ -127,25 +135,25 @@ function percent({ taken, missed }: Coverage): number {
 function formatFailure({ crash, differences, timeline }: TestFailure): readonly string[] {
   return [
     ...(crash === undefined ? [] : [`  when sealwatch is killed ${crash}:`]),
-    ...differences.flatMap(differenceText),
+    ...differences.flatMap(formatDifference),
     "  timeline:",
     ...timeline.map((line) => `    ${line}`),
   ];
 }
 
-function differenceText({ what, lines }: Difference): readonly string[] {
+function formatDifference({ what, lines }: Difference): readonly string[] {
   return [`  ${what}:`, ...lines.map((line) => `    ${line}`)];
 }
 
-const LONGEST = 160;
+const MAX_LENGTH = 160;
 
 /** One line for each event, with the time since the run began. */
-export function timelineText(events: readonly RunEvent[]): readonly string[] {
+export function formatTimeline(events: readonly RunEvent[]): readonly string[] {
   const start = events[0]?.at ?? 0;
   return events.map((event) => {
     const parts = [kindOf(event), stepOf(event), personOf(event), oneLine(textsOf(event).join(" · "))];
     const text = parts.filter((part) => part !== "").join("  ");
-    return `+${formatDuration(event.at - start).padEnd(7)} ${text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text}`;
+    return `+${formatDuration(event.at - start).padEnd(7)} ${text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH - 1)}…` : text}`;
   });
 }
 

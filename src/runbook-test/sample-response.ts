@@ -2,12 +2,12 @@ import { stringify } from "yaml";
 import type { Call, CallOutput, CallProof } from "../config/sections/calls.ts";
 import type { Json } from "../lib/json.ts";
 import { RESPONSE_PREFIX, placeholdersIn } from "../lib/placeholders.ts";
-import type { ScriptedResponse, OwnCalls, Reply, Subject } from "./scripted-response.ts";
+import type { ScriptedResponse, CustomCalls, Reply, ResponseTarget } from "./scripted-response.ts";
 
 type Sample = Omit<ScriptedResponse, "with">;
 
-/** The lines to add to a test, so that all goes well for this call, program or probe. */
-export function sampleLines({ kind, name }: Subject, { calls, exec }: OwnCalls): readonly string[] {
+/** The lines to add to a test, so that this call, program or probe succeeds. */
+export function sampleLines({ kind, name }: ResponseTarget, { calls, exec }: CustomCalls): readonly string[] {
   const call = kind === "call" ? calls.find((each) => each.name === name) : undefined;
   const verify = exec.find((each) => each.name === name)?.verify;
   const sample: Sample =

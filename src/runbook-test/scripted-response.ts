@@ -21,7 +21,7 @@ const REPLY = {
     ),
 };
 
-/** What comes back from one request or one run of a program. */
+/** The result of one request or one execution of a program. */
 const Reply = z.strictObject(REPLY);
 export type Reply = z.infer<typeof Reply>;
 
@@ -61,12 +61,12 @@ export type ScriptedResponse = z.infer<typeof ScriptedResponse>;
 const KINDS = ["call", "exec", "probe"] as const;
 
 /** The call, program or probe that a scripted response is for. */
-export type Subject = { readonly kind: (typeof KINDS)[number]; readonly name: string };
+export type ResponseTarget = { readonly kind: (typeof KINDS)[number]; readonly name: string };
 
-export function subjectOf(response: ScriptedResponse): Subject {
+export function targetOf(response: ScriptedResponse): ResponseTarget {
   const kind = KINDS.find((each) => response[each] !== undefined) ?? "call";
   return { kind, name: response[kind] ?? "" };
 }
 
 /** The only sections of the configuration that a test reads. */
-export type OwnCalls = { readonly calls: readonly Call[]; readonly exec: readonly Exec[] };
+export type CustomCalls = { readonly calls: readonly Call[]; readonly exec: readonly Exec[] };

@@ -2,7 +2,7 @@ import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { definitionPath, parentOf, stepAtPath } from "../runbook/steps.ts";
 import type { Expectation, Interaction } from "./test-file.ts";
 
-/** The steps that release 1.0.0 put to people in cases in which the runbook now goes on without them. */
+/** Steps at which release 1.0.0 prompted people in cases in which the runbook now continues without them. */
 const NOW_OPTIONAL_PROMPTS: Readonly<Record<string, readonly string[]>> = {
   "emergency-seal": ["holders", "evidence", "healing"],
   upgrade: ["between", "notes.read", "notes_of_target"],
@@ -31,13 +31,17 @@ function isNowOptional(entry: CatalogEntry, path: string): boolean {
   return false;
 }
 
-type Course = { readonly played: readonly Interaction[]; readonly wasAborted: boolean };
+type ExecutionHistory = { readonly played: readonly Interaction[]; readonly wasAborted: boolean };
 
 /**
  * Whether a change between releases explains why the run never reached this interaction. Any other unperformed
  * interaction is an unchecked assertion.
  */
-export function isExcused(entry: CatalogEntry, interaction: Interaction, { played, wasAborted }: Course): boolean {
+export function isExcused(
+  entry: CatalogEntry,
+  interaction: Interaction,
+  { played, wasAborted }: ExecutionHistory,
+): boolean {
   if (!isInShipped(entry, interaction.at)) return false;
   if (isNowOptional(entry, interaction.at)) return true;
   if (interaction.refused !== undefined) return false;
@@ -61,7 +65,7 @@ export function isShippedPrompt(entry: CatalogEntry, path: string): boolean {
   );
 }
 
-/** Drops what a test expects of the way through shipped runbooks. Their calls, gates and outcome still count. */
+/** Drops a test's expected path through shipped runbooks. Their calls, gates and outcome still count. */
 export function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expectation {
   return {
     ...expected,

@@ -10,7 +10,7 @@ import { Duration } from "../runbook/schema.ts";
 import { REFUSALS } from "../runs/engine/commands.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import { hasHa, STORAGES } from "../sandbox/vault/state.ts";
-import { ScriptedResponse, type OwnCalls } from "./scripted-response.ts";
+import { ScriptedResponse, type CustomCalls } from "./scripted-response.ts";
 import { Change, KeySetting } from "./change.ts";
 import { KubernetesSetting } from "./kubernetes-setting.ts";
 
@@ -184,7 +184,7 @@ const USER_ACTIONS = {
 export type UserAction = keyof typeof USER_ACTIONS;
 const USER_ACTION_NAMES = Object.keys(USER_ACTIONS) as readonly UserAction[];
 
-/** What a person does when the run has reached a step. */
+/** A scripted user action, performed when the run has reached a step. */
 const Interaction = z
   .strictObject({
     at: StepPath.describe("The step that the run has reached."),
@@ -205,17 +205,17 @@ const Interaction = z
     error: `exactly one of ${USER_ACTION_NAMES.join(", ")} is wanted`,
   });
 
-const GateSeen = z.strictObject({
+const ExpectedGate = z.strictObject({
   step: StepPath.describe("The step that it was opened for."),
   danger: z.enum(DANGERS).optional(),
   approvals: z.int().optional().describe("How many people were needed."),
   outcome: z.enum(["agreed", "broken", "rejected", "expired", "voided"]),
 });
 
-const Failed = z.strictObject({ step: StepPath, reason: z.enum(FAILURE_REASONS) });
+const ExpectedFailure = z.strictObject({ step: StepPath, reason: z.enum(FAILURE_REASONS) });
 
 /** The expected state of the simulated cluster at the end. */
-const ClusterEnd = z.strictObject({
+const FinalClusterState = z.strictObject({
   leader: NonEmptyText.optional().describe("Name of the active node, or `none`."),
   members: z.array(NonEmptyText).optional().describe("Names of raft's members, in any order."),
   sealed: z.array(NonEmptyText).optional().describe("Names of the sealed nodes, in any order."),
@@ -243,12 +243,12 @@ const Expectation = z.strictObject({
     .describe(
       "Changing calls that arrived, in order: `vault.step-down on vault-0`, or a call of one's own filled in: `POST database/rotate-root/orders`.",
     ),
-  gates: z.array(GateSeen).default([]).describe("Gates that were opened, in order."),
-  failures: z.array(Failed).default([]).describe("Steps that failed, in order, as often as they did."),
+  gates: z.array(ExpectedGate).default([]).describe("Gates that were opened, in order."),
+  failures: z.array(ExpectedFailure).default([]).describe("Steps that failed, in order, as often as they did."),
   says: z.array(NonEmptyText).default([]).describe("Text that people saw; runs of white space count as one space."),
   saysNot: z.array(NonEmptyText).default([]).describe("Text that nobody saw."),
   commands: z.array(NonEmptyText).optional().describe("Commands that were shown, in order, as far as this list goes."),
-  cluster: ClusterEnd.optional(),
+  cluster: FinalClusterState.optional(),
 });
 
 const Person = z.strictObject({ role: Role, groups: z.array(NonEmptyText).default([]) });
@@ -315,7 +315,7 @@ export function nodeNames({ storage = "raft", nodes = hasHa(storage) ? 3 : 1 }: 
   return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `vault-${index}`) : nodes;
 }
 
-/** A test that is ready to be played any number of times. */
+/** A test that is ready to be run any number of times. */
 export type PreparedTest = {
   readonly test: TestCase;
   readonly entry: CatalogEntry;
@@ -325,7 +325,7 @@ export type PreparedTest = {
   readonly compile: CompileRun;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
-  readonly own: OwnCalls;
+  readonly own: CustomCalls;
   /** The test's scripted responses, then those of its file. */
   readonly answers: readonly ScriptedResponse[];
 };

@@ -1,8 +1,8 @@
 import type { Actor } from "../people/access/person.ts";
 import type { RunbookTestFile } from "./test-file.ts";
 
-/** The people that every test has. */
-const DEFAULT_PEOPLE: RunbookTestFile["people"] = {
+/** The users that every test has. */
+const DEFAULT_USERS: RunbookTestFile["people"] = {
   starter: { role: "responder", groups: [] },
   approver: { role: "approver", groups: [] },
   second: { role: "approver", groups: [] },
@@ -12,7 +12,7 @@ const DEFAULT_PEOPLE: RunbookTestFile["people"] = {
 
 export function createUsers(people: RunbookTestFile["people"]): ReadonlyMap<string, Actor> {
   return new Map(
-    Object.entries({ ...DEFAULT_PEOPLE, ...people }).map(([name, { role, groups }]) => [
+    Object.entries({ ...DEFAULT_USERS, ...people }).map(([name, { role, groups }]) => [
       name,
       { id: name, name: `the ${name}`, role, groups: [...groups] },
     ]),
@@ -20,7 +20,7 @@ export function createUsers(people: RunbookTestFile["people"]): ReadonlyMap<stri
 }
 
 /** Throws for an unknown name, which `readTestFile` has ruled out. */
-export function personNamed(users: ReadonlyMap<string, Actor>, name: string): Actor {
+export function getUser(users: ReadonlyMap<string, Actor>, name: string): Actor {
   const person = users.get(name);
   if (person === undefined) throw new Error(`nobody is called ${name}`);
   return person;

@@ -1,6 +1,6 @@
 import { compileSteps, type StepCompilation } from "./compile-step.ts";
 import type { CompiledRunbook, CompiledStep } from "./compiled.ts";
-import { createGivesCompiler, type GivesCompiler } from "./gives.ts";
+import { createOutputsCompiler, type OutputsCompiler } from "./outputs.ts";
 import type { RunbookProblem } from "./field-compiler.ts";
 import type { Runbook } from "./schema.ts";
 import { calledBy, type Declarations } from "./scope.ts";
@@ -20,8 +20,8 @@ export function compileRunbook(
   declarations: Declarations,
   included: RunbookWithIncludes["included"] = {},
 ): RunbookCompilation {
-  const gives = createGivesCompiler(declarations, (id) => (Object.hasOwn(included, id) ? included[id] : undefined));
-  const books = compileBooks(runbook, included, declarations, gives);
+  const gives = createOutputsCompiler(declarations, (id) => (Object.hasOwn(included, id) ? included[id] : undefined));
+  const books = compileRunbooks(runbook, included, declarations, gives);
   const problems = [...books].flatMap(([book, compilations]) =>
     problemsOf(book, compilations, { declarations, gives, isIncluded: book !== runbook }),
   );
@@ -31,14 +31,14 @@ export function compileRunbook(
   return problems.length > 0 ? { ok: false, problems } : { ok: true, compiled: { runbook, steps } };
 }
 
-type Books = ReadonlyMap<Runbook, readonly StepCompilation[]>;
+type CompiledRunbooks = ReadonlyMap<Runbook, readonly StepCompilation[]>;
 
-function compileBooks(
+function compileRunbooks(
   runbook: Runbook,
   included: RunbookWithIncludes["included"],
   declarations: Declarations,
-  gives: GivesCompiler,
-): Books {
+  gives: OutputsCompiler,
+): CompiledRunbooks {
   const books = new Map<Runbook, readonly StepCompilation[]>();
   const queue = [runbook];
   for (let at = 0; at < queue.length; at++) {
@@ -63,13 +63,13 @@ type IncludeContext = {
 };
 type Expansion = {
   readonly included: RunbookWithIncludes["included"];
-  readonly gives: GivesCompiler;
+  readonly gives: OutputsCompiler;
   readonly steps: Map<string, CompiledStep>;
 };
 
 /** Registers a runbook's steps under `prefix`, and those of its includes below them. */
 function* expand(
-  books: Books,
+  books: CompiledRunbooks,
   { book, prefix, around }: IncludeContext,
   expansion: Expansion,
 ): Generator<RunbookProblem> {
@@ -89,9 +89,13 @@ function* expand(
   }
 }
 
-type About = { readonly declarations: Declarations; readonly gives: GivesCompiler; readonly isIncluded: boolean };
+type CompileContext = {
+  readonly declarations: Declarations;
+  readonly gives: OutputsCompiler;
+  readonly isIncluded: boolean;
+};
 
-function problemsOf(book: Runbook, compilations: readonly StepCompilation[], about: About): RunbookProblem[] {
+function problemsOf(book: Runbook, compilations: readonly StepCompilation[], about: CompileContext): RunbookProblem[] {
   const found = compilations.flatMap((compilation) => [
     ...undeclared(compilation, about.declarations),
     ...compilation.problems,

@@ -6,7 +6,7 @@ import { renderPromql } from "./expression/promql.ts";
 import { renderValue, type Template } from "./expression/template.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
-import type { Answer, Gate, Runbook } from "./schema.ts";
+import type { AnswerSpec, Gate, Runbook } from "./schema.ts";
 import type { AsideKey } from "./steps.ts";
 
 /** A step's `with`: templates to render, and plain values. */
@@ -78,7 +78,7 @@ type CompiledSay = Common & { readonly kind: "say"; readonly say: CompiledText }
 
 type CompiledTable = Common & { readonly kind: "causes" } & CompiledCauses;
 
-type CompiledAsk = Common & { readonly kind: "ask"; readonly text: CompiledText; readonly answer: Answer };
+type CompiledAsk = Common & { readonly kind: "ask"; readonly text: CompiledText; readonly answer: AnswerSpec };
 
 type CompiledInclude = Common & {
   readonly kind: "include";

@@ -60,7 +60,7 @@ export function createFieldCompiler(base: DocumentPath, names: Names): FieldComp
     return { text, parts: [] };
   };
   const expression =
-    (expected: Wanted): Compile<string, Expression> =>
+    (expected: ExpectedType): Compile<string, Expression> =>
     (path, text, scope) => {
       const at = [...base, ...path];
       positions.push(positionOf(at, text, 0, names));
@@ -120,9 +120,9 @@ function positionOf(path: DocumentPath, text: string, offset: number, names: Nam
   return { path, text, offset, reads: reads.map((read) => ({ ...read, ...expanded.origin(read.offset) })) };
 }
 
-type Wanted = "bool" | "list" | "any";
+type ExpectedType = "bool" | "list" | "any";
 
-function standIn(scope: Scope, expected: Wanted): Expression {
+function standIn(scope: Scope, expected: ExpectedType): Expression {
   const compiled = compileExpression(expected === "list" ? "[]" : "false", scope, expected);
   if (!compiled.ok) throw new Error(`the stand-in does not compile: ${compiled.message}`);
   return compiled.expression;

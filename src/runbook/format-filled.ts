@@ -1,14 +1,14 @@
 import { plain } from "../lib/plain-text.ts";
 import { splitTemplate } from "./expression/split-template.ts";
-import { cleanText, formatPieces, SLOT, type Authored, type Formatted } from "./formatting.ts";
+import { cleanText, formatPieces, SLOT, type AuthoredText, type FormattedText } from "./formatting.ts";
 import type { Step } from "./schema.ts";
 import { allSteps, asidesOf, stepAtPath, type RunbookWithIncludes } from "./steps.ts";
 import { templatesOf, type Text } from "./text.ts";
 
 const MAY_HAVE_MARKUP = /```|https?:\/\//u;
 
-/** Formats a text that a run stored. `path` names the step that said it; without it, any step may have. */
-export function formatRunText(book: RunbookWithIncludes, text: string, path?: string): Formatted {
+/** Formats a text that a run stored. `path` names the step that produced it; without it, any step may have. */
+export function formatRunText(book: RunbookWithIncludes, text: string, path?: string): FormattedText {
   if (!MAY_HAVE_MARKUP.test(text)) return formatFilled(text, []);
   const steps = path === undefined ? allSteps(book).map(({ step }) => step) : [stepAtPath(book, path)];
   return formatFilled(
@@ -42,8 +42,8 @@ function textsIn(step: Step): readonly (Text | undefined)[] {
  * each at most once; the rest is untrusted. A value that quotes a template word for word cannot be distinguished from
  * it, so it can move a link or a block of the author's, but never choose the host behind a label.
  */
-export function formatFilled(text: string, templates: readonly string[]): Formatted {
-  const pieces: (Authored | string)[] = [cleanText(text)];
+export function formatFilled(text: string, templates: readonly string[]): FormattedText {
+  const pieces: (AuthoredText | string)[] = [cleanText(text)];
   // The longest goes first, because a short one may also fit inside it.
   const patterns = templates
     .map((template) => patternOf(template))
@@ -68,7 +68,7 @@ export function patternOf(template: string): string {
 }
 
 /** Splits a text into what comes before the pattern, the pattern with its values, and what comes after it. */
-function find(pattern: string, text: string): readonly [string, Authored, string] | undefined {
+function find(pattern: string, text: string): readonly [string, AuthoredText, string] | undefined {
   const literals = pattern.split(SLOT).filter((literal) => literal !== "");
   const endsWithValue = pattern.endsWith(SLOT);
   const end = endOf(literals, text, !endsWithValue) ?? endOf(literals, text, false);

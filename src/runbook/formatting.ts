@@ -2,7 +2,7 @@ import { plain } from "../lib/plain-text.ts";
 import { redact } from "../lib/secret.ts";
 
 /** A text as Slack, the terminal, the web pages and the export render it. It has no secrets or control characters. */
-export type Formatted = readonly Part[];
+export type FormattedText = readonly Part[];
 
 /** A numbered list has a `start`. A `gap` is an empty line. */
 export type Part =
@@ -24,15 +24,15 @@ export type Span =
 /** Without a label, the address itself is shown. */
 type Link = { readonly kind: "link"; readonly address: string; readonly label: string | undefined };
 
-/** What the runbook's author wrote, with `SLOT` in place of each value that was filled in. */
-export type Authored = { readonly written: string; readonly values: readonly string[] };
+/** The runbook author's text, with `SLOT` in place of each value that was filled in. */
+export type AuthoredText = { readonly written: string; readonly values: readonly string[] };
 
 /** `plain` removes these three characters, so they cannot occur in a text. */
 export const SLOT = "\uFFF9";
 const LINK = "\uFFFA";
 const BLOCK = "\uFFFB";
 
-/** What only the author can write. Code is matched so that an address in it stays code. */
+/** Markup that only the author can write. Code is matched so that an address in it stays code. */
 export const MARKUP = new RegExp(
   [
     /(?<indent>^[ \t]+)?```(?:(?<language>[\w-]*)[ \t]*\n)?(?<block>[^]+?)\n?[ \t]*```/u,
@@ -47,16 +47,16 @@ export const MARKUP = new RegExp(
 );
 
 /** For a text that is the author's from end to end, such as those in a runbook's header. */
-export function formatWritten(text: string): Formatted {
+export function formatWritten(text: string): FormattedText {
   return formatPieces([{ written: cleanText(text), values: [] }]);
 }
 
 /** For a text from anyone else. It can have paragraphs, lists, bold and code, but no link and no block of code. */
-export function formatForeign(text: string): Formatted {
+export function formatUntrusted(text: string): FormattedText {
   return formatPieces([cleanText(text)]);
 }
 
-/** Like `formatForeign`, for a title or a name: bold and code only. */
+/** Like `formatUntrusted`, for a title or a name: bold and code only. */
 export function formatLine(text: string): Line {
   return spansOf(cleanText(text), []);
 }
@@ -66,17 +66,17 @@ export function cleanText(text: string): string {
 }
 
 /** The links and blocks that were taken out of a text, in order. `LINK` and `BLOCK` are their placeholders. */
-type Taken = { readonly links: Link[]; readonly blocks: Block[] };
+type ExtractedMarkup = { readonly links: Link[]; readonly blocks: Block[] };
 
-/** A piece that is a string is foreign. Every piece must have passed `cleanText`. */
-export function formatPieces(pieces: readonly (Authored | string)[]): Formatted {
-  const taken: Taken = { links: [], blocks: [] };
-  const text = pieces.map((piece) => (typeof piece === "string" ? piece : takeMarkup(piece, taken))).join("");
+/** A piece that is a string is untrusted. Every piece must have passed `cleanText`. */
+export function formatPieces(pieces: readonly (AuthoredText | string)[]): FormattedText {
+  const taken: ExtractedMarkup = { links: [], blocks: [] };
+  const text = pieces.map((piece) => (typeof piece === "string" ? piece : extractMarkup(piece, taken))).join("");
   return partsOf(linesOf(text), taken);
 }
 
 /** Looks for markup only in what the author wrote, and fills in the values afterwards, from left to right. */
-function takeMarkup({ written, values }: Authored, { links, blocks }: Taken): string {
+function extractMarkup({ written, values }: AuthoredText, { links, blocks }: ExtractedMarkup): string {
   const rest = [...values];
   const filled = (part: string): string => part.replaceAll(SLOT, () => rest.shift() ?? "");
   let text = "";
@@ -115,14 +115,14 @@ function takeBare(address: string, links: Link[]): string {
   return LINK;
 }
 
-const LONGEST_ADDRESS = 1000;
+const MAX_ADDRESS_LENGTH = 1000;
 
 /** True if the address is http or https, has no user name or password, and is not too long. */
 export function isWebAddress(address: string): boolean {
   if (!URL.canParse(address)) return false;
   const { protocol, username, password, href } = new URL(address);
   const isWeb = protocol === "http:" || protocol === "https:";
-  return isWeb && username === "" && password === "" && href.length <= LONGEST_ADDRESS;
+  return isWeb && username === "" && password === "" && href.length <= MAX_ADDRESS_LENGTH;
 }
 
 /** A block gets a line of its own, even if it was typed in the middle of one. */
@@ -144,7 +144,7 @@ type OpenPart =
   | { kind: "paragraph"; lines: Line[] }
   | { kind: "list"; start: number | undefined; items: { marker: string; lines: Line[] }[] };
 
-function partsOf(lines: readonly string[], { links, blocks }: Taken): Formatted {
+function partsOf(lines: readonly string[], { links, blocks }: ExtractedMarkup): FormattedText {
   const parts: OpenPart[] = [];
   for (const line of lines) {
     if (line === BLOCK) parts.push(...blocks.splice(0, 1));
@@ -184,7 +184,7 @@ function spansOf(line: string, links: Link[]): Line {
   });
 }
 
-/** The lines of a paragraph or a list, each item behind its marker, for the drawers that write plain lines. */
+/** The lines of a paragraph or a list, each item behind its marker, for the renderers that write plain lines. */
 export function renderLines(part: Exclude<Part, Block>, render: (line: Line) => string): readonly string[] {
   if (part.kind === "gap") return [""];
   if (part.kind === "paragraph") return part.lines.map((line) => render(line));

@@ -2,10 +2,10 @@ import { formatDuration, parseDuration } from "../lib/duration.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { fitsPattern, patternExamples } from "./pattern-example.ts";
-import type { Answer, Input } from "./schema.ts";
+import type { AnswerSpec, Input } from "./schema.ts";
 
 /** The type and limits of an input or an answer. */
-export type ValueSpec = Input | Answer;
+export type ValueSpec = Input | AnswerSpec;
 
 /** The value as expressions see it, or why it is invalid. `why` continues a sentence that begins with `input "x"`. */
 export type ValueReading = { readonly ok: true; readonly value: Json } | { readonly ok: false; readonly why: string };
@@ -24,29 +24,29 @@ const BOOLEAN_KEYWORDS: ReadonlyMap<string, boolean> = new Map([
  * Parses text from a person, link or alert: `3`, `yes`, `5m` (300 seconds). Never throws, and never repeats the text.
  */
 export function readInputText(spec: ValueSpec, given: string): ValueReading {
-  if (given.length > MAX_TEXT) return no(`is longer than ${MAX_TEXT} characters`);
+  if (given.length > MAX_TEXT) return invalid(`is longer than ${MAX_TEXT} characters`);
   if (spec.type === "string") return readString(spec, given);
   const text = given.trim();
   if (spec.type === "int")
-    return /^[+-]?\d+$/u.test(text) ? readInputValue(spec, Number(text)) : no("must be a whole number");
+    return /^[+-]?\d+$/u.test(text) ? readInputValue(spec, Number(text)) : invalid("must be a whole number");
   if (spec.type === "duration") return readDuration(spec, text);
   if (spec.type !== "bool") return readInputValue(spec, text);
   const value = BOOLEAN_KEYWORDS.get(text.toLowerCase());
-  return value === undefined ? no("must be yes or no") : { ok: true, value };
+  return value === undefined ? invalid("must be yes or no") : { ok: true, value };
 }
 
 /** Checks a typed value, as from the `with` of an `include`. A duration may be text (`5m`) or whole seconds. */
 export function readInputValue(spec: ValueSpec, value: Json): ValueReading {
   switch (spec.type) {
     case "int":
-      return Number.isSafeInteger(value) ? within(spec, value as number) : no("must be a whole number");
+      return Number.isSafeInteger(value) ? within(spec, value as number) : invalid("must be a whole number");
     case "duration":
       if (typeof value === "string") return readDuration(spec, value);
-      return Number.isSafeInteger(value) ? withinTime(spec, value as number) : no("must be a time like 30s or 5m");
+      return Number.isSafeInteger(value) ? withinTime(spec, value as number) : invalid("must be a time like 30s or 5m");
     case "bool":
-      return typeof value === "boolean" ? { ok: true, value } : no("must be true or false");
+      return typeof value === "boolean" ? { ok: true, value } : invalid("must be true or false");
     default:
-      return typeof value === "string" ? readName(spec, value) : no("must be text");
+      return typeof value === "string" ? readName(spec, value) : invalid("must be text");
   }
 }
 
@@ -77,12 +77,12 @@ export function valueHint(spec: ValueSpec): string | undefined {
 type Spec<T extends ValueSpec["type"]> = Extract<ValueSpec, { type: T }>;
 
 function readName(spec: Spec<"string" | "enum" | "node" | "cluster">, value: string): ValueReading {
-  if (value.length > MAX_TEXT) return no(`is longer than ${MAX_TEXT} characters`);
+  if (value.length > MAX_TEXT) return invalid(`is longer than ${MAX_TEXT} characters`);
   if (spec.type === "enum" && !spec.options.includes(value))
-    return no(`must be one of ${spec.options.join(", ")}${near(value, spec.options)}`);
+    return invalid(`must be one of ${spec.options.join(", ")}${optionHint(value, spec.options)}`);
   if (spec.type === "string" && spec.pattern !== undefined && !fitsPattern(spec.pattern, value))
-    return no(`must ${describePattern(spec.pattern) ?? "have the form that the runbook describes"}`);
-  return spec.type !== "string" && value === "" ? no("must not be empty") : { ok: true, value };
+    return invalid(`must ${describePattern(spec.pattern) ?? "have the form that the runbook describes"}`);
+  return spec.type !== "string" && value === "" ? invalid("must not be empty") : { ok: true, value };
 }
 
 /** A description with an example of its own needs no second one. */
@@ -107,34 +107,36 @@ function readString(spec: Spec<"string">, text: string): ValueReading {
   return reading.ok || !/^v\d+[.]\d/iu.test(text) ? reading : readInputValue(spec, text.slice(1));
 }
 
-function near(value: string, options: readonly string[]): string {
+function optionHint(value: string, options: readonly string[]): string {
   const hint = suggestion(value, options);
   return hint.startsWith("; did you mean") ? hint : "";
 }
 
 function readDuration(spec: Spec<"duration">, text: string): ValueReading {
   const milliseconds = text.length > MAX_TEXT ? undefined : parseDuration(text);
-  if (milliseconds === undefined) return no("must be a time with its unit, like 30s, 5m or 1h30m");
+  if (milliseconds === undefined) return invalid("must be a time with its unit, like 30s, 5m or 1h30m");
   return Number.isSafeInteger(milliseconds / 1000)
     ? withinTime(spec, milliseconds / 1000)
-    : no("must be whole seconds");
+    : invalid("must be whole seconds");
 }
 
 function withinTime(spec: Spec<"duration">, seconds: number): ValueReading {
-  if (seconds < 0) return no("must not be negative");
-  if (spec.min !== undefined && seconds * 1000 < spec.min) return no(`must be at least ${formatDuration(spec.min)}`);
-  if (spec.max !== undefined && seconds * 1000 > spec.max) return no(`must be at most ${formatDuration(spec.max)}`);
+  if (seconds < 0) return invalid("must not be negative");
+  if (spec.min !== undefined && seconds * 1000 < spec.min)
+    return invalid(`must be at least ${formatDuration(spec.min)}`);
+  if (spec.max !== undefined && seconds * 1000 > spec.max)
+    return invalid(`must be at most ${formatDuration(spec.max)}`);
   return { ok: true, value: seconds };
 }
 
 function within({ min, max }: Spec<"int">, value: number): ValueReading {
-  if (!Number.isSafeInteger(value)) return no("must be a whole number");
-  if (min !== undefined && value < min) return no(`must be at least ${min}`);
-  if (max !== undefined && value > max) return no(`must be at most ${max}`);
+  if (!Number.isSafeInteger(value)) return invalid("must be a whole number");
+  if (min !== undefined && value < min) return invalid(`must be at least ${min}`);
+  if (max !== undefined && value > max) return invalid(`must be at most ${max}`);
   return { ok: true, value };
 }
 
-function no(why: string): ValueReading {
+function invalid(why: string): ValueReading {
   return { ok: false, why };
 }
 

@@ -13,7 +13,7 @@ export type Library = {
 
 export const EMPTY_LIBRARY: Library = { ids: [], get: () => undefined, isBroken: () => false };
 
-/** All runbooks that this one includes, directly or indirectly, by id. Skips missing ones, and is safe for circles. */
+/** All runbooks that this one includes, directly or indirectly, by id. Skips missing ones, and is safe for cycles. */
 export function includedIn(runbook: Runbook, library: Library): Readonly<Record<string, Runbook>> {
   const found = new Map<string, Runbook>();
   const add = (book: Runbook): void => {
@@ -31,7 +31,7 @@ export function includedIn(runbook: Runbook, library: Library): Readonly<Record<
 
 /**
  * Computes a number, such as a depth or a count of steps, over a runbook and all that it includes. Results are cached,
- * so each runbook is visited once. An include that closes a circle counts as 0; the rule include-circle refuses it.
+ * so each runbook is visited once. An include that closes a cycle counts as 0; the rule include-circle refuses it.
  */
 export function foldIncludes(
   library: Library,

@@ -5,11 +5,11 @@ import { firstFindings, sortFindings } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { isRecord } from "../lib/json.ts";
 import { assemble } from "./assembly/assemble.ts";
-import { PART } from "./assembly/marks.ts";
+import { PART_SUFFIX } from "./assembly/marks.ts";
 import { findingAt, traceBack } from "./assembly/origins.ts";
 import { Entry, WrittenRunbook } from "./assembly/written.ts";
 import { compileSteps } from "./compile-step.ts";
-import { createGivesCompiler } from "./gives.ts";
+import { createOutputsCompiler } from "./outputs.ts";
 import { EMPTY_LIBRARY } from "./library.ts";
 import { checkSize, chooseStepSchema, MAX_CHARACTERS, type ParsedRunbook } from "./parse.ts";
 import type { RunbookProblem } from "./field-compiler.ts";
@@ -78,7 +78,7 @@ export const rules: readonly Rule[] = [
 ];
 
 /** Without `library` a runbook can include nothing. Without `groups`, group names are not checked. */
-type LintSurroundings = Partial<Pick<LintSubject, "library" | "groups">> & {
+type LintOptions = Partial<Pick<LintSubject, "library" | "groups">> & {
   /** Filters the problems to report; default: all. */
   readonly counts?: (problem: RunbookProblem, rule: string) => boolean;
 };
@@ -87,13 +87,13 @@ type LintSurroundings = Partial<Pick<LintSubject, "library" | "groups">> & {
 export function lintRunbook(
   parsed: ParsedRunbook,
   declarations: Declarations,
-  surroundings: LintSurroundings = {},
+  surroundings: LintOptions = {},
 ): readonly Finding[] {
   const { runbook, assembledSteps, mistakes } = parsed;
   // Steps are missing then, and the rules would only report what follows from that.
   if (mistakes.length > 0) return distinct(mistakes);
   const { library = EMPTY_LIBRARY, groups, counts = () => true } = surroundings;
-  const { of, typesOf } = createGivesCompiler(declarations, library.get);
+  const { of, typesOf } = createOutputsCompiler(declarations, library.get);
   const compilations = compileSteps(runbook, declarations, typesOf);
   const subject: LintSubject = { runbook, declarations, compilations, gives: of(runbook), library, groups };
   const findings = rules.flatMap((rule) =>
@@ -126,16 +126,16 @@ function* first<T>(count: number, items: Iterable<T>): Generator<T> {
 type YamlMap = Readonly<Record<string, unknown>>;
 
 /** The steps and inputs that do not fit the schema: their paths, and their names in expressions. */
-type Damage = { readonly paths: DocumentPath[]; readonly names: string[] };
+type InvalidParts = { readonly paths: DocumentPath[]; readonly names: string[] };
 
 /** A file that does not fit the schema, with the findings that say why. */
 type RefusedRunbook = { readonly file: string; readonly text: string; readonly findings: readonly Finding[] };
 
 /** These rules only look at the name of a call or at a question, so they hold even if the step has a misspelt key. */
-const BY_NAME: ReadonlySet<string> = new Set(["unknown-action", "action-in-check", "secret-input"]);
+const NAME_ONLY_RULES: ReadonlySet<string> = new Set(["unknown-action", "action-in-check", "secret-input"]);
 
 /** These rules need the header, all steps or the included runbooks, which a refused file does not provide. */
-const OF_THE_WHOLE: ReadonlySet<string> = new Set([
+const WHOLE_FILE_RULES: ReadonlySet<string> = new Set([
   "missing-input-cluster",
   "missing-rollback",
   "unknown-runbook",
@@ -148,26 +148,26 @@ const HEADER = { id: "refused", title: "-", meaning: "-", impact: "-", verify: "
  * Lints the valid steps and inputs of a file that does not fit the schema, so that the author sees both kinds of
  * findings at once. Findings that may merely follow from a schema error are left out.
  */
-export function lintRest(
+export function lintValidParts(
   refused: RefusedRunbook,
   declarations: Declarations,
-  around: LintSurroundings,
+  around: LintOptions,
 ): readonly Finding[] {
   const { file, text, findings } = refused;
   const yaml = parseYaml(file, text, MAX_CHARACTERS);
   if (!yaml.ok || !isRecord(yaml.value) || checkSize(yaml.value).length > 0) return findings;
-  const damage: Damage = { paths: [], names: [] };
-  const written = WrittenRunbook.safeParse(soundPart(yaml.value, damage)).data;
-  if (written === undefined || file.endsWith(`${PART}.yaml`)) return findings;
+  const invalidParts: InvalidParts = { paths: [], names: [] };
+  const written = WrittenRunbook.safeParse(salvageRunbook(yaml.value, invalidParts)).data;
+  if (written === undefined || file.endsWith(`${PART_SUFFIX}.yaml`)) return findings;
   const assembled = assemble({ file, text, written, positions: yaml.positions });
   if (assembled.mistakes.length > 0) return findings;
   const counts = (problem: RunbookProblem, rule: string): boolean =>
-    BY_NAME.has(rule) || !(OF_THE_WHOLE.has(rule) || mayFollow(problem, damage));
+    NAME_ONLY_RULES.has(rule) || !(WHOLE_FILE_RULES.has(rule) || mayFollow(problem, invalidParts));
   const more = lintRunbook(assembled, declarations, { ...around, counts });
   return more.length === 0 ? findings : firstFindings(sortFindings([...findings, ...more]));
 }
 
-function mayFollow({ path, message }: RunbookProblem, { paths, names }: Damage): boolean {
+function mayFollow({ path, message }: RunbookProblem, { paths, names }: InvalidParts): boolean {
   const isInside = paths.some((damaged) => damaged.every((part, index) => part === path[index]));
   // Only what a message quotes is at fault. Its other words, and the known names that it lists, are not.
   const quotedNames = new Set(
@@ -179,51 +179,55 @@ function mayFollow({ path, message }: RunbookProblem, { paths, names }: Damage):
   return isInside || names.some((name) => quotedNames.has(name));
 }
 
-function soundPart({ inputs, names, gives, steps, onCancel }: YamlMap, damage: Damage): unknown {
-  const cancelSteps = isRecord(onCancel) ? soundSteps(onCancel["steps"], ["onCancel", "steps"], damage) : [];
+function salvageRunbook({ inputs, names, gives, steps, onCancel }: YamlMap, invalidParts: InvalidParts): unknown {
+  const cancelSteps = isRecord(onCancel) ? salvageSteps(onCancel["steps"], ["onCancel", "steps"], invalidParts) : [];
   return {
     ...HEADER,
-    inputs: soundInputs(inputs, damage),
-    names: soundNames(names, damage),
-    gives: soundNames(gives, damage),
-    steps: soundSteps(steps, ["steps"], damage),
+    inputs: salvageInputs(inputs, invalidParts),
+    names: salvageNames(names, invalidParts),
+    gives: salvageNames(gives, invalidParts),
+    steps: salvageSteps(steps, ["steps"], invalidParts),
     ...(cancelSteps.length > 0 && { onCancel: { steps: cancelSteps } }),
   };
 }
 
-function soundInputs(inputs: unknown, damage: Damage): YamlMap {
-  if (!isRecord(inputs)) damage.names.push("inputs");
+function salvageInputs(inputs: unknown, invalidParts: InvalidParts): YamlMap {
+  if (!isRecord(inputs)) invalidParts.names.push("inputs");
   const sound = Object.entries(isRecord(inputs) ? inputs : {}).filter(([name, input]) => {
     const isSound = Runbook.shape.inputs.safeParse({ [name]: input }).success;
-    if (!isSound) damage.names.push(name);
+    if (!isSound) invalidParts.names.push(name);
     return isSound;
   });
   return Object.fromEntries(sound);
 }
 
-function soundNames(names: unknown, damage: Damage): YamlMap {
+function salvageNames(names: unknown, invalidParts: InvalidParts): YamlMap {
   const all = Object.entries(isRecord(names) ? names : {});
   const sound = all.filter(([name, expression]) => Runbook.shape.names.safeParse({ [name]: expression }).success);
-  damage.names.push(...all.filter((entry) => !sound.includes(entry)).map(([name]) => name));
+  invalidParts.names.push(...all.filter((entry) => !sound.includes(entry)).map(([name]) => name));
   return Object.fromEntries(sound);
 }
 
-function soundSteps(steps: unknown, at: DocumentPath, damage: Damage): readonly unknown[] {
-  return Array.isArray(steps) ? steps.map((step: unknown, index) => soundStep(step, [...at, index], damage)) : [];
+function salvageSteps(steps: unknown, at: DocumentPath, invalidParts: InvalidParts): readonly unknown[] {
+  return Array.isArray(steps)
+    ? steps.map((step: unknown, index) => salvageStep(step, [...at, index], invalidParts))
+    : [];
 }
 
 /**
  * An invalid step loses its unknown keys or is replaced by a no-op. It keeps its index, so findings keep their lines.
  */
-function soundStep(given: unknown, at: DocumentPath, damage: Damage): unknown {
+function salvageStep(given: unknown, at: DocumentPath, invalidParts: InvalidParts): unknown {
   const written = isRecord(given) ? given : {};
   const step =
-    "steps" in written ? { ...written, steps: soundSteps(written["steps"], [...at, "steps"], damage) } : written;
+    "steps" in written
+      ? { ...written, steps: salvageSteps(written["steps"], [...at, "steps"], invalidParts) }
+      : written;
   const schema = chooseStepSchema(at[0] === "onCancel" ? CancelStep : Entry, step);
   if (typeof schema === "object" && schema.safeParse(step).success) return step;
-  damage.paths.push(at);
-  if (typeof written["id"] === "string") damage.names.push(written["id"]);
-  return (typeof schema === "object" ? withKnownKeys(step, schema) : undefined) ?? standIn(step, damage);
+  invalidParts.paths.push(at);
+  if (typeof written["id"] === "string") invalidParts.names.push(written["id"]);
+  return (typeof schema === "object" ? withKnownKeys(step, schema) : undefined) ?? placeholderStep(step, invalidParts);
 }
 
 function withKnownKeys(step: YamlMap, schema: z.ZodObject): YamlMap | undefined {
@@ -232,6 +236,6 @@ function withKnownKeys(step: YamlMap, schema: z.ZodObject): YamlMap | undefined 
 }
 
 /** It keeps the step's id if that is valid, because messages list the ids that are known. */
-function standIn({ id }: YamlMap, { paths }: Damage): YamlMap {
+function placeholderStep({ id }: YamlMap, { paths }: InvalidParts): YamlMap {
   return Step.safeParse({ id, say: "-" }).success ? { id, say: "-" } : { id: `refused_${paths.length}`, say: "-" };
 }

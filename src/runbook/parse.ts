@@ -4,8 +4,8 @@ import { parseYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { nearest } from "../lib/nearest.ts";
-import { assemble, type Assembled, type ExtensionFile, type RunbookFile } from "./assembly/assemble.ts";
-import { PART } from "./assembly/marks.ts";
+import { assemble, type AssembledRunbook, type ExtensionFile, type RunbookFile } from "./assembly/assemble.ts";
+import { PART_SUFFIX } from "./assembly/marks.ts";
 import type { Source } from "./assembly/origins.ts";
 import { Block, Entry, Extension, Loop, Part, partAsRunbook, Point, Use, WrittenRunbook } from "./assembly/written.ts";
 import {
@@ -24,23 +24,23 @@ import {
 } from "./schema.ts";
 import { CauseSentence, Command, Sentence, Sentences, Text } from "./text.ts";
 
-export type ParsedRunbook = Assembled;
+export type ParsedRunbook = AssembledRunbook;
 
-type Parsing<T> =
+type ParseResult<T> =
   { readonly ok: true; readonly parsed: T } | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Enough for a hundred steps with long texts. The longest shipped runbook has a fifth of this. */
 export const MAX_CHARACTERS = 100_000;
 
 /** Reads a runbook that stands alone. Reports all schema errors at once, and never throws. */
-export function parseRunbook(file: string, text: string): Parsing<ParsedRunbook> {
+export function parseRunbook(file: string, text: string): ParseResult<ParsedRunbook> {
   return parseAs({ file, text }, WrittenRunbook, (written, source) => assemble({ ...source, written }));
 }
 
 /** Reads any file of a runbook folder: a runbook, a part or an extension. Never throws. */
-export function parseFile(file: string, text: string): Parsing<RunbookFile | ExtensionFile> {
+export function parseFile(file: string, text: string): ParseResult<RunbookFile | ExtensionFile> {
   const id = /[^/\\]*(?=[.]yaml$)/u.exec(file)?.[0] ?? "";
-  if (id.endsWith(PART))
+  if (id.endsWith(PART_SUFFIX))
     return parseAs({ file, text }, Part, (part, source) => ({ ...source, written: partAsRunbook(id, part) }));
   if (isExtension(file, text))
     return parseAs({ file, text }, Extension, (extension, source) => ({ ...source, extension }));
@@ -57,7 +57,7 @@ function parseAs<Value, T>(
   { file, text }: Omit<Source, "positions">,
   schema: z.ZodType<Value>,
   make: (value: Value, source: Source) => T,
-): Parsing<T> {
+): ParseResult<T> {
   const reading = readDocument({
     file,
     text,

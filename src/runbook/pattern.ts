@@ -1,4 +1,4 @@
-/* People's regular expressions. JavaScript's engine backtracks, so one of them could stop the process; RE2 does not. */
+/* User-supplied regular expressions. JavaScript's engine backtracks, so one of them could stop the process; RE2 does not. */
 import { RE2JS } from "re2js";
 
 /** A pattern for a name, a number or a line needs no more. */

@@ -9,7 +9,7 @@ const Label = z.string().min(1).max(75);
 
 const Flag = z.union([z.boolean(), z.string().min(1)], "true, false or a condition");
 
-export const shownStep = {
+export const stepDisplayKeys = {
   phase: z.string().min(1).max(30).optional().describe("Name of the phase on the card that begins with this step."),
   fold: z
     .boolean()
@@ -19,7 +19,7 @@ export const shownStep = {
   ...annotationKeys,
 };
 
-export const shownManual = {
+export const manualDisplayKeys = {
   textFirst: Flag.optional().describe("True or a condition: the text must be read before the commands."),
   secrets: Flag.optional().describe(
     "True or a condition: people handle secrets, and are warned once not to paste them. Default: if a command asks for key shares.",
@@ -35,15 +35,15 @@ export const shownManual = {
     .describe("Texts of its buttons."),
 };
 
-export const shownAsk = {
+export const askDisplayKeys = {
   labels: z.record(z.string(), Label).optional().describe("Texts of its buttons, by option, or by `yes` and `no`."),
 };
 
-export const shownDo = {
+export const doDisplayKeys = {
   meanwhile: Text.optional().describe("What to do while the gate waits for approval; shown below its buttons."),
 };
 
-export const shownRunbook = {
+export const runbookDisplayKeys = {
   explicit: z
     .boolean()
     .optional()

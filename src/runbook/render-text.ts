@@ -26,10 +26,10 @@ export function writeText(text: CompiledText, values: ExpressionValues): string 
   return "chains" in text ? joinSentences(writeSentences(text, values)) : renderText(text, values);
 }
 
-type Written = { readonly template: string; readonly text: string; readonly isCause: boolean };
+type RenderedSentence = { readonly template: string; readonly text: string; readonly isCause: boolean };
 
 /** A chain whose condition cannot be evaluated is "(unknown)". Its `else` would claim that the condition is false. */
-function writeSentences({ chains }: Chains, values: ExpressionValues): readonly Written[] {
+function writeSentences({ chains }: Chains, values: ExpressionValues): readonly RenderedSentence[] {
   return chains.flatMap((chain) => {
     try {
       return choose(chain, values).map(({ template, isCause }) => ({

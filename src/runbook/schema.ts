@@ -2,7 +2,13 @@ import { z } from "zod";
 import { annotationKeys } from "./annotations.ts";
 import { atLeast, Duration, Interval } from "./duration-schema.ts";
 import { Gate } from "./gate-schema.ts";
-import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
+import {
+  askDisplayKeys,
+  doDisplayKeys,
+  manualDisplayKeys,
+  runbookDisplayKeys,
+  stepDisplayKeys,
+} from "./presentation.ts";
 import { ByHandLine, Remedy } from "./remedy-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
@@ -62,7 +68,7 @@ const ClusterValue = z.strictObject({
   default: z.string().optional().describe("Used if no value is given."),
 });
 
-/** What a run is started with. Secrets are never inputs: they must not pass through sealwatch. */
+/** A parameter of a run. Secrets are never inputs: they must not pass through sealwatch. */
 export const Input = z.discriminatedUnion("type", [
   ClusterValue.extend(filled),
   NodeValue.extend(filled),
@@ -73,7 +79,7 @@ export const Input = z.discriminatedUnion("type", [
   BoolValue.extend(filled),
 ]);
 
-export const Answer = z.discriminatedUnion("type", [
+export const AnswerSpec = z.discriminatedUnion("type", [
   NodeValue,
   StringValue,
   EnumValue,
@@ -111,7 +117,7 @@ export const Shows = z.union([
 const common = {
   id: Name.describe("Name of the step; later steps read its result as steps.<id>."),
   title: Template.optional().describe("What people see instead of the id."),
-  ...shownStep,
+  ...stepDisplayKeys,
   when: Expression.optional().describe("The step is skipped unless this is true."),
   onFailure: z
     .enum(["ask", "stop", "continue"])
@@ -145,7 +151,7 @@ export const WaitStep = z.strictObject({
 export const DoStep = z.strictObject({
   ...common,
   do: ActionName.describe("The action to carry out."),
-  ...shownDo,
+  ...doDisplayKeys,
   with: With,
   gate: Gate.optional().describe("Stricter approval rules than the action's danger requires."),
   shows: Text.optional().describe("The result in a sentence, shown before the proof once the call has taken effect."),
@@ -164,7 +170,7 @@ export const ManualWatch = z.strictObject({
 export const ManualStep = z.strictObject({
   ...common,
   manual: Text.describe("What a person has to do."),
-  ...shownManual,
+  ...manualDisplayKeys,
   commands: z
     .array(Command)
     .max(MAX_COMMANDS)
@@ -177,8 +183,8 @@ export const ManualStep = z.strictObject({
 export const AskStep = z.strictObject({
   ...common,
   ask: Text.describe("The question."),
-  answer: Answer.describe("The type and limits of the answer."),
-  ...shownAsk,
+  answer: AnswerSpec.describe("The type and limits of the answer."),
+  ...askDisplayKeys,
 });
 
 export const SayStep = z.strictObject({
@@ -296,7 +302,7 @@ export const Runbook = z.strictObject({
     .optional()
     .describe("When it was last checked against the real system."),
   drillEvery: atLeast(86_400_000, "1d").optional().describe("How often it should be run as a drill, for instance 90d."),
-  ...shownRunbook,
+  ...runbookDisplayKeys,
   lock: z
     .enum(["exclusive", "none"])
     .optional()
@@ -320,7 +326,7 @@ export const Runbook = z.strictObject({
 });
 
 export type Input = z.infer<typeof Input>;
-export type Answer = z.infer<typeof Answer>;
+export type AnswerSpec = z.infer<typeof AnswerSpec>;
 export type CheckStep = z.infer<typeof CheckStep>;
 export type WaitStep = z.infer<typeof WaitStep>;
 export type DoStep = z.infer<typeof DoStep>;

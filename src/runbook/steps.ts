@@ -142,9 +142,9 @@ export function allIncludes(runbook: Runbook): readonly IncludeStep[] {
   return ownSteps(runbook).flatMap(({ step }) => ("include" in step ? [step] : []));
 }
 
-type Around = Omit<OwnStep, "step" | "path"> & { readonly path: string | undefined };
+type StepContext = Omit<OwnStep, "step" | "path"> & { readonly path: string | undefined };
 
-function ownStepsIn(steps: readonly Step[], around: Around): readonly OwnStep[] {
+function ownStepsIn(steps: readonly Step[], around: StepContext): readonly OwnStep[] {
   return steps.flatMap((step, index) => {
     const { path: parent, at, loops, before, onCancel } = around;
     const path = parent === undefined ? step.id : childPath(parent, step.id);

@@ -46,7 +46,7 @@ export const MAX_COMMANDS = 20;
 
 export const Sentences = z.array(Sentence).min(1).max(MAX_SENTENCES);
 
-/** What people read: one template, or a list of sentences that may each have a condition. */
+/** A text for people: one template, or a list of sentences that may each have a condition. */
 export const Text = z.union([Template, Sentences]);
 
 export type Text = z.infer<typeof Text>;
@@ -111,7 +111,7 @@ export function templatesOf(text: string | readonly Choice[]): readonly string[]
 }
 
 /**
- * Groups each `when` with the `elseWhen` and `else` below it; at most one sentence of such a chain is said. Any other
+ * Groups each `when` with the `elseWhen` and `else` below it; at most one sentence of such a chain is shown. Any other
  * sentence is a chain of its own.
  */
 export function chainsOf(text: string | readonly Choice[]): readonly (readonly ListedSentence[])[] {

@@ -78,7 +78,7 @@ export function seriesNames(labels: readonly string[]): readonly string[] {
     const [only] = differing.length === 1 ? differing : names.length === 1 ? names : [];
     if (only !== undefined && each.has(only)) return each.get(only) ?? "";
     const shown = differing.filter((name) => each.has(name)).map((name) => `${name}=${each.get(name) ?? ""}`);
-    return shown.length > 0 ? shown.join(", ") : whole(labels[index] ?? "");
+    return shown.length > 0 ? shown.join(", ") : fullSeriesName(labels[index] ?? "");
   });
 }
 
@@ -100,7 +100,7 @@ function read(value = '""'): string {
   }
 }
 
-function whole(labels: string): string {
+function fullSeriesName(labels: string): string {
   return labels === "{}" || labels === "" ? "value" : labels;
 }
 
@@ -108,7 +108,7 @@ function whole(labels: string): string {
 type Count = readonly (readonly [name: string, value: number])[];
 
 /** A check whose numbers are worth a chart. `count` gets the check's outputs and inputs. */
-type Counted = {
+type ChartedCheck = {
   readonly title: string;
   readonly unit: string;
   readonly count: (result: Values, checkInputs: Values) => Count;
@@ -119,7 +119,7 @@ const Leases = z.object({ leases: z.number(), more: z.literal(false) });
 const CaughtUp = z.object({ known: z.literal(true), leader_index: z.number().positive(), lag: z.number() });
 const CheckInputs = z.object({ prefix: z.string().optional(), node: z.string().optional() });
 
-const COUNTED: Readonly<Record<string, Counted>> = {
+const COUNTED: Readonly<Record<string, ChartedCheck>> = {
   "vault.leases-count": {
     title: "Leases",
     unit: "leases",
@@ -169,7 +169,7 @@ function beforeAndNow(run: AnyRun, step: StepRecord, marks: Chart["marks"]): rea
   return [{ title: `${counted.title}, before and now`, unit: counted.unit, series: compared, marks }];
 }
 
-function countAt(run: AnyRun, path: string, { count }: Counted): Count {
+function countAt(run: AnyRun, path: string, { count }: ChartedCheck): Count {
   const result = run.results[path];
   return result === undefined ? [] : count(result, checkInputsAt(run, path));
 }

@@ -10,7 +10,7 @@ export type Admission = {
   readonly identity: () => Promise<Identity | undefined>;
 };
 
-export const FOREIGN =
+export const OTHER_WORKSPACE =
   "sealwatch does not accept requests from another workspace, even in a shared channel. Ask someone in the workspace where it is installed.";
 
 const NOT_KNOWN_YET =
@@ -21,28 +21,28 @@ export const ACCOUNT_NOT_READ =
 
 /** Returns a refusal unless the person is from our workspace or organisation. `body` is the payload from Slack. */
 export async function workspaceRefusal({ bot, identity }: Admission, body: unknown): Promise<string | undefined> {
-  const named = whose(body, await identity());
-  const from = typeof named === "string" ? named : await whoseAccount(bot, named.memberId);
+  const named = affiliationOfPayload(body, await identity());
+  const from = typeof named === "string" ? named : await affiliationOfAccount(bot, named.memberId);
   if (from === "ours") return undefined;
   bot.logger.warn("refused something that is not known to come from our workspace", { from });
   if (from === "unknown") return named === "unknown" ? NOT_KNOWN_YET : ACCOUNT_NOT_READ;
   bot.observer.refused("other_workspace");
-  return FOREIGN;
+  return OTHER_WORKSPACE;
 }
 
-async function whoseAccount({ accountOf }: Bot, memberId: string): Promise<Whose> {
+async function affiliationOfAccount({ accountOf }: Bot, memberId: string): Promise<WorkspaceAffiliation> {
   const account = await accountOf?.(memberId);
   if (account?.ok !== true) return "unknown";
   return account.value.kind === "stranger" ? "foreign" : "ours";
 }
 
 /** `ours` means our workspace or our organisation. */
-export type Whose = "ours" | "foreign" | "unknown";
+export type WorkspaceAffiliation = "ours" | "foreign" | "unknown";
 
 /**
  * A person from another workspace: either a colleague in Enterprise Grid or a visitor. Only their account shows which.
  */
-export type Undecided = { readonly memberId: string };
+export type OtherWorkspaceMember = { readonly memberId: string };
 
 const Id = z.string().nullish();
 
@@ -64,7 +64,10 @@ type Origin = z.infer<typeof Origin>;
  * Decides from the payload alone, where possible. CAUTION: a click, a form or an event names the app's organisation
  * even when a visitor acts through Slack Connect. Only a slash command names where it was typed.
  */
-export function whose(body: unknown, self: Identity | undefined): Whose | Undecided {
+export function affiliationOfPayload(
+  body: unknown,
+  self: Identity | undefined,
+): WorkspaceAffiliation | OtherWorkspaceMember {
   const read = Origin.safeParse(body);
   if (self === undefined || !read.success) return "unknown";
   if (!isOurWorkspace(read.data, self)) return "foreign";
@@ -109,7 +112,7 @@ export class ReplayedError extends Error {
  * If the store fails, the delivery counts as new: repeating a person's request does no harm, and an ignored click looks
  * like a broken bot.
  */
-export async function claim(
+export async function claimDelivery(
   { inbox, clock, observer, logger }: Pick<Bot, "inbox" | "clock" | "observer" | "logger">,
   ids: readonly string[],
 ): Promise<boolean> {
@@ -130,7 +133,7 @@ export async function claim(
 
 const Stamp = z.looseObject({ for: z.string().optional() });
 
-/** Returns a bot that writes the person's id into every form that it opens or updates; `isFor` checks it. */
+/** Returns a bot that writes the person's id into every form that it opens or updates; `isFormFor` checks it. */
 export function stampForms(bot: Bot, slackId: string): Bot {
   const stamped = (view: types.ModalView): types.ModalView => ({
     ...view,
@@ -147,7 +150,7 @@ export function stampForms(bot: Bot, slackId: string): Bot {
   };
 }
 
-export function isFor(slackId: string, privateMetadata: string): boolean {
+export function isFormFor(slackId: string, privateMetadata: string): boolean {
   return readStamp(privateMetadata).for === slackId;
 }
 

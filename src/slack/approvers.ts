@@ -3,7 +3,7 @@ import type { SlackBotOptions, SlackPerson } from "./bot.ts";
 import type { Approvers, BarredAccount } from "./render/run-context.ts";
 
 /** Limit for mentions, and for the accounts looked up for one gate: a user group can have thousands of members. */
-const MOST_MENTIONS = 20;
+const MAX_MENTIONS = 20;
 
 /** Finds whom to mention at a gate: people who may approve, have not voted yet, and have a usable account. */
 export function approversOf({
@@ -15,16 +15,16 @@ export function approversOf({
     const drives = ({ personId }: SlackPerson): boolean => [run.startedBy.id, run.assignee.id].includes(personId);
     const hasVoted = ({ personId }: SlackPerson): boolean => gate.votes.some((vote) => vote.by.id === personId);
     const allowed = people.filter((person) => !(gate.notTheStarter && drives(person)) && !hasVoted(person));
-    const barred = await barredAmong(allowed.slice(0, MOST_MENTIONS), accountOf);
+    const barred = await barredAmong(allowed.slice(0, MAX_MENTIONS), accountOf);
     const able = allowed.filter(({ slackId }) => !barred.has(slackId));
     const missing = gate.approvals - gate.votes.length;
     const drivers = idsOf(able.filter(drives));
     const others = userGroups.length > 0 && able.length > 0 ? userGroups : idsOf(preferApprovers(able, missing));
     const onCall = idsOf(able).filter((slackId) => askFirst.includes(slackId));
-    const all = [...new Set([...drivers, ...onCall, ...others])].slice(0, MOST_MENTIONS);
+    const all = [...new Set([...drivers, ...onCall, ...others])].slice(0, MAX_MENTIONS);
     const isShort = people.length > 0 && able.length < missing;
     return {
-      first: [drivers, onCall.slice(0, MOST_MENTIONS)].find(({ length }) => length >= missing) ?? all,
+      first: [drivers, onCall.slice(0, MAX_MENTIONS)].find(({ length }) => length >= missing) ?? all,
       all,
       ...(isShort && { shortage: { able: able.length, barred: [...barred.values()] } }),
     };

@@ -14,24 +14,24 @@ import type { AlertStore, Inbox, MessageStore, Outbox, RecordStore, RunService }
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Insight } from "./insight.ts";
 import type { SlackObserver } from "./observer.ts";
-import type { Outgoing } from "./outgoing.ts";
+import type { OutgoingClient } from "./outgoing.ts";
 import type { MatchAlert } from "./publish/match-alert.ts";
 import type { Delay } from "./timing.ts";
 import type { SlackRoute } from "./web-client.ts";
 
-/** What every handler of a click, a form, a command or an event may use. */
+/** The services available to every handler of a click, form, command or event. */
 export type Bot = Services & {
-  readonly outgoing: Outgoing;
+  readonly outgoing: OutgoingClient;
   readonly observer: SlackObserver;
   readonly logger: Logger;
   /** The default channel for cards. */
   readonly channel: string;
   readonly channelOf: (cluster: string | undefined) => string;
   /** Serialises the starts of runs for one alert group, and the work on silences. */
-  readonly inTurn: KeyedMutex["run"];
+  readonly serialize: KeyedMutex["run"];
 };
 
-/** What the rest of the program provides to the bot. */
+/** The services that the rest of the program provides to the bot. */
 type Services = {
   readonly runs: RunService;
   readonly alerts: AlertStore;

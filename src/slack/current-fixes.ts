@@ -24,14 +24,14 @@ type CurrentFixes = {
 };
 
 /** A cluster that hangs must not keep people from its runbooks. */
-const WITHIN_MS = 1500;
+const TIMEOUT_MS = 1500;
 
 /** For the problems of the named clusters, or of all if none is named. */
 export async function currentFixes(bot: Bot, named: readonly string[]): Promise<CurrentFixes> {
   const names = named.length > 0 ? named : bot.clusters.map(({ name }) => name);
   const read = async (name: string): Promise<ClusterStatusView | undefined> => {
     const reading = bot.insight.cluster(name);
-    return (await within(WITHIN_MS, reading)) ? await reading : undefined;
+    return (await within(TIMEOUT_MS, reading)) ? await reading : undefined;
   };
   const views = await Promise.all(names.map(read));
   const fixes = names.flatMap((name, index) =>

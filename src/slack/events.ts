@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { claim, workspaceRefusal, type Admission } from "./admission.ts";
-import { homeOpened } from "./home/keep-home.ts";
+import { claimDelivery, workspaceRefusal, type Admission } from "./admission.ts";
+import { homeOpened } from "./home/update-home.ts";
 import { pastedSecretIn, readMessage } from "./pasted-secrets.ts";
 
 /** The fields that we read of an event of the Events API. */
@@ -24,7 +24,7 @@ export async function handleEvent(admission: Admission, body: unknown): Promise<
   const act = actionFor(admission, heard);
   if (act === undefined) return;
   if ((await workspaceRefusal(admission, body)) !== undefined) return;
-  if (await claim(admission.bot, idsOf(heard))) await act();
+  if (await claimDelivery(admission.bot, idsOf(heard))) await act();
 }
 
 function actionFor({ bot }: Admission, { event }: EventBody): (() => Promise<void>) | undefined {

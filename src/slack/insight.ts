@@ -29,15 +29,15 @@ export type DrillFacts = {
 };
 
 /**
- * What the bot shows besides runs and alerts. No call rejects or takes longer than three seconds: a value that cannot
- * be read is undefined, with a reason if there is one.
+ * The data that the bot shows besides runs and alerts. No call rejects or takes longer than three seconds: a value that
+ * cannot be read is undefined, with a reason if there is one.
  */
 export type Insight = {
   /** The cluster's current state; cached for five seconds. */
   readonly cluster: (name: string) => Promise<ClusterStatusView | undefined>;
   /** Who has sealed the cluster on purpose or is upgrading it, as of the last poll. Waits for no node. */
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
-  /** Whether a seal on purpose has set off the alert with these labels. */
+  /** Whether an intentional seal has triggered the alert with these labels. */
   readonly isOfSeal?: (labels: Readonly<Record<string, string>>) => Promise<boolean>;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;

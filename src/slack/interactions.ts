@@ -6,10 +6,10 @@ import type { Actor } from "../people/access/person.ts";
 import { FormMetadata, locationOf, readMetadata, type Outcome } from "./actions/form.ts";
 import { BUTTONS, MODALS } from "./actions/registry.ts";
 import { handleSuggestion, type Suggestions } from "./actions/search.ts";
-import { claim, isFor, ReplayedError, stampForms, workspaceRefusal, type Admission } from "./admission.ts";
+import { claimDelivery, isFormFor, ReplayedError, stampForms, workspaceRefusal, type Admission } from "./admission.ts";
 import type { Bot } from "./bot.ts";
 import { handleSlashCommand } from "./commands/registry.ts";
-import { say, type Content } from "./render/content.ts";
+import { textContent, type Content } from "./render/content.ts";
 import { escape } from "./render/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
 import { COMMAND, unnumbered } from "./ids.ts";
@@ -18,7 +18,7 @@ import { ClickBody, CommandBody, SubmitBody } from "./payloads.ts";
 import { secretRefusal } from "./secrets.ts";
 import { within } from "./timing.ts";
 
-type Listening = Admission & {
+type ListenerContext = Admission & {
   /** Registers work that goes on after its ack, so that `stop` can wait for it. */
   readonly track: (work: Promise<void>) => void;
   readonly ackBudgetMs: number;
@@ -36,18 +36,18 @@ const NOT_YOURS =
  * Registers one catch-all listener for each kind of interaction, so that everything a person does is acknowledged
  * (acked) within Slack's three seconds, and followed by a change or a message.
  */
-export function listen(app: App, listening: Listening): void {
-  const { track, bot } = listening;
+export function listen(app: App, context: ListenerContext): void {
+  const { track, bot } = context;
   app.command(COMMAND, async ({ ack, body }) => {
     await acknowledge(bot, async () => await ack());
-    track(afterAcks(async () => await handleCommand(listening, body)));
+    track(afterAcks(async () => await handleCommand(context, body)));
   });
   app.action(/.*/u, async ({ ack, body }) => {
     await acknowledge(bot, async () => await ack());
-    track(afterAcks(async () => await handleClick(listening, body)));
+    track(afterAcks(async () => await handleClick(context, body)));
   });
   app.view(/.*/u, async ({ ack, body }) => {
-    const handling = handleSubmission(listening, body, async (errors) => {
+    const handling = handleSubmission(context, body, async (errors) => {
       if (errors === undefined) await ack();
       else await ack(bot.outgoing.viewErrors(errors));
     });
@@ -59,11 +59,11 @@ export function listen(app: App, listening: Listening): void {
   });
   app.options(/.*/u, async ({ ack, body }) => {
     const suggest = async (): Promise<Suggestions> => await handleSuggestion(bot, body);
-    const suggestions = await ifAdmitted(listening, { body, what: "suggestions" }, suggest, () => ({ options: [] }));
+    const suggestions = await ifAdmitted(context, { body, what: "suggestions" }, suggest, () => ({ options: [] }));
     await acknowledge(bot, async () => await ack(suggestions));
   });
   app.event(/.*/u, async ({ body }) => {
-    track(afterAcks(async () => await handleEvent(listening, body)));
+    track(afterAcks(async () => await handleEvent(context, body)));
     await Promise.resolve();
   });
 }
@@ -85,32 +85,32 @@ async function afterAcks(work: () => Promise<void>): Promise<void> {
   await work();
 }
 
-async function handleCommand(listening: Listening, body: unknown): Promise<void> {
-  const { outgoing, channel } = listening.bot;
+async function handleCommand(context: ListenerContext, body: unknown): Promise<void> {
+  const { outgoing, channel } = context.bot;
   const { text, user_id: slackId, trigger_id: triggerId, response_url: responseUrl } = CommandBody.parse(body);
-  const ways: readonly Way[] = [
+  const ways: readonly ReplyMethod[] = [
     async (content) => await outgoing.respond(responseUrl, content),
-    async (content) => await outgoing.whisper({ channel, threadTs: undefined }, slackId, content),
+    async (content) => await outgoing.postEphemeral({ channel, threadTs: undefined }, slackId, content),
   ];
   await handleInteraction(
-    listening,
+    context,
     { body, what: "slash command", id: `command:${triggerId}`, slackId, ways },
     async (bot, identify) => await handleSlashCommand(bot, text, { identify, slackId, triggerId }),
   );
 }
 
-async function handleClick(listening: Listening, body: unknown): Promise<void> {
+async function handleClick(context: ListenerContext, body: unknown): Promise<void> {
   const clicked = ClickBody.parse(body);
   const { user, actions, trigger_id: triggerId, view } = clicked;
   const [action] = actions;
-  const location = locationOfClick(clicked, listening.bot.channel);
-  const ways = replyMethods(listening.bot, clicked, location);
+  const location = locationOfClick(clicked, context.bot.channel);
+  const ways = replyMethods(context.bot, clicked, location);
   const interaction = { body, what: action?.action_id ?? "click", id: `click:${triggerId}`, slackId: user.id, ways };
-  await handleInteraction(listening, interaction, async (bot, identify) => {
+  await handleInteraction(context, interaction, async (bot, identify) => {
     const handler = action === undefined ? undefined : handlerOf(BUTTONS, unnumbered(action.action_id));
     if (action === undefined || handler === undefined) {
       bot.observer.refused("unknown_action");
-      return say(OUT_OF_DATE);
+      return textContent(OUT_OF_DATE);
     }
     const value = action.selected_option?.value ?? action.value;
     const text = await handler(bot, {
@@ -121,7 +121,7 @@ async function handleClick(listening: Listening, body: unknown): Promise<void> {
       location,
       ...(view && { form: view }),
     });
-    return text === undefined ? undefined : say(text);
+    return text === undefined ? undefined : textContent(text);
   });
 }
 
@@ -141,18 +141,22 @@ function replyMethods(
   { outgoing }: Bot,
   { user, channel, response_url: url }: ClickBody,
   location: MessageLocation,
-): readonly Way[] {
-  const ways: Way[] = [];
-  if (channel !== undefined) ways.push(async (content) => await outgoing.whisper(location, user.id, content));
+): readonly ReplyMethod[] {
+  const ways: ReplyMethod[] = [];
+  if (channel !== undefined) ways.push(async (content) => await outgoing.postEphemeral(location, user.id, content));
   if (url !== undefined) ways.push(async (content) => await outgoing.respond(url, content));
   return [...ways, async (content) => await outgoing.direct(user.id, content)];
 }
 
-/** What Slack delivered, and its name in the log. */
-type Delivered = { readonly body: unknown; readonly what: string };
+/** A payload from Slack, and its name in the log. */
+type SlackDelivery = { readonly body: unknown; readonly what: string };
 
 /** A click or a command; `id` is the same if Slack delivers it twice. */
-type Interaction = Delivered & { readonly id: string; readonly slackId: string; readonly ways: readonly Way[] };
+type Interaction = SlackDelivery & {
+  readonly id: string;
+  readonly slackId: string;
+  readonly ways: readonly ReplyMethod[];
+};
 
 /**
  * Runs the handler of a click or a command and shows its reply to that person only.
@@ -162,25 +166,25 @@ type Interaction = Delivered & { readonly id: string; readonly slackId: string; 
  * what stops a duplicate.
  */
 async function handleInteraction(
-  listening: Listening,
+  context: ListenerContext,
   interaction: Interaction,
   handle: (bot: Bot, identify: () => Promise<Actor>) => Promise<Content | undefined>,
 ): Promise<void> {
-  const { bot, delayNoticeMs } = listening;
+  const { bot, delayNoticeMs } = context;
   const { id, slackId, ways } = interaction;
-  const isNew = claim(bot, [id]);
+  const isNew = claimDelivery(bot, [id]);
   const identify = async (): Promise<Actor> => {
     if (!(await isNew)) throw new ReplayedError();
     return await bot.identify(slackId);
   };
   const handling = ifAdmitted(
-    listening,
+    context,
     interaction,
     async () => await handle(stampForms(bot, slackId), identify),
-    say,
+    textContent,
   );
   try {
-    if (!(await within(delayNoticeMs, handling))) await reply(bot, say(WORKING), ways);
+    if (!(await within(delayNoticeMs, handling))) await reply(bot, textContent(WORKING), ways);
     const content = await handling;
     if (content !== undefined && (await isNew)) await reply(bot, content, ways);
   } catch (error) {
@@ -190,15 +194,15 @@ async function handleInteraction(
 
 /** Runs the handler if the person is from our workspace. A refusal or a logged failure goes to `explain` as text. */
 async function ifAdmitted<T>(
-  listening: Listening,
-  { body, what }: Delivered,
+  context: ListenerContext,
+  { body, what }: SlackDelivery,
   handle: () => Promise<T>,
   explain: (text: string) => T,
 ): Promise<T> {
-  const { logger, whyNoRuns } = listening.bot;
+  const { logger, whyNoRuns } = context.bot;
   try {
-    await listening.bot.refreshPersonalTokens?.();
-    const refusal = await workspaceRefusal(listening, body);
+    await context.bot.refreshPersonalTokens?.();
+    const refusal = await workspaceRefusal(context, body);
     return refusal === undefined ? await handle() : explain(refusal);
   } catch (error) {
     if (error instanceof ReplayedError) throw error;
@@ -214,11 +218,11 @@ type ViewAck = (errors?: Readonly<Record<string, string>>) => Promise<void>;
  * A form's errors travel in its ack, so here the work comes before the ack. If it takes longer than the budget, the
  * form closes and the reply follows as a message.
  */
-async function handleSubmission(listening: Listening, body: unknown, ack: ViewAck): Promise<void> {
-  const { bot, ackBudgetMs } = listening;
+async function handleSubmission(context: ListenerContext, body: unknown, ack: ViewAck): Promise<void> {
+  const { bot, ackBudgetMs } = context;
   const submitted = SubmitBody.parse(body);
   const pending = ifAdmitted(
-    listening,
+    context,
     { body, what: submitted.view.callback_id },
     async () => await submitForm(bot, submitted),
     (text) => asFormError(submitted, text),
@@ -252,7 +256,7 @@ async function submitForm(bot: Bot, body: SubmitBody): Promise<Outcome> {
     bot.observer.refused("unknown_action");
     return { say: OUT_OF_DATE };
   }
-  if (!isFor(user.id, view.private_metadata)) {
+  if (!isFormFor(user.id, view.private_metadata)) {
     bot.observer.refused("refused");
     return asFormError(body, NOT_YOURS);
   }
@@ -261,7 +265,7 @@ async function submitForm(bot: Bot, body: SubmitBody): Promise<Outcome> {
     bot.observer.refused("secret");
     return { errors: secrets };
   }
-  if (!(await claim(bot, [await submissionId(body)]))) throw new ReplayedError();
+  if (!(await claimDelivery(bot, [await submissionId(body)]))) throw new ReplayedError();
   const metadata = FormMetadata.parse(JSON.parse(view.private_metadata));
   const actor = await bot.identify(user.id);
   return await handler(stampForms(bot, user.id), { actor, slackId: user.id, body, metadata });
@@ -302,17 +306,17 @@ async function replyWithOutcome(bot: Bot, { user, view }: SubmitBody, outcome: O
   if (text === undefined) return;
   const metadata = readMetadata(view.private_metadata);
   const location = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : locationOf(metadata);
-  await reply(bot, say(text), [
-    async (content) => await bot.outgoing.whisper(location, user.id, content),
+  await reply(bot, textContent(text), [
+    async (content) => await bot.outgoing.postEphemeral(location, user.id, content),
     async (content) => await bot.outgoing.direct(user.id, content),
   ]);
 }
 
 /** One way to show a message to a single person. */
-type Way = (content: Content) => Promise<void>;
+type ReplyMethod = (content: Content) => Promise<void>;
 
-/** Tries the ways in order until one works. */
-async function reply({ logger }: Bot, content: Content, ways: readonly Way[]): Promise<void> {
+/** Tries the reply methods in order until one works. */
+async function reply({ logger }: Bot, content: Content, ways: readonly ReplyMethod[]): Promise<void> {
   for (const way of ways) {
     try {
       return await way(content);

@@ -189,7 +189,7 @@ async function readSending(
 ): Promise<readonly ExposedFamily[]> {
   if (bot === undefined) return [];
   try {
-    const { depth, oldestAt, awaySince, isSender } = await withDeadline(
+    const { depth, oldestAt, unavailableSince, isSender } = await withDeadline(
       bot.status(),
       { timers, timeoutMs: STORE_WITHIN_MS },
       () => {
@@ -198,7 +198,7 @@ async function readSending(
     );
     return [
       withValue(SLACK_FAMILIES.sender, Number(isSender)),
-      withValue(SLACK_FAMILIES.away, Number(awaySince !== undefined)),
+      withValue(SLACK_FAMILIES.away, Number(unavailableSince !== undefined)),
       withValue(SLACK_FAMILIES.outbox, depth),
       withValue(SLACK_FAMILIES.oldest, inSeconds(oldestAt)),
     ];

@@ -25,10 +25,10 @@ export type Identity = {
 
 /**
  * The ONLY way to send to Slack: it redacts secrets and cuts everything to Slack's limits. Its calls throw what the Web
- * API client throws; see `sortSlackError`. Nothing is retried here, except that a message whose newer blocks Slack
+ * API client throws; see `classifySlackError`. Nothing is retried here, except that a message whose newer blocks Slack
  * refuses is sent again with classic ones.
  */
-export type Outgoing = {
+export type OutgoingClient = {
   /** `chat.postMessage`; returns the ts. `findKeys` can find the message again by its keys. */
   readonly post: (
     location: MessageLocation,
@@ -41,7 +41,7 @@ export type Outgoing = {
   /** A direct message (`chat.postMessage` to a member id). */
   readonly direct: (userId: string, content: Content) => Promise<void>;
   /** A message that only one person sees (`chat.postEphemeral`). */
-  readonly whisper: (location: MessageLocation, user: string, content: Content) => Promise<void>;
+  readonly postEphemeral: (location: MessageLocation, user: string, content: Content) => Promise<void>;
   /** An ephemeral reply through a `response_url`. */
   readonly respond: (responseUrl: string, content: Content) => Promise<void>;
   /** `views.open` */

@@ -10,7 +10,7 @@ import { buttons, context, section, type Content } from "./render/content.ts";
 import { ACTIONS, KEYS } from "./ids.ts";
 import { findPastedSecret, rotation } from "./secrets.ts";
 
-type Reader = Pick<
+type ScanDependencies = Pick<
   Bot,
   "outgoing" | "messages" | "runs" | "alerts" | "observer" | "channel" | "channelOf" | "clusters" | "logger"
 >;
@@ -19,7 +19,7 @@ type Reader = Pick<
  * If a new or edited message in one of our channels contains a secret, tells its author privately what to do. The text
  * is NEVER stored or logged. Messages from bots are ignored. Never rejects.
  */
-export async function readMessage(bot: Reader, event: unknown): Promise<void> {
+export async function readMessage(bot: ScanDependencies, event: unknown): Promise<void> {
   const found = pastedSecretIn(bot, event);
   if (found === undefined) return;
   const { message, kind } = found;
@@ -31,7 +31,7 @@ export async function readMessage(bot: Reader, event: unknown): Promise<void> {
 
 /** Does no I/O, because it runs for every message and nearly all of them are harmless. */
 export function pastedSecretIn(
-  bot: Pick<Reader, "channel" | "channelOf" | "clusters">,
+  bot: Pick<ScanDependencies, "channel" | "channelOf" | "clusters">,
   event: unknown,
 ): { readonly message: PersonMessage; readonly kind: string } | undefined {
   const message = readPersonMessage(event);
@@ -42,17 +42,17 @@ export function pastedSecretIn(
 
 /** Watches every channel with cards as a whole: a key share leaks outside a run's thread just as it does inside. */
 function isOurs(
-  { channel, channelOf, clusters }: Pick<Reader, "channel" | "channelOf" | "clusters">,
+  { channel, channelOf, clusters }: Pick<ScanDependencies, "channel" | "channelOf" | "clusters">,
   where: string,
 ): boolean {
   return where === channel || clusters.some(({ name }) => channelOf(name) === where);
 }
 
-async function warnAuthor(bot: Reader, message: PersonMessage, kind: string): Promise<boolean> {
+async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
   const content = warning(kind, await deletionOf(bot, message));
   const ways = [
-    async () => await bot.outgoing.whisper({ channel, threadTs }, author, content),
+    async () => await bot.outgoing.postEphemeral({ channel, threadTs }, author, content),
     async () => await bot.outgoing.direct(author, content),
   ];
   for (const way of ways) {
@@ -70,7 +70,7 @@ async function warnAuthor(bot: Reader, message: PersonMessage, kind: string): Pr
 }
 
 /** The value for the delete button; undefined if the author must delete the message by hand. */
-async function deletionOf(bot: Reader, message: PersonMessage): Promise<string | undefined> {
+async function deletionOf(bot: ScanDependencies, message: PersonMessage): Promise<string | undefined> {
   if (bot.outgoing.deleteAsUser === undefined) return undefined;
   try {
     return await rememberPasted(bot.messages, message);
@@ -102,7 +102,7 @@ function warning(kind: string, deletion: string | undefined): Content {
   };
 }
 
-const Said = z.object({
+const MessageFields = z.object({
   user: z.string().optional(),
   bot_id: z.string().optional(),
   text: z.string().default(""),
@@ -111,10 +111,10 @@ const Said = z.object({
 });
 
 /** The fields that we read of a `message` event. */
-const MessageEvent = Said.partial({ ts: true }).extend({
+const MessageEvent = MessageFields.partial({ ts: true }).extend({
   channel: z.string(),
   subtype: z.string().optional(),
-  message: Said.extend({ subtype: z.string().optional() }).optional(),
+  message: MessageFields.extend({ subtype: z.string().optional() }).optional(),
   previous_message: z.object({ text: z.string().default("") }).optional(),
 });
 
@@ -150,14 +150,14 @@ const SEALWATCH: Actor = { id: "sealwatch", name: "sealwatch", role: "responder"
 /** Upper limit for loading open runs; this happens once for each pasted secret. */
 const OPEN_RUNS = 200;
 
-type Noter = Pick<Bot, "runs" | "alerts" | "messages" | "logger">;
+type NoteDependencies = Pick<Bot, "runs" | "alerts" | "messages" | "logger">;
 
 /**
  * If the secret was pasted into an open run's thread, notes that in the run's timeline, with neither the secret nor its
  * author. Never rejects.
  */
 async function noteInRun(
-  bot: Noter,
+  bot: NoteDependencies,
   { channel, threadTs }: PersonMessage,
   { kind, wasWarned }: { readonly kind: string; readonly wasWarned: boolean },
 ): Promise<void> {
@@ -166,7 +166,7 @@ async function noteInRun(
     const outcome = wasWarned ? "they were told to rotate it" : "they could not be told: ask them to rotate it";
     const text = `a person pasted something that looks like a ${kind} into this thread; ${outcome}`;
     for (const { run } of await bot.runs.list({ open: true, limit: OPEN_RUNS }))
-      if (await hangsAt(bot, run, { channel, threadTs }))
+      if (await isRunThread(bot, run, { channel, threadTs }))
         await bot.runs.request({ type: "note", runId: run.id, by: SEALWATCH, text });
   } catch (error) {
     bot.logger.warn("cannot note in a run that a secret was pasted", { error: redact(toFailure(error).message) });
@@ -174,8 +174,8 @@ async function noteInRun(
 }
 
 /** A run's thread is below its own card or below its alert's card. */
-async function hangsAt(
-  { alerts, messages }: Noter,
+async function isRunThread(
+  { alerts, messages }: NoteDependencies,
   { id, origin, startedAt }: LoadedRun["run"],
   thread: { readonly channel: string; readonly threadTs: string },
 ): Promise<boolean> {

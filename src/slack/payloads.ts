@@ -9,12 +9,12 @@ export const CommandBody = z.object({
   response_url: z.string(),
 });
 
-const Chosen = z.object({ value: z.string() });
+const SelectedOption = z.object({ value: z.string() });
 
 const InputState = z.object({
   value: z.string().nullish(),
-  selected_option: Chosen.nullish(),
-  selected_options: z.array(Chosen).nullish(),
+  selected_option: SelectedOption.nullish(),
+  selected_options: z.array(SelectedOption).nullish(),
 });
 
 /** The values of a form's fields, by `block_id` and then by `action_id`. */
@@ -42,7 +42,9 @@ export const ClickBody = z.object({
   /** The form in which it was pressed or chosen. */
   view: OpenForm.optional(),
   actions: z
-    .array(z.object({ action_id: z.string(), value: z.string().default(""), selected_option: Chosen.nullish() }))
+    .array(
+      z.object({ action_id: z.string(), value: z.string().default(""), selected_option: SelectedOption.nullish() }),
+    )
     .min(1),
 });
 
@@ -74,10 +76,10 @@ export type ClickBody = z.infer<typeof ClickBody>;
 export type SubmitBody = z.infer<typeof SubmitBody>;
 export type SuggestBody = z.infer<typeof SuggestBody>;
 export type OpenForm = z.infer<typeof OpenForm>;
-export type Filled = { readonly view: { readonly state: z.infer<typeof FormState> } };
+export type FormPayload = { readonly view: { readonly state: z.infer<typeof FormState> } };
 
 /** The typed or chosen value; undefined if it is empty. */
-export function inputValue(body: Filled, blockId: string): string | undefined {
+export function inputValue(body: FormPayload, blockId: string): string | undefined {
   const [state] = Object.values(body.view.state.values[blockId] ?? {});
   const value = (state?.selected_option?.value ?? state?.value ?? "").trim();
   return value === "" ? undefined : value;

@@ -2,7 +2,7 @@ import type { PollCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
-import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/on-purpose.ts";
+import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/intentional-seal.ts";
 import { backupFacts } from "../diagnosis/backup-view.ts";
 import { buildStatusView } from "../diagnosis/status-view.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
@@ -122,7 +122,7 @@ async function readOr<T>(
   }
 }
 
-const MOST_MOUNTS = 10;
+const MAX_MOUNTS = 10;
 const LEASE_METRICS = {
   total: "sealwatch_leases",
   irrevocable: "sealwatch_leases_irrevocable",
@@ -163,7 +163,7 @@ function valueOf(families: readonly Family[], wanted: string): number | undefine
 /** The collector sorts the largest first. */
 function mountsOf(families: readonly Family[]): LeaseFacts["byMount"] {
   const samples = families.find(({ name }) => name === LEASE_METRICS.byMount)?.samples ?? [];
-  return samples.slice(0, MOST_MOUNTS).map(({ labels, value }) => ({ mount: labels?.["mount"] ?? "", count: value }));
+  return samples.slice(0, MAX_MOUNTS).map(({ labels, value }) => ({ mount: labels?.["mount"] ?? "", count: value }));
 }
 
 function whyNoMounts(families: readonly Family[], isOn: boolean): string | undefined {
@@ -175,7 +175,7 @@ function whyNoMounts(families: readonly Family[], isOn: boolean): string | undef
 }
 
 /** How many past runs of a runbook are searched for its last drill; the exporter's gauges use the same limit. */
-const MOST_PAST_RUNS = 1000;
+const MAX_PAST_RUNS = 1000;
 
 /** When each runbook with `drillEvery` was last drilled. Those never drilled come first, then by due time. */
 async function readDrillFacts(
@@ -194,7 +194,7 @@ async function drillOf(
   rule: Pick<DrillFacts, "runbook" | "title" | "everyMs">,
   runs: Pick<RunService, "summaries">,
 ): Promise<DrillFacts> {
-  const past = await runs.summaries({ open: false, runbook: rule.runbook, limit: MOST_PAST_RUNS });
+  const past = await runs.summaries({ open: false, runbook: rule.runbook, limit: MAX_PAST_RUNS });
   const finishTimes = past.flatMap(({ summary: { drill, state, finishedAt } }) =>
     drill && state === "resolved" && finishedAt !== undefined ? [finishedAt] : [],
   );

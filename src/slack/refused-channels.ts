@@ -42,7 +42,7 @@ export async function refusalLines(messages: MessageStore, now: Timestamp): Prom
 }
 
 const UNARCHIVE = "The channel is archived: unarchive it, or configure another one.";
-const CURES: Readonly<Record<string, string>> = {
+const REMEDIES: Readonly<Record<string, string>> = {
   is_archived: UNARCHIVE,
   is_inactive: UNARCHIVE,
   not_in_channel: "Invite the bot to the channel.",
@@ -56,5 +56,5 @@ export function refusalLine({ channel, kind, error, since }: ChannelRefusal): st
   // `escalateTo` may be a person.
   const where = /^[UW]/u.test(channel) ? `to ${mentions([channel])}` : `in <#${channel}>`;
   const what = `:warning: *sealwatch cannot post ${where}* since ${time(since)}: Slack answers ${code(error, 60)}.`;
-  return `${what} Alerts and runs are not shown there. ${CURES[error] ?? usual}`;
+  return `${what} Alerts and runs are not shown there. ${REMEDIES[error] ?? usual}`;
 }

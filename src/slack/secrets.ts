@@ -5,14 +5,14 @@ import { findPersonalTokens, LABELLED_FORMS } from "../lib/secret.ts";
  * trust. So these are stricter than those of `redact`, where a false match costs nothing. `redact` finds everything
  * that is found here.
  */
-type Form = {
+type SecretPattern = {
   readonly kind: string;
   readonly form: RegExp;
   /** Filters out false alarms, by the match and the line around it. */
   readonly counts: (match: string, line: string) => boolean;
 };
 
-const FORMS: readonly Form[] = [
+const SECRET_PATTERNS: readonly SecretPattern[] = [
   { kind: "private key", form: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]{40,}/gu, counts: () => true },
   { kind: "Vault token", form: /\bhv[sbr]\.[\w-]{20,}/gu, counts: isMixed },
   // Tokens of Vault before 1.10 and of OpenBao. Only their digits distinguish them from code such as `s.someLongName`.
@@ -37,7 +37,7 @@ const FORMS: readonly Form[] = [
 /** The kind of the first secret in a message, never the secret itself. What was there before an edit is skipped. */
 export function findPastedSecret(text: string, before = ""): string | undefined {
   if (findPersonalTokens(text).some((token) => !before.includes(token))) return "sealwatch token";
-  return FORMS.find(({ form, counts }) =>
+  return SECRET_PATTERNS.find(({ form, counts }) =>
     [...text.matchAll(form)].some(
       ({ 0: match, index }) => !before.includes(match) && counts(match, lineAt(text, index)),
     ),

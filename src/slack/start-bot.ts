@@ -7,13 +7,13 @@ import type { AlertGroup, RunResponse, RunService } from "../runs/runner/ports.t
 import { offeredRunbooks } from "./actions/open-runbook.ts";
 import { approversOf } from "./approvers.ts";
 import type { Bot, SlackBotConfig, SlackBotOptions } from "./bot.ts";
-import { createHomeKeeper, keepHome } from "./home/keep-home.ts";
+import { createHomeUpdater, updateHome } from "./home/update-home.ts";
 import { listen } from "./interactions.ts";
 import { noopObserver, type SlackObserver, type SlackRefusal } from "./observer.ts";
 import { createAttachments } from "./publish/attachments.ts";
 import { createOutgoing } from "./publish/create-outgoing.ts";
 import { createPublisher, type Publisher, type PublisherStatus } from "./publish/publisher.ts";
-import { followSilences } from "./silences/follow.ts";
+import { watchSilences } from "./silences/watch.ts";
 import { realDelay, within, type Delay } from "./timing.ts";
 import { createTokenCheck } from "./token-check.ts";
 import { createHttp } from "./transport/http.ts";
@@ -67,7 +67,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
   transport.start();
   const { silencer } = bot;
   const isSender = async (): Promise<boolean> => (await publisher.status()).isSender;
-  const following = silencer && followSilences({ ...bot, silencer }, { isSender, delay, signal: stopping.signal });
+  const following = silencer && watchSilences({ ...bot, silencer }, { isSender, delay, signal: stopping.signal });
   // In HTTP mode there is no connection whose opening would trigger the check.
   if (config.mode === "http") check();
   const drain = async (): Promise<void> => {
@@ -112,7 +112,7 @@ function createBot(options: SlackBotOptions): Bot {
     observer,
     outgoing: createOutgoing({ ...config, clock, observer, logger }),
     channel,
-    inTurn: createKeyedMutex().run,
+    serialize: createKeyedMutex().run,
   };
 }
 
@@ -155,7 +155,7 @@ export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay):
   const { lock, timers, renderChart, listAdmins, memberOf, config } = options;
   const { steps = "classic", escalateTo } = config;
   const { remindAfterMs = REMIND_AFTER_MS, escalateAfterMs = ESCALATE_AFTER_MS } = config;
-  const homes = createHomeKeeper({ ...bot, ...(listAdmins === undefined ? {} : { listAdmins }) });
+  const homes = createHomeUpdater({ ...bot, ...(listAdmins === undefined ? {} : { listAdmins }) });
   return createPublisher({
     ...bot,
     lock,
@@ -167,7 +167,7 @@ export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay):
     offered: (group) => offeredRunbooks(bot, group),
     approversOf: approversOf(options),
     ...(memberOf === undefined ? {} : { memberOf }),
-    keepHome: async (item) => await keepHome(homes, item),
+    updateHome: async (item) => await updateHome(homes, item),
     ...(renderChart === undefined ? {} : { attachments: createAttachments({ ...bot, renderChart }) }),
   });
 }

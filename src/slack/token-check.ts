@@ -1,11 +1,11 @@
 import { backoffMs } from "../lib/backoff.ts";
 import type { Logger } from "../lib/logger.ts";
-import type { Identity, Outgoing } from "./outgoing.ts";
+import type { Identity, OutgoingClient } from "./outgoing.ts";
 import { within, type Delay } from "./timing.ts";
-import { sortSlackError } from "./web-client.ts";
+import { classifySlackError } from "./web-client.ts";
 
 type TokenCheckOptions = {
-  readonly outgoing: Pick<Outgoing, "whoAmI">;
+  readonly outgoing: Pick<OutgoingClient, "whoAmI">;
   readonly logger: Logger;
   readonly delay: Delay;
   readonly signal: AbortSignal;
@@ -33,7 +33,7 @@ export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
   let refusal: string | undefined;
   let checking: Promise<void> | undefined;
   const check = async (): Promise<void> => {
-    const result = await untilClear(options);
+    const result = await retryAuthTest(options);
     refusal = typeof result === "string" ? result : undefined;
     if (typeof result === "object") known = result;
     checking = undefined;
@@ -50,7 +50,7 @@ export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
 }
 
 /** Returns the identity, or Slack's error code if it refuses the token; undefined if the signal aborts first. */
-async function untilClear({
+async function retryAuthTest({
   outgoing,
   logger,
   delay,
@@ -62,7 +62,7 @@ async function untilClear({
       logger.info("connected to slack", { user: identity.userId, team: identity.teamId });
       return identity;
     } catch (error) {
-      const failure = sortSlackError(error);
+      const failure = classifySlackError(error);
       if (failure.kind === "refused") {
         logger.error("slack refuses the bot token; cards cannot be posted", { error: failure.error });
         return failure.error;

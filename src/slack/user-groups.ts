@@ -1,11 +1,11 @@
 import type { webApi } from "@slack/bolt";
 import { z } from "zod";
-import { onceItWorks } from "../lib/cache.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { SlackAccountKind, SlackDirectory } from "../people/access/sources.ts";
-import { createWebClient, sortSlackError, type SlackRoute } from "./web-client.ts";
+import { createWebClient, classifySlackError, type SlackRoute } from "./web-client.ts";
 
 /** The bot token needs the scopes `usergroups:read` and `users:read`. */
 export type SlackDirectoryOptions = SlackRoute & {
@@ -22,19 +22,19 @@ export function createSlackDirectory(options: SlackDirectoryOptions): SlackDirec
   const { botToken, logger, timeoutMs = 2000 } = options;
   const client = createWebClient(botToken, { ...options, timeoutMs });
   let saidPlan = false;
-  const sayPlan = (): void => {
+  const logPlanLimit = (): void => {
     if (!saidPlan) logger.warn("this slack workspace's plan has no user groups; only people who are listed hold roles");
     saidPlan = true;
   };
-  const ourTeam = onceItWorks(async () => Team.parse(await client.auth.test()));
+  const ourTeam = cacheFirstSuccess(async () => Team.parse(await client.auth.test()));
   return {
     members: async (userGroup) =>
-      await callSlack(`the members of user group ${userGroup}`, "usergroups:read", sayPlan, async () => {
+      await callSlack(`the members of user group ${userGroup}`, "usergroups:read", logPlanLimit, async () => {
         const group = await findGroup(client, userGroup, await ourTeam());
         return Members.parse(await client.usergroups.users.list(group)).users;
       }),
     account: async (memberId) =>
-      await callSlack(`the account of ${memberId}`, "users:read", sayPlan, async () => {
+      await callSlack(`the account of ${memberId}`, "users:read", logPlanLimit, async () => {
         const [response, team] = await Promise.all([client.users.info({ user: memberId }), ourTeam()]);
         const { user } = Account.parse(response);
         return { kind: kindOf(user, team), name: nameOf(user) };
@@ -103,11 +103,11 @@ async function findGroup(client: webApi.WebClient, written: string, team: z.infe
       .usergroups.filter((group) => (isId ? group.id === name : group.handle === name && group.is_external !== true))
       .map(({ id }) => ({ usergroup: id, ...workspace })),
   );
-  return theOnly((await Promise.all(lists)).flat(), isId ? name : `@${name}`);
+  return requireSingleGroup((await Promise.all(lists)).flat(), isId ? name : `@${name}`);
 }
 
 /** An organisation's group is listed in each workspace under the same id; different ids are different groups. */
-function theOnly(found: readonly Group[], name: string): Group {
+function requireSingleGroup(found: readonly Group[], name: string): Group {
   const [first] = found;
   if (first === undefined)
     throw new FailureError({ reason: "not-found", retryable: false, message: `Slack has no user group ${name}` });
@@ -117,7 +117,12 @@ function theOnly(found: readonly Group[], name: string): Group {
   throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
-async function callSlack<T>(what: string, scope: string, sayPlan: () => void, request: () => Promise<T>): Promise<T> {
+async function callSlack<T>(
+  what: string,
+  scope: string,
+  logPlanLimit: () => void,
+  request: () => Promise<T>,
+): Promise<T> {
   const fail = (reason: FailureReason, why: string, error: unknown): FailureError => {
     const retryable = reason === "rate-limited" || reason === "unreachable";
     return new FailureError({ reason, retryable, message: `cannot read ${what} from Slack: ${why}` }, { cause: error });
@@ -127,11 +132,11 @@ async function callSlack<T>(what: string, scope: string, sayPlan: () => void, re
   } catch (error) {
     if (error instanceof z.ZodError) throw fail("invalid-answer", "the answer has an unexpected form", error);
     if (error instanceof FailureError) throw fail(error.reason, error.message, error);
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     if (failure.kind === "rate-limited")
       throw fail("rate-limited", "the rate limit was reached; try again later", error);
     if (failure.kind === "uncertain") throw fail("unreachable", failure.error, error);
-    if (PLAN_ERRORS.includes(failure.error)) sayPlan();
+    if (PLAN_ERRORS.includes(failure.error)) logPlanLimit();
     const { reason, why } = refusalOf(failure.error, scope);
     throw fail(reason, why, error);
   }

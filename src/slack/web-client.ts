@@ -50,7 +50,7 @@ export type SlackFailure =
   /** The call MAY have taken effect. With `isOurs`, sealwatch wrote the text, so it contains no secret. */
   | { readonly kind: "uncertain"; readonly error: string; readonly isOurs?: true };
 
-export function sortSlackError(error: unknown): SlackFailure {
+export function classifySlackError(error: unknown): SlackFailure {
   if (error instanceof webApi.WebAPIRateLimitedError) return { kind: "rate-limited", waitMs: error.retryAfter * 1000 };
   if (error instanceof webApi.WebAPIPlatformError) return { kind: "refused", error: error.data.error };
   if (error instanceof webApi.WebAPIHTTPError) return { kind: "uncertain", error: `HTTP ${error.statusCode}` };
@@ -60,7 +60,7 @@ export function sortSlackError(error: unknown): SlackFailure {
 }
 
 /** Slack's temporary errors: the same call may succeed in a moment. */
-export const PASSING: ReadonlySet<string> = new Set([
+export const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
   "fatal_error",
   "internal_error",
   "request_timeout",

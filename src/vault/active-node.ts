@@ -1,6 +1,6 @@
 import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../lib/cluster-id.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
-import { claimsLead, waysToLeader, type LeaderResponses } from "../lib/leadership.ts";
+import { claimsLeadership, routesToLeader, type LeaderResponses } from "../lib/leadership.ts";
 import type { ActiveNodeOptions, VaultCluster } from "./cluster.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { VaultNode } from "./node.ts";
@@ -39,17 +39,19 @@ export async function findActiveNode(
   );
   const ids = reports.map(({ health }) => health?.clusterId);
   const ours = ourClusterId(knownIdentity, ids);
-  const leading = waysToLeader(reports);
+  const leading = routesToLeader(reports);
   const claims = leading.filter(({ health }) => !isForeignId(health?.clusterId, ours));
   const [latest] = claims;
   const alone = claims.filter(({ leader }) => leader?.haEnabled === false).map(({ node }) => node.name);
   if (claims.length > 1 && alone.length > 0) throw severalClusters(cluster, alone);
   if (latest !== undefined && isDisputed(ids, ours)) throw new FailureError(disputeFailure(cluster, reports));
   if (latest !== undefined) return nodeToCall(latest, asLeader);
-  if (options.signal?.aborted === true) throw gaveUp(cluster, options.signal);
-  const [stranger] = leading;
-  if (stranger?.health?.clusterId !== undefined)
-    throw new FailureError(foreignNodeFailure(cluster, stranger.node, { claim: stranger.health.clusterId, ours }));
+  if (options.signal?.aborted === true) throw abortFailure(cluster, options.signal);
+  const [foreignLeader] = leading;
+  if (foreignLeader?.health?.clusterId !== undefined)
+    throw new FailureError(
+      foreignNodeFailure(cluster, foreignLeader.node, { claim: foreignLeader.health.clusterId, ours }),
+    );
   throw new FailureError({
     reason: "no-leader",
     subreason: "no-active-node",
@@ -61,7 +63,7 @@ export async function findActiveNode(
 }
 
 function nodeToCall(report: NodeReport, asLeader: FindOptions["asLeader"]): VaultNode {
-  return claimsLead(report) || asLeader === undefined ? report.node : asLeader(report.node);
+  return claimsLeadership(report) || asLeader === undefined ? report.node : asLeader(report.node);
 }
 
 async function queryAllNodes(
@@ -75,7 +77,7 @@ async function queryAllNodes(
   const reports = await Promise.all(
     nodes.map(async (node) => {
       const report = await queryNode(node, { ...options, signal });
-      if (claimsLead(report) && !isForeign(report.health?.clusterId))
+      if (claimsLeadership(report) && !isForeign(report.health?.clusterId))
         grace ??= setTimeout(() => enough.abort(), GRACE_MS);
       return report;
     }),
@@ -118,7 +120,7 @@ function severalClusters(cluster: string, alone: readonly string[]): FailureErro
   });
 }
 
-function gaveUp(cluster: string, signal: AbortSignal): FailureError {
+function abortFailure(cluster: string, signal: AbortSignal): FailureError {
   const late = (signal.reason as Error | undefined)?.name === "TimeoutError";
   return new FailureError({
     reason: late ? "timeout" : "aborted",

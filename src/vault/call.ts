@@ -29,7 +29,7 @@ export type VaultRequest = CallOptions & {
   readonly accept?: readonly number[];
   /** Vault responds with a wrapping token of this lifetime, in place of the data. */
   readonly wrapMs?: number;
-  /** A load balancer then chooses a node anew for the next call. */
+  /** A load balancer then chooses a node again for the next call. */
   readonly closesConnection?: boolean;
   /** A `cert` login's client certificate, shown instead of the cluster's. */
   readonly certificate?: { readonly certFile: string; readonly keyFile: string; readonly section: string };
@@ -77,9 +77,9 @@ export type ListenerCertificate = {
   readonly chainNotAfter: Timestamp;
   /** It lacks the name that we expect: `tls.serverName`, else the host of the address. */
   readonly nameMismatch: boolean;
-  /** It is signed by one of our authorities and valid at this time. Its name does not count here. */
+  /** It is signed by one of our CAs and valid at this time. Its name does not count here. */
   readonly trusted: boolean;
-  /** Its host names and IP addresses. Like `issuer`, this is FOREIGN TEXT if the certificate is not trusted. */
+  /** Its host names and IP addresses. Like `issuer`, this is UNTRUSTED INPUT if the certificate is not trusted. */
   readonly names: readonly string[];
   readonly issuer: string;
 };
@@ -119,7 +119,7 @@ export type TokenSource = {
   readonly close?: () => Promise<void>;
 };
 
-/** What an error may say about a request: never its body or its token. */
+/** The parts of a request that an error may show: never its body or its token. */
 export type Call = Pick<VaultRequest, "method" | "path" | "query" | "isQuery" | "ifRefused"> & {
   readonly nodeName: string;
   readonly address: string;
@@ -143,7 +143,7 @@ export type Explanation = {
 
 /** The message reads `cannot read <path> on <node>: <why>; <advice>`. */
 export function callFailure(call: Call, explanation: Explanation, cause?: unknown): FailureError {
-  const verb = reads(call) ? "read" : "call";
+  const verb = isReadOnly(call) ? "read" : "call";
   return new FailureError(
     {
       reason: explanation.reason,
@@ -162,7 +162,7 @@ export function callFailure(call: Call, explanation: Explanation, cause?: unknow
  * checking the cluster can show what happened.
  */
 export function uncertain(call: Call, explanation: Omit<Explanation, "retryable">): Explanation {
-  if (reads(call)) return { ...explanation, retryable: true };
+  if (isReadOnly(call)) return { ...explanation, retryable: true };
   return {
     ...explanation,
     retryable: false,
@@ -170,7 +170,7 @@ export function uncertain(call: Call, explanation: Omit<Explanation, "retryable"
   };
 }
 
-function reads({ method, isQuery }: Call): boolean {
+function isReadOnly({ method, isQuery }: Call): boolean {
   return method === "GET" || isQuery === true;
 }
 

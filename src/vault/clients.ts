@@ -9,7 +9,7 @@ import { chooseNode, createTokenApi, loginPath } from "./login/token-api.ts";
 import { createVaultNode } from "./node.ts";
 import { createVaultTransport, type TransportOptions } from "./transport.ts";
 
-type Surroundings = {
+type ClientDependencies = {
   readonly cluster: string;
   readonly namespace: string | undefined;
   readonly tls: TransportOptions["tls"];
@@ -28,23 +28,26 @@ const REVOKE_MS = 2000;
 /** Opens no connection yet. sealwatch's own tokens are NEVER sent to the client address. */
 export function openClients(
   { address, tls, tokens, canaries }: Clients,
-  around: Surroundings,
+  dependencies: ClientDependencies,
 ): ClusterClients & { readonly close: () => Promise<void> } {
   const entry =
     address === undefined
       ? undefined
       : createVaultTransport({
           node: { name: CLIENT_ADDRESS, address },
-          tls: tls ?? around.tls ?? {},
+          tls: tls ?? dependencies.tls ?? {},
           tokens: {},
-          namespace: around.namespace,
+          namespace: dependencies.namespace,
         });
-  const way = { ...around, transports: entry === undefined ? around.transports : () => [entry] };
+  const canaryDependencies = {
+    ...dependencies,
+    transports: entry === undefined ? dependencies.transports : () => [entry],
+  };
   const revoking = new Set<Promise<void>>();
   return {
     address: entry && createVaultNode(entry, CLIENT_ADDRESS),
     tokens,
-    canaries: canaries.map((canary) => createCanary(canary, way, revoking)),
+    canaries: canaries.map((canary) => createCanary(canary, canaryDependencies, revoking)),
     close: async () => {
       await Promise.all(revoking);
       await entry?.close();
@@ -52,12 +55,24 @@ export function openClients(
   };
 }
 
-function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<void>>): ClientCanary {
+function createCanary(
+  canary: Canary,
+  canaryDependencies: ClientDependencies,
+  revoking: Set<Promise<void>>,
+): ClientCanary {
   const { name, auth, token, read, interval } = canary;
   const authKey = `the canary ${name}`;
-  const namespace = auth?.namespace ?? way.namespace;
+  const namespace = auth?.namespace ?? canaryDependencies.namespace;
   const api =
-    auth && way.login && createTokenApi({ ...way, auth, authKey, namespace, readSecret: way.login.readSecret });
+    auth &&
+    canaryDependencies.login &&
+    createTokenApi({
+      ...canaryDependencies,
+      auth,
+      authKey,
+      namespace,
+      readSecret: canaryDependencies.login.readSecret,
+    });
   // Not within the poll's time: a token that is left behind would stay valid for its whole TTL.
   const revokeLater = (issued: Secret): void => {
     const ending = (api?.revoke(issued, { timeoutMs: REVOKE_MS }) ?? Promise.resolve())
@@ -70,10 +85,10 @@ function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<v
     let issued: Secret | undefined;
     try {
       issued = (await api?.login(call))?.token;
-      const secret = issued ?? (token && (await createTokenSource(token, way.env).read(call)));
+      const secret = issued ?? (token && (await createTokenSource(token, canaryDependencies.env).read(call)));
       if (read === undefined || secret === undefined) return { path };
       path = read;
-      await readPath({ ...way, namespace }, { path, token: secret }, call);
+      await readPath({ ...canaryDependencies, namespace }, { path, token: secret }, call);
       return { path };
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
@@ -87,7 +102,7 @@ function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<v
 
 /** THE RESPONSE IS SECRET, and is dropped here. */
 async function readPath(
-  { cluster, namespace, transports, clusterId }: Surroundings,
+  { cluster, namespace, transports, clusterId }: ClientDependencies,
   { path, token }: { readonly path: string; readonly token: Secret },
   call: CallOptions,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import type { CallOptions } from "./call.ts";
 import type { ClusterIdentity, IdentityMemory } from "./cluster.ts";
 import type { VaultNode } from "./node.ts";
 
-type IdentityQuestion = {
+type IdentityQuery = {
   readonly cluster: string;
   readonly nodes: readonly VaultNode[];
   /** The id in the configuration; it wins over the remembered one. */
@@ -22,21 +22,21 @@ type Claim = { readonly node: VaultNode; readonly identity: ClusterIdentity };
  * what is already known.
  */
 export async function readClusterIdentity(
-  question: IdentityQuestion,
+  query: IdentityQuery,
   options: CallOptions = {},
 ): Promise<ClusterIdentity | undefined> {
   // Waits for every node, even a hung one: this check protects calls that cannot be undone.
-  const claims = await readClaims(question.nodes, options);
-  const remembered = question.memory.load(question.cluster);
-  const pinned = question.configuredId ?? remembered?.clusterId ?? claims[0]?.identity.clusterId;
+  const claims = await readClaims(query.nodes, options);
+  const remembered = query.memory.load(query.cluster);
+  const pinned = query.configuredId ?? remembered?.clusterId ?? claims[0]?.identity.clusterId;
   const foreign = claims.find(({ identity }) => identity.clusterId !== pinned);
-  if (foreign !== undefined && pinned !== undefined) throw wrongCluster(question, foreign, pinned);
-  const said = claims[0]?.identity;
-  if (said === undefined) return recall(question.configuredId, remembered);
-  if (said.clusterId !== remembered?.clusterId || said.clusterName !== remembered.clusterName) {
-    question.memory.save(question.cluster, said);
+  if (foreign !== undefined && pinned !== undefined) throw wrongCluster(query, foreign, pinned);
+  const reported = claims[0]?.identity;
+  if (reported === undefined) return fallbackIdentity(query.configuredId, remembered);
+  if (reported.clusterId !== remembered?.clusterId || reported.clusterName !== remembered.clusterName) {
+    query.memory.save(query.cluster, reported);
   }
-  return said;
+  return reported;
 }
 
 /** Nodes that report no cluster id (sealed, uninitialized, unreachable) are left out. A listener may hide the name. */
@@ -52,7 +52,7 @@ async function readClaims(nodes: readonly VaultNode[], options: CallOptions): Pr
   });
 }
 
-function recall(
+function fallbackIdentity(
   configuredId: string | undefined,
   remembered: ClusterIdentity | undefined,
 ): ClusterIdentity | undefined {
@@ -60,7 +60,7 @@ function recall(
   return { clusterId: configuredId, clusterName: "" };
 }
 
-function wrongCluster({ cluster, configuredId }: IdentityQuestion, { node, identity }: Claim, pinned: string): Error {
+function wrongCluster({ cluster, configuredId }: IdentityQuery, { node, identity }: Claim, pinned: string): Error {
   const known = configuredId === undefined ? "is known as" : "is configured as";
   return new FailureError({
     reason: "wrong-cluster",

@@ -83,9 +83,7 @@ export type IdentityMemory = {
 
 /** Provides the credentials for calls that change something. */
 export type Operator = {
-  /**
-   * `minted`: a token for each approved call. `static`: `operatorToken`, or the token for reading. `none`: no changes.
-   */
+  /** `minted`: a token for each approved call. `static`: `operatorToken`, or the read token. `none`: no changes. */
   readonly kind: "minted" | "static" | "none";
   /** Shown in the gate before the approval: where the credential will come from, and when there can be none. */
   readonly describe: (action: string) => string;

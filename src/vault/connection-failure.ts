@@ -2,7 +2,7 @@ import { explainConnection } from "../lib/connection-error.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { exhaustive } from "../lib/exhaustive.ts";
 import { FailureError, type Obstacle } from "../lib/failure.ts";
-import { CutOff } from "../lib/wire/send.ts";
+import { CallAbortedError } from "../lib/wire/send.ts";
 import { callFailure, uncertain, type Call, type Explanation } from "./call.ts";
 
 /** The limits of a call, to be named in its error. */
@@ -18,7 +18,13 @@ const CONNECTION_CLOSED_ADVICE =
   "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the CA of these only at its start";
 
 /** These are about our own machine, network, resolver or connection pool, and say nothing about the server. */
-const OWN_SIDE: readonly string[] = ["EAI_AGAIN", "ENETUNREACH", "ENETDOWN", "UND_ERR_CLOSED", "UND_ERR_DESTROYED"];
+const LOCAL_ERROR_CODES: readonly string[] = [
+  "EAI_AGAIN",
+  "ENETUNREACH",
+  "ENETDOWN",
+  "UND_ERR_CLOSED",
+  "UND_ERR_DESTROYED",
+];
 
 /** Explains what `send` threw: `unreachable` with its cause, `timeout`, `aborted` or `too-large`. */
 export function connectionFailure(call: Call, limits: Limits, error: unknown): FailureError {
@@ -27,7 +33,7 @@ export function connectionFailure(call: Call, limits: Limits, error: unknown): F
 }
 
 function explain(call: Call, limits: Limits, error: unknown): Explanation {
-  if (error instanceof CutOff) return explainCutOff(call, limits, error.kind);
+  if (error instanceof CallAbortedError) return explainAbort(call, limits, error.kind);
   const { cause, reason, why, advice, code, handshake, isUnsent } = explainConnection(error, {
     address: call.address,
     advice: ADVICE,
@@ -59,11 +65,11 @@ function explain(call: Call, limits: Limits, error: unknown): Explanation {
  * connections for a dead server too.
  */
 function obstacleOf({ address }: Call, code: string): Obstacle | undefined {
-  if (OWN_SIDE.includes(code)) return "own-side";
+  if (LOCAL_ERROR_CODES.includes(code)) return "own-side";
   return code === "UND_ERR_SOCKET" && address.startsWith("https:") ? "connection-ended" : undefined;
 }
 
-function explainCutOff(call: Call, limits: Limits, kind: CutOff["kind"]): Explanation {
+function explainAbort(call: Call, limits: Limits, kind: CallAbortedError["kind"]): Explanation {
   switch (kind) {
     case "timeout":
       return uncertain(call, {

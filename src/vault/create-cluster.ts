@@ -9,7 +9,7 @@ import type { IdentityMemory, Product, VaultCluster } from "./cluster.ts";
 import { readClusterIdentity } from "./cluster-identity.ts";
 import { createClusterTokens, type ClusterTokens, type LoginDependencies, type TokenConfig } from "./cluster-tokens.ts";
 import { createResponseCache } from "./response-cache.ts";
-import { keepConnections } from "./keep-alive.ts";
+import { withKeepAlive } from "./keep-alive.ts";
 import type { NodeAddress } from "./live-nodes.ts";
 import { createLiveNodes } from "./live-nodes.ts";
 import { metricsAddressOf, withMetricsListener } from "./metrics-listener.ts";
@@ -61,7 +61,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
   const lone =
     discovery === undefined ? loneAddressOf(config, { open, clusterId: reach.clusterId, responseCache }) : undefined;
   const live = createLiveNodes({ configured: config.nodes, discovery, report, transportFor: open, ...lone?.source });
-  const question = () => ({
+  const identityQuery = () => ({
     cluster: config.name,
     nodes: live.current(),
     configuredId: config.clusterId,
@@ -89,7 +89,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
         knownIdentity: cluster.knownIdentity,
         asLeader: lone?.asLeader,
       }),
-    identity: async (options) => await readClusterIdentity(question(), options),
+    identity: async (options) => await readClusterIdentity(identityQuery(), options),
     knownIdentity: () =>
       config.clusterId === undefined
         ? dependencies.identityMemory.load(config.name)
@@ -100,7 +100,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
     operator: createOperator(config, { ...reach, cluster: () => cluster }),
     ...(tokens.stats === undefined ? {} : { authStats: tokens.stats }),
-    close: async () => await closeInTurn([tokens, clients], [live, lone]),
+    close: async () => await closeInOrder([tokens, clients], [live, lone]),
   };
   return cluster;
 }
@@ -108,7 +108,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
 type Closable = { readonly close: () => Promise<unknown> } | undefined;
 
 /** Tokens are revoked over the connections, so those close last. */
-async function closeInTurn(tokens: readonly Closable[], connections: readonly Closable[]): Promise<void> {
+async function closeInOrder(tokens: readonly Closable[], connections: readonly Closable[]): Promise<void> {
   for (const parts of [tokens, connections]) await Promise.all(parts.map(async (part) => await part?.close()));
 }
 
@@ -163,7 +163,7 @@ function transportsOf(
     // A keep-alive connection would tie a load balancer's address to one node behind it.
     const mayBeBalancer = config.nodes.length === 1 && config.nodes[0]?.name === node.name;
     if (time === undefined || readIntervalMs === undefined || mayBeBalancer) return open(node);
-    return keepConnections((idleMs) => open(node, idleMs), time);
+    return withKeepAlive((idleMs) => open(node, idleMs), time);
   };
 }
 

@@ -9,7 +9,7 @@ import type { VaultRequest } from "./call.ts";
  */
 
 /**
- * What shows that a setting may have changed: autopilot's members, the licence in `sys/health`, or one of Vault's own
+ * A signal that a setting may have changed: autopilot's members, the licence in `sys/health`, or one of Vault's own
  * metrics, by its value or by which of its series grow.
  */
 export type InvalidationKey = "members" | "license" | { readonly metric: string; readonly by: "value" | "growth" };
@@ -55,7 +55,7 @@ export type Change<T = void> = Pick<VaultRequest, "method" | "path" | "query" | 
   readonly response?: z.ZodType<T>;
 };
 
-/** What a schema gives. */
+/** The output type of a schema. */
 export type Parsed<Schema extends z.ZodType> = Readonly<z.infer<Schema>>;
 
 /** Most of Vault's responses come in an envelope, below `data`. */

@@ -6,7 +6,7 @@ import { withinCall, type CallOptions, type ListenerProbe, type VaultRequest, ty
 const IDLE_MS = 70_000;
 
 /** Limits how long a connection hides what no probe shows, such as our own expired client certificate. */
-const LIFE_MS = 600_000;
+const MAX_AGE_MS = 600_000;
 
 /** How long a read waits for the probe of the listener. */
 const PROBE_MS = 300;
@@ -27,7 +27,7 @@ type Pool = { readonly transport: VaultTransport; since?: Timestamp };
  * Keeps a node's connections from scrape to scrape, while reporting what a new client would meet. Only reads use them:
  * a change that is lost on a dead connection could not be repeated.
  */
-export function keepConnections(open: (idleMs?: number) => VaultTransport, time: Time): VaultTransport {
+export function withKeepAlive(open: (idleMs?: number) => VaultTransport, time: Time): VaultTransport {
   const brief = open();
   let pool: Pool = { transport: open(IDLE_MS) };
   let probed = Promise.resolve();
@@ -49,7 +49,7 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
     if (!isRead(vaultRequest)) return await send(brief, {});
     // A poll begins its probe in the same tick as its reads.
     await Promise.resolve().then(async () => await probed);
-    if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > LIFE_MS) retire(pool);
+    if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > MAX_AGE_MS) retire(pool);
     const used = pool;
     if (used.since === undefined) {
       const response = send(used.transport, {});
@@ -99,7 +99,7 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const { timeoutMs } = vaultRequest;
   // A read without a token is quick and cheap, so a delay is suspect and a second one does no harm.
   const isStatus = vaultRequest.token === "none";
-  const begunAt = clock.now();
+  const startedAt = clock.now();
   const first = send(old, {});
   const firstOutcome = outcomeOf(first);
   const patience = isStatus ? { timeoutMs: Math.min(HEDGE_AFTER_MS, (timeoutMs ?? Infinity) / 2) } : {};
@@ -107,7 +107,8 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;
   retire();
-  const left = timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, Math.round(begunAt + timeoutMs - clock.now())) };
+  const left =
+    timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, Math.round(startedAt + timeoutMs - clock.now())) };
   const second = send(brief, left);
   return await Promise.race([second, first.catch(async () => await second)]);
 }

@@ -14,8 +14,8 @@ type Listener = {
 
 const TIMEOUT_MS = 5000;
 /** Limits what an unverified certificate can put into a run. DNS allows no longer name. */
-const LONGEST_NAME = 253;
-const MOST_NAMES = 100;
+const MAX_NAME_LENGTH = 253;
+const MAX_NAMES = 100;
 
 /**
  * Connects to a listener to inspect its certificate. The certificate is NOT VERIFIED, so NOTHING MAY BE SENT over this
@@ -31,7 +31,7 @@ export async function probeListener(listener: Listener, options: CallOptions = {
   };
   const expected = listener.tls?.serverName ?? host;
   const socket = listener.tls === undefined ? connect(target) : openTls(target, listener.tls, expected);
-  const laps = timeLaps(socket, host);
+  const laps = timePhases(socket, host);
   let refused = false;
   socket.once("error", ({ code }: NodeJS.ErrnoException) => (refused = code === "ECONNREFUSED"));
   const { timedOut } = await readyOrClosed(socket, options);
@@ -56,23 +56,23 @@ function openTls(target: TcpNetConnectOpts, { secureContext }: NodeTls, expected
 }
 
 /** Notes when each phase ends. The socket emits these events only once, so call this right after connecting. */
-function timeLaps(socket: Socket, host: string): () => Omit<ListenerProbe, "certificate"> {
-  const begun = performance.now();
-  let resolved = isIP(host) === 0 ? undefined : begun;
+function timePhases(socket: Socket, host: string): () => Omit<ListenerProbe, "certificate"> {
+  const start = performance.now();
+  let resolved = isIP(host) === 0 ? undefined : start;
   let connected: number | undefined;
   let secured: number | undefined;
   socket.once("lookup", (error: Error | null) => (resolved = error === null ? performance.now() : undefined));
   socket.once("connect", () => (connected = performance.now()));
   socket.once("secureConnect", () => (secured = performance.now()));
   return () => ({
-    resolveMs: between(begun, resolved),
+    resolveMs: between(start, resolved),
     connectMs: between(resolved, connected),
     tlsMs: between(connected, secured),
   });
 }
 
-function between(begun: number | undefined, end: number | undefined): number | undefined {
-  return begun === undefined || end === undefined ? undefined : end - begun;
+function between(start: number | undefined, end: number | undefined): number | undefined {
+  return start === undefined || end === undefined ? undefined : end - start;
 }
 
 /** Waits until the connection is made, fails or is aborted. At the timeout the socket is destroyed in any state. */
@@ -111,7 +111,7 @@ function readCertificate(socket: TLSSocket, expected: string): ListenerCertifica
     nameMismatch: checkNodeName(expected, leaf) !== undefined,
     trusted: socket.authorized,
     names: namesOf(leaf),
-    issuer: String(leaf.issuer?.CN ?? leaf.issuer?.O ?? "").slice(0, LONGEST_NAME),
+    issuer: String(leaf.issuer?.CN ?? leaf.issuer?.O ?? "").slice(0, MAX_NAME_LENGTH),
   };
 }
 
@@ -120,10 +120,10 @@ function namesOf({ subjectaltname = "" }: DetailedPeerCertificate): readonly str
   const names = subjectaltname
     .split(", ")
     .flatMap((entry) => /^(?:DNS|IP Address):([\w*.:-]+)$/u.exec(entry)?.[1] ?? []);
-  return names.filter(({ length }) => length <= LONGEST_NAME).slice(0, MOST_NAMES);
+  return names.filter(({ length }) => length <= MAX_NAME_LENGTH).slice(0, MAX_NAMES);
 }
 
-/** The chain ends at the root authority, which is its own issuer. */
+/** The chain ends at the root CA, which is its own issuer. */
 function chainOf(leaf: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
   const chain: DetailedPeerCertificate[] = [];
   for (let next: DetailedPeerCertificate | undefined = leaf; next !== undefined; next = next.issuerCertificate) {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { sameServer } from "../lib/address.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { VaultTransport } from "./call.ts";
-import type { Missing } from "./discovery/node-discovery.ts";
+import type { MissingReason } from "./discovery/node-discovery.ts";
 import { createVaultNode, type VaultNode } from "./node.ts";
 
 /** A configured or discovered node. */
@@ -13,7 +13,7 @@ export type NodeAddress = {
   readonly raftNodeId?: string | undefined;
   readonly serverName?: string | undefined;
   readonly pod?: string | undefined;
-  readonly missing?: Missing;
+  readonly missing?: MissingReason;
 };
 
 export type LiveNodesOptions = {
@@ -38,7 +38,7 @@ type LiveNodes = {
   readonly close: () => Promise<void>;
 };
 
-type Open = { readonly at: NodeAddress; readonly node: VaultNode; readonly transport: VaultTransport };
+type OpenNode = { readonly at: NodeAddress; readonly node: VaultNode; readonly transport: VaultTransport };
 
 /**
  * Configured nodes stay; discovered ones come and go. A discovered node with the name or address of a configured one is
@@ -51,7 +51,7 @@ export function createLiveNodes({
   report,
   adapt = (node) => node,
 }: LiveNodesOptions): LiveNodes {
-  const open = (at: NodeAddress): Open => {
+  const open = (at: NodeAddress): OpenNode => {
     const transport = transportFor(at);
     return { at, transport, node: adapt(createVaultNode(transport, at.raftNodeId ?? at.name, at.pod)) };
   };
@@ -59,7 +59,7 @@ export function createLiveNodes({
   const recalled = createRecalledNodes(discovery, open);
   const reported = new Set<string>();
   let seen: readonly NodeAddress[] = [];
-  let found: readonly Open[] = [];
+  let found: readonly OpenNode[] = [];
   let nodes = always.map(({ node }) => node);
   let most = nodes.length;
 
@@ -74,7 +74,7 @@ export function createLiveNodes({
     // A node that could not be opened is retried on the next access.
     if (found.length === wanted.length) seen = all;
   };
-  const tryToOpen = (at: NodeAddress): Open[] => {
+  const tryToOpen = (at: NodeAddress): OpenNode[] => {
     try {
       return [open(at)];
     } catch (error) {
@@ -107,10 +107,10 @@ export function createLiveNodes({
 }
 
 /** Nodes that a caller requested while discovery did not list them. They are forgotten when the list changes. */
-function createRecalledNodes(discovery: LiveNodesOptions["discovery"], open: (at: NodeAddress) => Open) {
-  const opened = new Map<string, Open>();
+function createRecalledNodes(discovery: LiveNodesOptions["discovery"], open: (at: NodeAddress) => OpenNode) {
+  const opened = new Map<string, OpenNode>();
   return {
-    all: (): readonly Open[] => [...opened.values()],
+    all: (): readonly OpenNode[] => [...opened.values()],
     named: (name: string): VaultNode | undefined => {
       const at = opened.has(name) ? undefined : discovery?.recall?.(name);
       if (at !== undefined) opened.set(name, open(at));

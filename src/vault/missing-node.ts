@@ -1,7 +1,7 @@
 import { callFailure, type VaultRequest, type VaultTransport } from "./call.ts";
-import type { Missing } from "./discovery/node-discovery.ts";
+import type { MissingReason } from "./discovery/node-discovery.ts";
 
-type MissingNode = { readonly name: string; readonly address: string; readonly missing: Missing };
+type MissingNode = { readonly name: string; readonly address: string; readonly missing: MissingReason };
 
 /** Stands in for a node that has no address now. Every call fails as `unreachable`, and nothing is sent. */
 export function createMissingTransport(

@@ -2,7 +2,7 @@ import type { client as Client } from "node-vault";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import { send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
 
-/** What node-vault passes on to its HTTP layer unread. `search` is empty, or begins with `?`. */
+/** The options that node-vault passes on to its HTTP layer unread. `search` is empty, or begins with `?`. */
 type RequestOptions = Omit<WireRequest, "url"> & { readonly search: string; readonly dispatcher: Dispatcher };
 
 /** Makes a call to a path below `/v1/`, and returns the response with any status code. */
@@ -43,10 +43,10 @@ export async function openNodeVault(endpoint: string): Promise<NodeVault> {
   };
 }
 
-type Found = { readonly name: string; readonly values: Readonly<Record<string, string>> };
+type CommandMatch = { readonly name: string; readonly values: Readonly<Record<string, string>> };
 
 /** Finds node-vault's command for a call, such as `stepDown`, and the values that make its template this path. */
-export function commandFinder(commands: Commands): (method: string, path: string) => Found | undefined {
+export function commandFinder(commands: Commands): (method: string, path: string) => CommandMatch | undefined {
   // A command whose schema has no properties, such as `certLogin`, throws before it sends.
   const usable = Object.entries(commands).filter(
     ([, { schema }]) => schema?.req === undefined || "properties" in schema.req,

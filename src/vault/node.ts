@@ -1,6 +1,6 @@
 import { parseResponse, type CallOptions, type ListenerProbe, type VaultStream, type VaultTransport } from "./call.ts";
 import type { Change, Endpoint, StreamedEndpoint } from "./endpoint.ts";
-import { readSysHealth, readSysLeader, type SeenServing, type SysHealth, type SysLeader } from "./endpoints/health.ts";
+import { readSysHealth, readSysLeader, type ServingSince, type SysHealth, type SysLeader } from "./endpoints/health.ts";
 import { irrevocableLeases, type IrrevocableLeases } from "./endpoints/leases.ts";
 import {
   autopilotState,
@@ -43,7 +43,7 @@ export type VaultNode = {
 };
 
 export function createVaultNode(transport: VaultTransport, raftNodeId: string, pod?: string): VaultNode {
-  const seen: SeenServing = { since: undefined };
+  const seen: ServingSince = { since: undefined };
 
   const read: VaultNode["read"] = async ({ response: answer, question, interval: _interval, ...request }, options) => {
     const verb =

@@ -1,7 +1,7 @@
 import { statusCodeOf, toFailure, type Failure } from "../lib/failure.ts";
 import type { VaultRequest, VaultResponse, VaultStream, VaultTransport } from "./call.ts";
 
-/** What an observer may know about a call: never its token, headers or body. */
+/** The parts of a call that an observer may see: never its token, headers or body. */
 export type ObservedCall = Pick<VaultRequest, "method" | "path" | "query"> & {
   readonly nodeName: string;
   readonly hasToken: boolean;

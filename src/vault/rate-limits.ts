@@ -13,13 +13,13 @@ const PAUSE_MS = { first: 10_000, longest: 60_000 };
 const SPACING_MS = { first: 500, longest: 4000 };
 
 /** The limit may have been raised, so the gap is halved after each such period without a refusal. */
-const EASE_MS = 30_000;
+const RELAX_AFTER_MS = 30_000;
 
 /** A call with a timeout queues no longer than this, so that the rest of a scrape is still reported in time. */
-const LONGEST_WAIT_MS = 3000;
+const MAX_WAIT_MS = 3000;
 
 /** After this long without a refusal, reads are no longer slowed down. */
-const CALM_MS = 3_600_000;
+const RESET_AFTER_MS = 3_600_000;
 
 type ThrottledRequest = Pick<VaultRequest, "path" | "query" | "signal" | "token" | "isQuery" | "timeoutMs"> & {
   readonly method: VaultRequest["method"];
@@ -50,14 +50,14 @@ export function respectRateLimits(
   const throttles = new Map<string, Throttle>();
   const { clock } = time;
 
-  const turn = async (request: ThrottledRequest): Promise<void> => {
+  const waitForSlot = async (request: ThrottledRequest): Promise<void> => {
     const mount = mountOf(request.path);
     const throttle = throttles.get(mount);
     if (throttle === undefined) return;
     const now = clock.now();
-    if (now - throttle.refusedAt >= CALM_MS) return void throttles.delete(mount);
+    if (now - throttle.refusedAt >= RESET_AFTER_MS) return void throttles.delete(mount);
     if (now < throttle.pausedUntil) throw throttledFailure(transport, request, throttle.pausedUntil - now);
-    const waitMs = takeTurn(throttle, request, now);
+    const waitMs = reserveSlot(throttle, request, now);
     if (waitMs === undefined) throw throttledFailure(transport, request, throttle.nextAt - now);
     if (waitMs > 0) await wait(waitMs, time.timers, request.signal);
     const { pausedUntil = 0 } = throttles.get(mount) ?? {};
@@ -66,7 +66,7 @@ export function respectRateLimits(
   const throttled = async <T>(request: ThrottledRequest, send: () => Promise<T>): Promise<T> => {
     const isRead = (request.method === "GET" || request.isQuery === true) && request.token !== "operate";
     if (!isRead || EXEMPT.includes(request.path)) return await send();
-    await turn(request);
+    await waitForSlot(request);
     const mount = mountOf(request.path);
     const before = throttles.get(mount);
     try {
@@ -75,9 +75,9 @@ export function respectRateLimits(
       return response;
     } catch (error) {
       // Reads that were sent together are refused together, and count as one refusal.
-      const isNews = throttles.get(mount) === before;
-      if (error instanceof FailureError && error.reason === "rate-limited" && isNews)
-        throttles.set(mount, slower(before, clock.now(), retryAfterMs(error)));
+      const isNewRefusal = throttles.get(mount) === before;
+      if (error instanceof FailureError && error.reason === "rate-limited" && isNewRefusal)
+        throttles.set(mount, slowDown(before, clock.now(), retryAfterMs(error)));
       throw error;
     }
   };
@@ -97,28 +97,28 @@ function mountOf(path: string): string {
 /**
  * Reserves a slot in the queue and returns the wait. If that would be too long, reserves nothing and returns undefined.
  */
-function takeTurn(throttle: Throttle, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
+function reserveSlot(throttle: Throttle, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
   // Reads without a token go first: they find the leader, and all other reads wait for that.
   const at = token === "none" ? now : Math.max(now, throttle.nextAt);
-  if (timeoutMs !== undefined && at - now > Math.min(timeoutMs, LONGEST_WAIT_MS)) return undefined;
+  if (timeoutMs !== undefined && at - now > Math.min(timeoutMs, MAX_WAIT_MS)) return undefined;
   throttle.nextAt = Math.max(throttle.nextAt, at + spacingAt(throttle, now));
   return at - now;
 }
 
 function spacingAt({ spacingMs, leastMs, respondedAt }: Throttle, now: Timestamp): number {
-  const halvings = Math.floor(Math.max(0, now - (respondedAt ?? now)) / EASE_MS);
+  const halvings = Math.floor(Math.max(0, now - (respondedAt ?? now)) / RELAX_AFTER_MS);
   return Math.max(leastMs, Math.floor(spacingMs / 2 ** halvings));
 }
 
-function slower(before: Throttle | undefined, now: Timestamp, retryAfter: number | undefined): Throttle {
+function slowDown(before: Throttle | undefined, now: Timestamp, retryAfter: number | undefined): Throttle {
   const isStillShut = before !== undefined && before.respondedAt === undefined;
   const pauseMs = isStillShut ? Math.min(PAUSE_MS.longest, before.pauseMs * 2) : PAUSE_MS.first;
   const pausedUntil = now + (retryAfter ?? pauseMs);
-  const { spacingMs, leastMs } = isStillShut ? before : wider(before, now);
+  const { spacingMs, leastMs } = isStillShut ? before : widenSpacing(before, now);
   return { refusedAt: now, pausedUntil, pauseMs, spacingMs, leastMs, nextAt: pausedUntil, respondedAt: undefined };
 }
 
-function wider(before: Throttle | undefined, now: Timestamp): Pick<Throttle, "spacingMs" | "leastMs"> {
+function widenSpacing(before: Throttle | undefined, now: Timestamp): Pick<Throttle, "spacingMs" | "leastMs"> {
   if (before === undefined) return { spacingMs: SPACING_MS.first, leastMs: 0 };
   const refusedMs = spacingAt(before, now);
   const spacingMs = Math.min(SPACING_MS.longest, Math.max(SPACING_MS.first / 2, refusedMs * 2));

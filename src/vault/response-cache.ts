@@ -9,9 +9,9 @@ import { raftConfiguration, type RaftConfiguration } from "./endpoints/raft.ts";
  * - `view`, such as a page or a card, uses what a scrape has read, and reads only if that is overdue.
  * - `fresh` always reads, and caches its responses for the others, so that none of them goes back in time.
  */
-export type Reader = "scrape" | "view" | "fresh";
+export type ReaderKind = "scrape" | "view" | "fresh";
 
-type Question<T> = {
+type CacheQuery<T> = {
   readonly key: string;
   readonly path: string;
   /** For errors: `sys/audit on vault-0`. */
@@ -26,7 +26,7 @@ type Question<T> = {
 };
 
 /** The poll that makes a request. `at` is when it began, so a node that delays it does not shift the refresh schedule. */
-export type CacheRequester = { readonly reader: Reader; readonly at: Timestamp; readonly clock: Clock };
+export type CacheRequester = { readonly reader: ReaderKind; readonly at: Timestamp; readonly clock: Clock };
 
 export type CachedResponse<T> = { readonly value: T; readonly by: CacheRequester; readonly tookMs: number };
 
@@ -36,7 +36,7 @@ export type ResponseCache = {
   /** Takes a fingerprint of each node's token-free status, by node name. Any change invalidates the whole cache. */
   readonly follow: (signals: ReadonlyMap<string, string>, now: Timestamp) => void;
   /** An expired response is never returned: if the new read fails, so does this. */
-  readonly get: <T>(question: Question<T>, requester: CacheRequester) => Promise<CachedResponse<T>>;
+  readonly get: <T>(query: CacheQuery<T>, requester: CacheRequester) => Promise<CachedResponse<T>>;
   /**
    * Raft's configuration if a poll has just read it, or found it still valid. Makes no request. It is the same object
    * until it is read again.
@@ -44,7 +44,7 @@ export type ResponseCache = {
   readonly members: () => Promise<RaftConfiguration | undefined>;
 };
 
-type CacheEntry = Pick<Question<unknown>, "invalidationKey" | "path"> & {
+type CacheEntry = Pick<CacheQuery<unknown>, "invalidationKey" | "path"> & {
   readonly response: Promise<CachedResponse<unknown>>;
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
@@ -58,18 +58,18 @@ type CacheEntry = Pick<Question<unknown>, "invalidationKey" | "path"> & {
 const JITTER = 0.1;
 
 /** Querying again at once would only add the same refusal to the audit log. */
-const LASTING: ReadonlySet<FailureReason> = new Set(["denied", "not-found", "refused", "standby"]);
+const CACHEABLE_FAILURES: ReadonlySet<FailureReason> = new Set(["denied", "not-found", "refused", "standby"]);
 
 export function createResponseCache(intervalMs: () => number): ResponseCache {
   const entries = new Map<string, CacheEntry>();
   const lastSignals = new Map<string, string>();
 
   const renew = async <T>(
-    { key, path, intervals, intervalsIfAbsent, invalidationKey, read }: Question<T>,
+    { key, path, intervals, intervalsIfAbsent, invalidationKey, read }: CacheQuery<T>,
     by: CacheRequester,
   ): Promise<CachedResponse<T>> => {
-    const begunAt = by.clock.now();
-    const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
+    const startedAt = by.clock.now();
+    const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - startedAt }));
     const scrapedAt = by.reader === "scrape" ? by.at : entries.get(key)?.scrapedAt;
     const entry: CacheEntry = { response, at: by.at, scrapedAt, intervals, invalidationKey, path, checkedBy: by };
     entries.set(key, entry);
@@ -77,28 +77,28 @@ export function createResponseCache(intervalMs: () => number): ResponseCache {
       const { reason } = toFailure(error);
       if (reason !== "not-found") entry.intervals = 1;
       else if (intervalsIfAbsent !== undefined) [entry.intervals, entry.isAbsent] = [intervalsIfAbsent, true];
-      if (!LASTING.has(reason) && entries.get(key) === entry) entries.delete(key);
+      if (!CACHEABLE_FAILURES.has(reason) && entries.get(key) === entry) entries.delete(key);
       throw error;
     });
   };
-  const get = async <T>(question: Question<T>, requester: CacheRequester): Promise<CachedResponse<T>> => {
-    const { key, invalidationKey, call, what } = question;
+  const get = async <T>(query: CacheQuery<T>, requester: CacheRequester): Promise<CachedResponse<T>> => {
+    const { key, invalidationKey, call, what } = query;
     const entry = entries.get(key);
-    if (entry === undefined || isDue(entry, requester, intervalMs())) return await renew(question, requester);
+    if (entry === undefined || isDue(entry, requester, intervalMs())) return await renew(query, requester);
     if (invalidationKey !== undefined && entry.isAbsent !== true) {
       const intervals = await withinCall(intervalsByInvalidationKey(entry, invalidationKey), call, what).catch(
         () => undefined,
       );
-      if (entries.get(key) !== entry) return await get(question, requester);
+      if (entries.get(key) !== entry) return await get(query, requester);
       if (intervals !== undefined && isDue({ ...entry, intervals }, requester, intervalMs()))
-        return await renew(question, requester);
+        return await renew(query, requester);
       if (intervals !== undefined) entry.checkedBy = requester;
     }
     try {
       return (await withinCall(entry.response, call, `cannot read ${what}`)) as CachedResponse<T>;
     } catch (error) {
       // The reader that started the request has aborted it.
-      if (toFailure(error).reason === "aborted" && call.signal?.aborted !== true) return await get(question, requester);
+      if (toFailure(error).reason === "aborted" && call.signal?.aborted !== true) return await get(query, requester);
       throw error;
     }
   };

@@ -17,7 +17,7 @@ const LOCKED = "locked by an administrator";
 const ON_DR_SECONDARY = "path disabled in replication DR secondary mode";
 
 /** Vault's error for an unknown id in the request's body: a 400 in current versions, a 403 in some others. */
-const NOT_THERE = /\binvalid (?:lease|accessor)\b/u;
+const UNKNOWN_ID = /\binvalid (?:lease|accessor)\b/u;
 
 /** Vault's message from an `{"errors": [...]}` body, shortened and redacted; undefined if there is none. */
 export function errorText(body: unknown): string | undefined {
@@ -69,16 +69,21 @@ function explain(call: Call, response: VaultResponse): Explanation {
 function explainRefusal(call: Call, response: VaultResponse): Explanation {
   const { statusCode } = response;
   const message = messageOf(response);
-  const said = message === undefined ? `code ${statusCode}` : `"${message}" (${statusCode})`;
-  if (isLogin(call) && statusCode !== 429) return explainLogin(call, said);
-  if (NOT_THERE.test(message ?? "")) {
-    return { reason: "not-found", retryable: false, why: said, advice: "it never existed, has expired or was revoked" };
+  const serverMessage = message === undefined ? `code ${statusCode}` : `"${message}" (${statusCode})`;
+  if (isLogin(call) && statusCode !== 429) return explainLogin(call, serverMessage);
+  if (UNKNOWN_ID.test(message ?? "")) {
+    return {
+      reason: "not-found",
+      retryable: false,
+      why: serverMessage,
+      advice: "it never existed, has expired or was revoked",
+    };
   }
   switch (statusCode) {
     case 403:
       return explainDenial(call, message ?? "");
     case 404:
-      return explainNothing(call, message === undefined ? undefined : said);
+      return explainNotFound(call, message === undefined ? undefined : serverMessage);
     case 412:
       return {
         reason: "standby",
@@ -96,7 +101,7 @@ function explainRefusal(call: Call, response: VaultResponse): Explanation {
         advice: "make sure that the token's file or variable holds the token and nothing else",
       };
     default:
-      return message === NO_TELEMETRY ? explainNoTelemetry(said) : explainBadRequest(response, said);
+      return message === NO_TELEMETRY ? explainNoTelemetry(serverMessage) : explainBadRequest(response, serverMessage);
   }
 }
 
@@ -110,11 +115,11 @@ function explainLimit({ headers }: VaultResponse, message: string | undefined): 
   };
 }
 
-function explainBadRequest({ text }: VaultResponse, said: string): Explanation {
+function explainBadRequest({ text }: VaultResponse, serverMessage: string): Explanation {
   return {
     reason: "refused",
     retryable: false,
-    why: `refused: ${said}`,
+    why: `refused: ${serverMessage}`,
     advice: text.includes("HTTP request to an HTTPS server")
       ? "the address must begin with https://"
       : "check the request against the API of this version",
@@ -160,40 +165,40 @@ function policyAdvice(call: Call): string | Pick<Explanation, "why" | "advice" |
   };
 }
 
-function explainNoTelemetry(said: string): Explanation {
+function explainNoTelemetry(serverMessage: string): Explanation {
   return {
     reason: "disabled",
     retryable: false,
-    why: `the server has its metrics switched off: ${said}`,
+    why: `the server has its metrics switched off: ${serverMessage}`,
     advice: 'add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
   };
 }
 
 /** A server has raft's paths only if it uses raft for its data or for its HA lock. */
-function explainNothing({ path }: Call, said: string | undefined): Explanation {
+function explainNotFound({ path }: Call, serverMessage: string | undefined): Explanation {
   const nothing = { reason: "not-found", retryable: false } as const;
-  if (path.startsWith(SNAPSHOT_AUTO_STATUS)) return { ...nothing, ...explainNoSnapshotStatus(said) };
-  if (said !== undefined && path.startsWith("sys/storage/raft/"))
+  if (path.startsWith(SNAPSHOT_AUTO_STATUS)) return { ...nothing, ...explainNoSnapshotStatus(serverMessage) };
+  if (serverMessage !== undefined && path.startsWith("sys/storage/raft/"))
     return {
       ...nothing,
-      why: `no raft here: ${said}`,
+      why: `no raft here: ${serverMessage}`,
       advice: "see storage_type in sys/seal-status for where its data is",
     };
   return {
     ...nothing,
-    why: said ?? "not found (404)",
+    why: serverMessage ?? "not found (404)",
     advice: "check that the path exists on this product, version and edition",
   };
 }
 
-function explainNoSnapshotStatus(said: string | undefined): Pick<Explanation, "why" | "advice"> {
-  if (said !== undefined && /enterprise-only|unsupported path/u.test(said))
+function explainNoSnapshotStatus(serverMessage: string | undefined): Pick<Explanation, "why" | "advice"> {
+  if (serverMessage !== undefined && /enterprise-only|unsupported path/u.test(serverMessage))
     return {
-      why: `this server has no automated snapshots, which only Vault Enterprise on raft has: ${said}`,
+      why: `this server has no automated snapshots, which only Vault Enterprise on raft has: ${serverMessage}`,
       advice: "replace snapshotAuto by the directory or bucket where the backups land",
     };
   return {
-    why: `no automated snapshots of this name have a status: ${said ?? "not found (404)"}`,
+    why: `no automated snapshots of this name have a status: ${serverMessage ?? "not found (404)"}`,
     advice: "compare snapshotAuto.name with `vault list sys/storage/raft/snapshot-auto/config`",
   };
 }
@@ -203,12 +208,12 @@ function isLogin({ method, path }: Call): boolean {
 }
 
 /** A login needs no policy, so whatever the status code, the fault is in the method, the role or its secret. */
-function explainLogin({ path, ifRefused = "check the role and the secret" }: Call, said: string): Explanation {
+function explainLogin({ path, ifRefused = "check the role and the secret" }: Call, serverMessage: string): Explanation {
   const mount = path.replace(/\/login$/u, "");
   return {
     reason: "denied",
     retryable: false,
-    why: `the login was refused: ${said}`,
+    why: `the login was refused: ${serverMessage}`,
     advice: `${ifRefused}, and that its method is mounted at ${mount}/ (namespace included)`,
   };
 }

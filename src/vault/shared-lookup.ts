@@ -12,24 +12,24 @@ type LookupDependencies = Timers & Clock & { readonly addresses: (host: string) 
 const LATE_AFTER_MS = 300;
 
 /** How long a cached address may stand in for a late response: it may be given to another machine later. */
-const KNOWN_FOR_MS = 600_000;
+const CACHE_MS = 600_000;
 
-const machine: LookupDependencies = {
+const systemDependencies: LookupDependencies = {
   addresses: async (host) => await dnsLookup(host, { all: true }),
   now: () => performance.now(),
   ...realTimers,
 };
 
-type Known = { readonly addresses: readonly LookupAddress[]; readonly at: Timestamp };
+type CachedAddresses = { readonly addresses: readonly LookupAddress[]; readonly at: Timestamp };
 
 /**
  * A DNS lookup for sockets that has at most one query per name running, and uses the last addresses if the response is
  * late. Node has two threads for all lookups and cannot cancel one, so a name with a dead DNS server would otherwise
  * block the names of every other cluster.
  */
-export function createSharedLookup(dependencies: LookupDependencies = machine): LookupFunction {
+export function createSharedLookup(dependencies: LookupDependencies = systemDependencies): LookupFunction {
   const inFlight = new Map<string, Promise<readonly LookupAddress[]>>();
-  const known = new Map<string, Known>();
+  const known = new Map<string, CachedAddresses>();
   const lookUpOnce = (host: string): Promise<readonly LookupAddress[]> => {
     const response =
       inFlight.get(host) ??
@@ -46,7 +46,7 @@ export function createSharedLookup(dependencies: LookupDependencies = machine): 
   const find = async (host: string): Promise<readonly LookupAddress[]> => {
     const response = lookUpOnce(host);
     const last = known.get(host);
-    if (last === undefined || dependencies.now() - last.at > KNOWN_FOR_MS) return await response;
+    if (last === undefined || dependencies.now() - last.at > CACHE_MS) return await response;
     return await withDeadline(response, { timers: dependencies, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
   };
   const findFor = callbackify(find);

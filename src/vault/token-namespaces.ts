@@ -17,7 +17,7 @@ type TokenNamespaces = {
   ) => Promise<T>;
 };
 
-type Held = {
+type TokenState = {
   readonly token: Secret;
   home?: Promise<string | undefined> | undefined;
   /** Set once its namespace turned out not to have the administrative paths. */
@@ -34,14 +34,14 @@ export function createTokenNamespaces(
   send: VaultTransport["request"],
 ): TokenNamespaces | undefined {
   if (namespacePath(ofCluster) === "") return undefined;
-  const byPurpose = new Map<string, Held>();
+  const byPurpose = new Map<string, TokenState>();
   return {
     of: (vaultRequest, token, request) => {
       if (token === undefined) return undefined;
       // A minted token may not look itself up, and may have only one use.
       if (typeof vaultRequest.token !== "string") return async (explain) => explain({ request, token: undefined });
       const last = byPurpose.get(vaultRequest.token);
-      const held: Held = last?.token.reveal() === token.reveal() ? last : { token, refusals: new Map() };
+      const held: TokenState = last?.token.reveal() === token.reveal() ? last : { token, refusals: new Map() };
       byPurpose.set(vaultRequest.token, held);
       const key = `${vaultRequest.method} ${request}${vaultRequest.path}`;
       const refusal = held.refusals.get(key);
@@ -69,7 +69,7 @@ export function createTokenNamespaces(
 }
 
 async function sendAsAdmin<T>(
-  held: Pick<Held, "home" | "isAdmin">,
+  held: Pick<TokenState, "home" | "isAdmin">,
   denial: FailureError,
   send: (namespace: string) => Promise<T>,
 ): Promise<T> {

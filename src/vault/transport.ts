@@ -1,6 +1,6 @@
 import { apiBaseOf } from "../lib/address.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
-import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
+import { createReloadingTls, type TlsFiles } from "../lib/files/tls-files.ts";
 import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import { Secret } from "../lib/secret.ts";
@@ -54,7 +54,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   let client: Promise<NodeVault> | undefined;
   const homes = createTokenNamespaces(options.namespace, async (vaultRequest) => await request(vaultRequest));
 
-  const prepare = async (vaultRequest: VaultRequest, admin: string | undefined): Promise<Prepared> => {
+  const prepare = async (vaultRequest: VaultRequest, admin: string | undefined): Promise<PreparedCall> => {
     const { method, path, query, isQuery, ifRefused } = vaultRequest;
     const of = { ...(query === undefined ? {} : { query }), ...(isQuery === undefined ? {} : { isQuery }) };
     const known: Call = { method, path, nodeName: name, address, ...of, ...(ifRefused && { ifRefused }) };
@@ -97,7 +97,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     const url = `${apiBaseOf(address)}/v1/${vaultRequest.path}${searchOf(vaultRequest)}`;
     try {
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
-      if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
+      if (statusCode >= 200 && statusCode < 300) return { headers, body: withStreamErrors(body, known, limits) };
       const text = await readAtMost(body, MAX_ERROR_BYTES);
       throw await refuse({ statusCode, headers, text, body: parseBody(text) });
     } catch (error) {
@@ -132,7 +132,7 @@ function createConnections(options: TransportOptions, connectMs: number): Connec
   const { address } = options.node;
   // Discovery may have found an invalid address. That throws once here, instead of at each call.
   const isTls = new URL(address).protocol === "https:";
-  const tls = followTlsFiles(options.tls ?? {}, { section: "tls", logger: options.logger });
+  const tls = createReloadingTls(options.tls ?? {}, { section: "tls", logger: options.logger });
   const serverName = options.tls?.serverName;
   const lookup = createSharedLookup();
   /** By the client certificate: a connection shows only one. */
@@ -148,7 +148,7 @@ function createConnections(options: TransportOptions, connectMs: number): Connec
         tls:
           certificate === undefined
             ? tls
-            : followTlsFiles({ ...options.tls, ...certificate }, { ...certificate, logger: options.logger }),
+            : createReloadingTls({ ...options.tls, ...certificate }, { ...certificate, logger: options.logger }),
         serverName,
         checkName: checkNodeName,
         connectMs,
@@ -176,7 +176,7 @@ async function openDispatcher(options: ConnectOptions): Promise<Dispatcher> {
   return createDispatcher(options);
 }
 
-type Prepared = {
+type PreparedCall = {
   readonly known: Call;
   readonly limits: Limits;
   readonly refuse: (response: VaultResponse) => Promise<Error>;
@@ -187,7 +187,7 @@ type Prepared = {
 const NOT_IN_NAMESPACE = /unsupported path|unavailable in namespaces|only available in root namespace/u;
 
 /** A 403 means either a missing policy rule or a dead token. The token's source finds out which. */
-function refusalOf(known: Call, token: CallToken | undefined, locate: Locate | undefined): Prepared["refuse"] {
+function refusalOf(known: Call, token: CallToken | undefined, locate: Locate | undefined): PreparedCall["refuse"] {
   return async (response) => {
     if (token === undefined) return responseFailure({ ...known, tokenFree: true }, response);
     const explain = (call: Call): FailureError => responseFailure(call, withoutToken(response, token.token.reveal()));
@@ -207,7 +207,7 @@ function withoutToken(response: VaultResponse, token: string): VaultResponse {
 }
 
 /** Turns the error of a stream that breaks off into the usual failure of a call. */
-async function* explained(
+async function* withStreamErrors(
   body: AsyncIterable<Uint8Array>,
   known: Call,
   limits: Limits,

@@ -8,15 +8,15 @@ import express, {
 import { z } from "zod";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
-import { whyNot, type Actor } from "../people/access/person.ts";
+import { explainDenial, type Actor } from "../people/access/person.ts";
 import { looksLikeSession } from "../people/identity/sessions.ts";
-import type { Offer } from "../runbook/request/read-request.ts";
+import type { AvailableRunbooks } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { RunResponse } from "../runs/runner/ports.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
-import { redactTexts, shownRun } from "./shown-run.ts";
+import { redactTexts, redactRun } from "./redact-run.ts";
 import type { SignIn } from "./sign-in/sign-in.ts";
 import { bearerOf } from "./sign-in/visitor.ts";
 import type { ExportRun } from "./sources.ts";
@@ -37,11 +37,11 @@ const Start = z.object({
 });
 
 const Format = z.enum(["markdown", "json", "postmortem"]);
-const MOST_RUNS = 10_000;
+const MAX_RUNS = 10_000;
 const Limit = z.coerce
   .number()
   .min(1)
-  .transform((limit) => Math.min(Math.floor(limit), MOST_RUNS))
+  .transform((limit) => Math.min(Math.floor(limit), MAX_RUNS))
   .catch(20);
 
 /**
@@ -65,7 +65,7 @@ export function createApiRouter(options: ApiOptions): Router {
   });
   router.get("/me", async (request, response) => void response.json(await identify(signIn, request)));
   router.get("/runbooks", async (request, response) => {
-    const why = whyNot(await identify(signIn, request), { verb: "see runbooks", role: "viewer" });
+    const why = explainDenial(await identify(signIn, request), { verb: "see runbooks", role: "viewer" });
     if (why === undefined) response.json(offerOf(options));
     else refuse(response, 403, why);
   });
@@ -75,7 +75,7 @@ export function createApiRouter(options: ApiOptions): Router {
   return router;
 }
 
-function offerOf({ catalog, clusters, leftOut }: ApiOptions): Offer {
+function offerOf({ catalog, clusters, leftOut }: ApiOptions): AvailableRunbooks {
   return {
     runbooks: [...catalog().values()].map(({ runbook: { id, title, aliases, alerts, meaning, inputs } }) => ({
       id,
@@ -106,7 +106,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     ): RequestHandler<{ id: string }> =>
     async (request, response) => {
       const by = await identify(signIn, request);
-      const why = whyNot(by, { verb: "see runs", role: "viewer" });
+      const why = explainDenial(by, { verb: "see runs", role: "viewer" });
       if (why === undefined) await handle(request, response, by);
       else refuse(response, 403, why);
     };
@@ -130,7 +130,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
       const loaded = await runs.get(id);
       if (loaded === undefined) return refuseUnknownRun(response);
       if (query["seen"] === String(loaded.version)) return response.status(204).end();
-      return response.json({ ...shownRun(loaded), prompt: viewRun(loaded.run).prompt });
+      return response.json({ ...redactRun(loaded), prompt: viewRun(loaded.run).prompt });
     }),
   );
   router.post(

@@ -10,11 +10,11 @@ import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
 /** With scrapes at least this often, an open page adds no request to a cluster whose nodes stay as they are. */
-const AGAIN_MS = 30_000;
+const MAX_AGE_MS = 30_000;
 const COLLECT_MS = 3600;
 
 /** A page waits no longer for new numbers. It shows the earlier ones with their time, and a live page polls again. */
-const PATIENCE_MS = 150;
+const MAX_WAIT_MS = 150;
 
 type MeasureOptions = {
   readonly vitals: Vitals;
@@ -38,12 +38,12 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
     const nodes = views.map(({ state }) => state).join();
     const before = latest.get(cluster) ?? { nodes, at: 0 };
     const at = Math.max(before.at, ...vitals.of(cluster).map((vital) => vital.at ?? 0));
-    const due = before.nodes !== nodes || cacheAge(at, now) > AGAIN_MS;
+    const due = before.nodes !== nodes || cacheAge(at, now) > MAX_AGE_MS;
     latest.set(cluster, { nodes, at: due ? now : before.at });
     return due;
   };
   return async (cluster, view) => {
-    if (isDue(view, clock.now())) await finishesInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
+    if (isDue(view, clock.now())) await finishesInTime(renew(cluster), { timers, timeoutMs: MAX_WAIT_MS });
     const siblings = watches.filter((watch) => watch.cluster === cluster.name);
     const around = { siblings, committedIndex: undefined, now: clock.now() };
     return { vitals: vitals.of(cluster.name), backups: siblings.map((watch) => backupFacts(watch, around)) };

@@ -70,14 +70,14 @@ function clusterOf(runbook: Runbook, inputs: KnownInputs, clusters: readonly Vau
   return clusters.find((cluster) => name !== undefined && cluster.name === inputs[name]);
 }
 
-type Given = {
+type ProvidedInput = {
   readonly input: Input;
   readonly name: string;
   readonly clusters: readonly VaultCluster[];
   readonly cluster: VaultCluster | undefined;
 };
 
-function problemOf(value: string, given: Given): string | undefined {
+function problemOf(value: string, given: ProvidedInput): string | undefined {
   const { input, name } = given;
   const secret = findSecret(value);
   if (secret !== undefined)
@@ -86,7 +86,7 @@ function problemOf(value: string, given: Given): string | undefined {
   return reading.ok ? unknownName(value, given) : `the value of "${name}" ${reading.why}`;
 }
 
-function unknownName(value: string, { input: { type }, clusters, cluster }: Given): string | undefined {
+function unknownName(value: string, { input: { type }, clusters, cluster }: ProvidedInput): string | undefined {
   const known = clusters.map((held) => held.name);
   if (type === "cluster" && !known.includes(value)) return `there is no cluster "${value}"${suggestion(value, known)}`;
   if (type !== "node" || cluster === undefined) return undefined;

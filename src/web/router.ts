@@ -4,7 +4,7 @@ import { silentLogger } from "../lib/logger.ts";
 import { createClusterReader } from "./cluster-reader.ts";
 import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
-import { notNowPage } from "./pages/error-pages.ts";
+import { unavailablePage } from "./pages/error-pages.ts";
 import { showOverview } from "./routes/overview.ts";
 import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
 import { showRunbook, startRun } from "./routes/runbook.ts";
@@ -49,11 +49,14 @@ function handleFailure({ logger }: Web): ErrorRequestHandler {
     const message = shownFailure(error.message, response);
     if (request.path.endsWith(".json")) response.status(503).json({ error: message });
     else if (request.path.endsWith(".md")) response.status(503).type("text/plain").send(`${message}\n`);
-    else if (request.method === "GET") sendPage(response, notNowPage(message));
+    else if (request.method === "GET") sendPage(response, unavailablePage(message));
     else
       sendPage(
         response,
-        notNowPage(`${message}. Look at the run before you send it again.`, "It is not known whether this was taken"),
+        unavailablePage(
+          `${message}. Look at the run before you send it again.`,
+          "It is not known whether this was taken",
+        ),
       );
   };
 }

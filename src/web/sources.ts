@@ -9,7 +9,7 @@ import type { Summaries } from "../runs/engine/flow-text.ts";
 import type { RunService } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 
-/** What the pages and an assistant read. Nothing here changes anything. */
+/** The read-only data sources of the web UI and of assistants. */
 export type Sources = {
   readonly runs: Pick<RunService, "get" | "list" | "summaries">;
   readonly catalog: () => ReadonlyMap<string, OfferedRunbook>;

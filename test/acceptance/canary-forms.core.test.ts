@@ -246,7 +246,7 @@ async function readOutputs(): Promise<Record<string, string>> {
   };
 }
 
-/** Looks for the beginning of each secret, because a message may cut it off. Names the form, and what stands before it. */
+/** Looks for the beginning of each secret, because a message may truncate it. Names the form, and the text before it. */
 function leaksIn(text: string): readonly string[] {
   return FORMS.flatMap(([form, , secret]) => {
     const start = secret.slice(0, 14);

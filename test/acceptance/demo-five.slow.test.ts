@@ -56,7 +56,7 @@ async function act(run: OpenRun, work: Work): Promise<void> {
 }
 
 /** Types the command into the chat, submits the form as it is, and drives the run to its result. */
-async function play(command: string, id: string, work: Work): Promise<string> {
+async function runToEnd(command: string, id: string, work: Work): Promise<string> {
   const chat = page.frameLocator("#chat");
   await chat.locator("#line").fill(`/vault ${command}`);
   await chat.locator("#line").press("Enter");
@@ -100,7 +100,7 @@ describeWith(["chromium"], "the demo", () => {
       await phone.goto(new URL(`/web/runbooks/${id}?cluster=prod&node=vault-2`, demo.pageUrl).href);
       expect([id, ...(await overBudget(phone))]).toEqual([id]);
     }
-    expect(await play("unseal vault2", "sealed-node", { key_shares: async () => await unseal("vault-2") })).toBe(
+    expect(await runToEnd("unseal vault2", "sealed-node", { key_shares: async () => await unseal("vault-2") })).toBe(
       "resolved",
     );
   });
@@ -113,13 +113,13 @@ describeWith(["chromium"], "the demo", () => {
       await unseal("vault-0");
       await unseal("vault-1");
     };
-    expect(await play("leader loss prod", "no-leader", { bring_back: bringBack })).toBe("resolved");
+    expect(await runToEnd("leader loss prod", "no-leader", { bring_back: bringBack })).toBe("resolved");
   });
 
   it("plays high latency, and blames no audit device", async () => {
     await press("Slow disk");
     await alert("VaultRaftCommitsSlow");
-    expect(await play("payments is slow", "high-latency", { repair: async () => await press("Fast disk") })).toBe(
+    expect(await runToEnd("payments is slow", "high-latency", { repair: async () => await press("Fast disk") })).toBe(
       "resolved",
     );
     expect(await page.locator("body").innerText()).not.toContain("audit-device");
@@ -135,7 +135,7 @@ describeWith(["chromium"], "the demo", () => {
       swap_leader: async () => await install(current),
       unseal: async () => await unseal(current),
     };
-    expect(await play("upgrade prod v2.8.0 before.snap stable=1s", "upgrade", work)).toBe("resolved");
+    expect(await runToEnd("upgrade prod v2.8.0 before.snap stable=1s", "upgrade", work)).toBe("resolved");
   });
 
   it("plays an emergency seal, up to its watch", async () => {
@@ -143,6 +143,6 @@ describeWith(["chromium"], "the demo", () => {
       await page.locator("#prod .node", { hasText: "sealed" }).nth(2).waitFor();
       await demo.app.core.runs.request({ runId, by: ALICE, type: "abort", reason: "the demo is over" });
     };
-    expect(await play("seal prod", "emergency-seal", { guard })).toBe("aborted");
+    expect(await runToEnd("seal prod", "emergency-seal", { guard })).toBe("aborted");
   });
 });

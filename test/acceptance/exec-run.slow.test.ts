@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
-import { approvedBy, carryOut, inTurn, type StepHandler } from "../runbooks/drills/carry-out.ts";
+import { approvedBy, runDrill, inSequence, type StepHandler } from "../runbooks/drills/run-drill.ts";
 import { startDrill, type DrillOptions } from "../runbooks/drills/drill-fixture.ts";
 import { textOf } from "../runbooks/drills/path-of.ts";
-import { approve } from "../support/slack-hands.ts";
+import { approve } from "../support/slack-actions.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { describeWith } from "../support/real.ts";
 
@@ -103,7 +103,7 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
       await approvedBy("bob")(moment);
     };
 
-    const carried = await carryOut(fixture, { command: `runbook reopen-audit prod ${node.name}` }, { reopen: gate });
+    const carried = await runDrill(fixture, { command: `runbook reopen-audit prod ${node.name}` }, { reopen: gate });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "reopen")).toMatch(/is-there \S+ ended with code 0$/u);
@@ -131,10 +131,10 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
       await approvedBy("bob")(moment);
     };
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook reopen-audit prod ${node.name}` },
-      { reopen: inTurn(approvedBy("bob"), repaired) },
+      { reopen: inSequence(approvedBy("bob"), repaired) },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });

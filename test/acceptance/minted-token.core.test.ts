@@ -70,13 +70,16 @@ describeWith(["openbao"], "a run whose approved call gets a token of its own", (
     for (const secret of [...fixture.tokens(), read]) expect(story).not.toContain(secret);
 
     const before = fixture.exchanges.filter(({ path }) => path === "sys/step-down").length;
-    await using thief = await open("thief", { operatorToken: { env: "STOLEN" } }, { READ: read, STOLEN: token });
+    await using attacker = await open("thief", { operatorToken: { env: "STOLEN" } }, { READ: read, STOLEN: token });
     const next = await fixture.bao.activeNode();
-    const stopped = await seen(thief, await start(thief, next.name), "stopped at what it may not do", ({ run }) =>
-      JSON.stringify(run).includes("there is no valid token for actions") ? true : undefined,
+    const stopped = await seen(
+      attacker,
+      await start(attacker, next.name),
+      "stopped at what it may not do",
+      ({ run }) => (JSON.stringify(run).includes("there is no valid token for actions") ? true : undefined),
     );
     expect(JSON.stringify(stopped)).not.toContain(token);
-    await thief.runs.request({ type: "approve", runId: stopped.run.id, gateId: "hand_over.1", by: BOB });
+    await attacker.runs.request({ type: "approve", runId: stopped.run.id, gateId: "hand_over.1", by: BOB });
     expect(fixture.exchanges.filter(({ path }) => path === "sys/step-down")).toHaveLength(before);
     expect((await fixture.bao.activeNode()).name).toBe(next.name);
 

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, parseDocument, stringify } from "yaml";
-import { createCleanup, startWholeApp, type WholeApp } from "../../src/app/app.ts";
+import { createCleanup, startReadyApp, type ReadyApp } from "../../src/app/app.ts";
 import { loadRunbooks, type Settings } from "../../src/app/load-settings.ts";
 import { createLogger } from "../../src/app/logger.ts";
 import { systemClock } from "../../src/app/system.ts";
@@ -38,7 +38,7 @@ export type Surroundings = AsyncDisposable & {
 
 /** A night: sealwatch in this process, with real Prometheus, Alertmanager and OpenBao around it. */
 export type NightFixture = AsyncDisposable & {
-  readonly app: WholeApp;
+  readonly app: ReadyApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
   readonly prometheus: RunningPrometheus;
@@ -101,7 +101,7 @@ export async function startNight(options: TestClusterOptions): Promise<NightFixt
     const lines: string[] = [];
     const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
     const settings = await settingsOf(await around.configure(), around.env);
-    const app = await startWholeApp({ settings, env: around.env, logger });
+    const app = await startReadyApp({ settings, env: around.env, logger });
     cleanup.add(app.stop);
     const alertmanagerHome = join(around.directory, "alertmanager");
     const prometheusHome = join(around.directory, "prometheus");
@@ -141,7 +141,7 @@ export async function startNight(options: TestClusterOptions): Promise<NightFixt
 
 /** Waits until a run is as wanted. */
 export async function seeRun(
-  app: WholeApp,
+  app: ReadyApp,
   runId: string,
   what: string,
   fits: (loaded: LoadedRun) => boolean,

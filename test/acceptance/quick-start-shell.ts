@@ -4,9 +4,9 @@ import { once } from "node:events";
 export type Account = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly uid?: number | undefined };
 
 /** A command line that runs, in a process group of its own. Disposal kills all that it started. */
-export type Started = AsyncDisposable & { readonly said: () => string; readonly ended: Promise<number | null> };
+export type RunningCommand = AsyncDisposable & { readonly said: () => string; readonly ended: Promise<number | null> };
 
-export function startLine(line: string, { cwd, env, uid }: Account): Started {
+export function startLine(line: string, { cwd, env, uid }: Account): RunningCommand {
   const child = spawn("bash", ["-c", line], {
     cwd,
     env,

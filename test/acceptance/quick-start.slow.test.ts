@@ -17,7 +17,7 @@ import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { configFile } from "../../src/demo/openbao/server-node.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { onceItWorks } from "../../src/lib/cache.ts";
+import { cacheFirstSuccess } from "../../src/lib/cache.ts";
 import { blocks, shellLines } from "../repository/markdown-commands.ts";
 import { QUICK_START } from "../repository/who-runs.ts";
 import { requireBinary } from "../support/binaries.ts";
@@ -48,7 +48,7 @@ async function publicDirectory(stack: AsyncDisposableStack): Promise<string> {
   return path;
 }
 
-const installed = onceItWorks(async () => {
+const installed = cacheFirstSuccess(async () => {
   const given = process.env["SEALWATCH_INSTALLED"];
   if (given !== undefined) return given;
   const prefix = await publicDirectory(shared);

@@ -5,7 +5,7 @@ import { PREFIX } from "./rolling/rolling-runbook.ts";
 import { CLUSTERS, startRollingFixture, type RollingFixture } from "./rolling/rolling-fixture.ts";
 import { callPeople, startRun, type People, type Pressed } from "./rolling/scripted-people.ts";
 import { transitionsOf } from "./rolling/transitions.ts";
-import { watchTruth, type Untrue } from "./rolling/truth-watch.ts";
+import { watchTruth, type Mismatch } from "./rolling/truth-watch.ts";
 
 /*
  * Two replicas on one PostgreSQL are replaced one after the other, twice, each at the moment of a click, while three people answer what runs
@@ -66,7 +66,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
 });
 
 /** Each replacement but the first stops the sender, and the replica that takes over has made no edit yet. */
-function allowedMs({ slack, took }: RollingFixture, { ms, until }: Untrue): number {
+function allowedMs({ slack, took }: RollingFixture, { ms, until }: Mismatch): number {
   const began = until - ms;
   const takenOverAt = took.slice(1).findLast(({ at, end }) => at + end <= began)?.at ?? 0;
   const from = Math.max(takenOverAt, began - BURST.windowMs);
@@ -145,7 +145,7 @@ async function evaluateRuns({ store, clusters }: RollingFixture, pressed: readon
 const nameOf = ({ who, runId, what }: { who: string; runId: string; what: string }): string =>
   `${who} ${runId} ${what}`;
 
-function summary({ slack, took }: RollingFixture, { pressed }: People, untrue: readonly Untrue[]): string {
+function summary({ slack, took }: RollingFixture, { pressed }: People, untrue: readonly Mismatch[]): string {
   const count = (seen: string): number => pressed.filter((each) => each.seen === seen).length;
   const calls = (method: string) => slack.calls().filter((call) => call.method === method);
   const minute = Math.max(...calls("chat.update").map((call) => since(calls("chat.update"), call.at)));

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { createCleanup, startWholeApp, type WholeApp } from "../../src/app/app.ts";
+import { createCleanup, startReadyApp, type ReadyApp } from "../../src/app/app.ts";
 import { createLogger } from "../../src/app/logger.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../src/demo/slack/stand-in.ts";
@@ -24,7 +24,7 @@ export const WEBHOOK_TOKEN = "canary-webhook-token-0001";
 
 /** The whole program with a simulated cluster and the stand-in for Slack, over one of the two transports. */
 export type ScenarioFixture = AsyncDisposable & {
-  readonly app: WholeApp;
+  readonly app: ReadyApp;
   readonly cluster: SimulatedCluster;
   readonly slack: SlackStandIn;
   /** The directory of the cluster's backups. */
@@ -41,7 +41,7 @@ export type ScenarioFixture = AsyncDisposable & {
 };
 
 /** Starts it; in the mode `http` the stand-in signs what it posts to the program's own address. */
-export async function startPlays(
+export async function startScenarioFixture(
   mode: "socket" | "http",
   sealType: "shamir" | "awskms" = "shamir",
   members = CONFIGURED,
@@ -82,7 +82,7 @@ export async function startPlays(
     const file = await writeConfig({ directory: directory.path, cluster, slack, mode, alertmanagerApi });
     const settings = await loadSettings(file, env);
     if (!settings.ok) throw new Error(settings.findings.map(({ message }) => message).join("\n"));
-    const app = await startWholeApp({ settings: settings.settings, env, logger });
+    const app = await startReadyApp({ settings: settings.settings, env, logger });
     cleanup.add(app.stop);
     if (mode === "http") slack.http(`${app.address}/slack/events`);
     else await waitFor("the connection to Slack", async () => (slack.connections() > 0 ? true : undefined));

@@ -21,7 +21,7 @@ jest.setTimeout(240_000);
 const [CHECK_STEP, STEP_DOWN] = HAND_OVER.steps;
 const BY_TWO = { ...HAND_OVER, steps: [CHECK_STEP, { ...STEP_DOWN, gate: { approvals: 2 } }] };
 
-describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away", (product) => {
+describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is unavailable", (product) => {
   const stack = new AsyncDisposableStack();
   let provider: OidcProvider;
   let fixture: DrillFixture;

@@ -10,7 +10,10 @@ type Effect = (
 
 const QUOTAS = "sys/quotas/rate-limit";
 
-/** What changes do to a fake cluster, by path; `name` is the rest of a path that ends in a slash here. Others do nothing. */
+/**
+ * The effects of changes on a fake cluster, by path; `name` is the rest of a path that ends in a slash here. Others do
+ * nothing.
+ */
 const EFFECTS: Readonly<Record<string, Effect>> = {
   "sys/storage/raft/remove-peer": ({ request }, { nodes }) => {
     const target = nodes.find(({ raftNodeId }) => raftNodeId === (request.body as { server_id: string }).server_id);

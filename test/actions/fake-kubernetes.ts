@@ -1,6 +1,6 @@
 import type { WorkloadSettings } from "../../src/kubernetes/workload.ts";
 import { simulateKubernetes, type SimulatedKubernetes } from "../../src/sandbox/kubernetes/simulated-workload.ts";
-import { usualConditions, type Conditions } from "../../src/sandbox/kubernetes/state.ts";
+import { defaultConditions, type Conditions } from "../../src/sandbox/kubernetes/state.ts";
 
 export const IMAGE = "hashicorp/vault:1.21.4";
 
@@ -30,7 +30,7 @@ export function createFakeKubernetes({
       ...settings,
     },
     {
-      conditions: { ...usualConditions(3, IMAGE), ...conditions },
+      conditions: { ...defaultConditions(3, IMAGE), ...conditions },
       servers: {
         inspect: (pod) => ({ isRunning: true, isUnsealed: !unready.includes(pod), image: images.get(pod) ?? IMAGE }),
         stop: async () => {},

@@ -1,7 +1,7 @@
 import type { Json } from "../../src/lib/json.ts";
 
 /** A fake node's responses where an action reads an endpoint as data. An action that reads another adds its line here. */
-const RESPONSES: Readonly<Record<string, (question: Json | undefined) => unknown>> = {
+const RESPONSES: Readonly<Record<string, (requestBody: Json | undefined) => unknown>> = {
   "sys/audit": () => ({
     data: { "file/": { type: "file", options: { file_path: "audit.log" } }, "socket/": { type: "socket" } },
   }),
@@ -44,8 +44,8 @@ const RESPONSES: Readonly<Record<string, (question: Json | undefined) => unknown
   "sys/namespaces": () => ({ data: { keys: [] } }),
   "sys/mounts": () => ({ data: { "database/": { accessor: "database_1a2b3c4d", type: "database" } } }),
   "sys/auth": () => ({ data: { "userpass/": { accessor: "auth_userpass_1a2b3c4d" } } }),
-  "sys/capabilities-self": (question) => ({
-    data: Object.fromEntries((question as { paths: string[] }).paths.map((path) => [path, ["read"]])),
+  "sys/capabilities-self": (requestBody) => ({
+    data: Object.fromEntries((requestBody as { paths: string[] }).paths.map((path) => [path, ["read"]])),
   }),
   "sys/leases/lookup": () => ({
     data: { issue_time: "2026-01-01T00:00:00Z", expire_time: "2026-01-01T01:00:00Z", ttl: 3600, renewable: true },
@@ -75,10 +75,10 @@ const STREAMS: Readonly<Record<string, string>> = {
 };
 
 /** A fake node's response to a read; an endpoint without one is an error in the test. */
-export function fakeResponse(path: string, question: Json | undefined): unknown {
+export function fakeResponse(path: string, requestBody: Json | undefined): unknown {
   const respond = RESPONSES[path];
   if (respond === undefined) throw new Error(`no fake node answers ${path}; give it an answer in fake-responses.ts`);
-  return respond(question);
+  return respond(requestBody);
 }
 
 /** The bytes of a fake node's response to a streamed read, in chunks of seven bytes. */

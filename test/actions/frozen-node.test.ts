@@ -93,7 +93,7 @@ function effect(partial: {
 function deps(context: ActionContext): EffectDeps {
   const nobody = async () => await Promise.reject(new Error("reading takes no lock and changes nothing"));
   const run = { id: "run-1", epoch: 1, cluster: "prod" };
-  return { checks, actions, context, holder: "host:1:x", run, locks: { acquire: nobody }, mayLeave: nobody };
+  return { checks, actions, context, holder: "host:1:x", run, locks: { acquire: nobody }, authorizeCall: nobody };
 }
 
 function cluster(): VaultCluster {

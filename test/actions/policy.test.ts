@@ -106,7 +106,7 @@ describe("actionPolicies", () => {
 const REMOVAL = runbook([{ id: "b", do: "vault.raft-remove-peer" }]);
 
 describe("the policy of everything", () => {
-  it("has no line that takes away what a wider one gives: Vault goes by the most exact line alone", () => {
+  it("has no rule that removes what a wider one grants: Vault applies only the most specific rule", () => {
     const everything = [...checks.values(), ...actions.values(), ...createCollectors({ backups: [] })].flatMap(
       (each) => [...each.policy, ...("grants" in each ? each.grants : [])],
     );

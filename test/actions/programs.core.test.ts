@@ -2,7 +2,7 @@ import { chmod, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { runProcess } from "../../src/actions/programs.ts";
-import type { ProcessEnd } from "../../src/actions/services.ts";
+import type { ProcessResult } from "../../src/actions/services.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { settle } from "../contracts/action.contract.ts";
@@ -16,7 +16,7 @@ type Given = {
 };
 
 /** Runs a script with `/bin/sh` in its first line, by its path. */
-async function run(script: string, directory: string, given: Given = {}): Promise<ProcessEnd> {
+async function run(script: string, directory: string, given: Given = {}): Promise<ProcessResult> {
   const file = join(directory, "program");
   await writeFile(file, `#!/bin/sh\n${script}\n`);
   await chmod(file, 0o700);

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import { afterEach, describe, expect, it } from "@jest/globals";
 import type { AlertmanagerClient } from "../../src/alerting/alertmanager.ts";
-import { createAccepts, type Matcher } from "../../src/alerting/silence.ts";
+import { createMatcherPredicate, type Matcher } from "../../src/alerting/silence.ts";
 import { openAlertmanager } from "../../src/app/open-alertmanager.ts";
 import { AlertmanagerApi } from "../../src/config/sections/alertmanager-api.ts";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
@@ -123,6 +123,6 @@ describe("a matcher", () => {
     ["!~", "(open", "stage", false],
     ["=~", "(a+)+b", "a".repeat(60), false],
   ])("%s%s on %s is %s", (operator, pattern, value, wanted) => {
-    expect(createAccepts()({ name: "label", operator, value: pattern }, value)).toBe(wanted);
+    expect(createMatcherPredicate()({ name: "label", operator, value: pattern }, value)).toBe(wanted);
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { joinOwnAlerts } from "../../src/alerting/own-alerts.ts";
-import { mutingOf } from "../../src/alerting/records/silences.ts";
+import { silenceStatusOf } from "../../src/alerting/records/silences.ts";
 import { checkSlack } from "../../src/config/check-config.ts";
 import { Alertmanager } from "../../src/config/sections/alertmanager.ts";
 import { postsProblems, Slack } from "../../src/config/sections/slack.ts";
 import type { AlertFact, AlertGroup } from "../../src/runs/runner/ports.ts";
-import { NOW } from "../diagnosis/seen.ts";
+import { NOW } from "../diagnosis/cluster-state.ts";
 import { ALL_SEALED, HEALTHY, ONE_SEALED, watchFixture } from "./watch-fixture.ts";
 
 const alert = (labels: AlertFact["labels"] = {}): AlertFact => ({
@@ -76,7 +76,7 @@ describe("an alert of Alertmanager's", () => {
 it("an own alert is known to fire after its silence has expired", async () => {
   const { store, clock } = await posted();
   const mutings = (await store.alerts.list()).map((own) =>
-    mutingOf(own, { active: [], ended: { [own.alerts[0]?.fingerprint ?? ""]: clock.now() } }),
+    silenceStatusOf(own, { active: [], ended: { [own.alerts[0]?.fingerprint ?? ""]: clock.now() } }),
   );
   expect(mutings).toMatchObject([{ unknown: new Set(), endedAt: undefined }]);
 });

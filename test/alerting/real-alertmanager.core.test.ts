@@ -6,7 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { AlertGroup } from "../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
-import { openPress } from "../slack/publish/press.ts";
+import { openPublisherFixture } from "../slack/publish/publisher-fixture.ts";
 import { textOf } from "../slack/fixture.ts";
 import { postAlerts, startAlertmanager, type AlertmanagerOptions } from "../support/alertmanager.ts";
 import { describeWith } from "../support/real.ts";
@@ -110,7 +110,7 @@ async function openChain(change: Partial<AlertmanagerOptions> = {}) {
   const cleanup = createCleanup();
   const directory = await temporaryDirectory();
   cleanup.add(async () => await directory[Symbol.asyncDispose]());
-  const press = await openPress();
+  const press = await openPublisherFixture();
   cleanup.add(async () => await press[Symbol.asyncDispose]());
   const clock = { now: () => Date.now() };
   const router = createAlertmanagerRouter({

@@ -1,7 +1,7 @@
 import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { settingsOf } from "../acceptance/night-fixture.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
@@ -74,7 +74,7 @@ describeWith(["alertmanager", "openssl"], "a real Alertmanager and a webhook", (
         alertmanager: section,
         exporter: { webConfigFile },
       });
-      const app = await startWholeApp({ settings: await settingsOf(file, SECRETS), env: SECRETS, logger });
+      const app = await startReadyApp({ settings: await settingsOf(file, SECRETS), env: SECRETS, logger });
       resources.defer(app.stop);
       stored = async () => (await app.core.store.alerts.list()).map(({ alerts }) => alerts[0]?.labels["sender"]);
       const config = receiversOf(senders, `${app.address}/alertmanager`, path);

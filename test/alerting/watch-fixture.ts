@@ -1,9 +1,9 @@
 import { Watch, type WatchOptions } from "../../src/alerting/watch.ts";
-import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import { member, NOW, seen, type Sketch } from "../diagnosis/seen.ts";
+import { member, NOW, buildClusterState, type Sketch } from "../diagnosis/cluster-state.ts";
 
 /** What the leader says of its three members. */
 export const membersWithout = (lost?: string) =>
@@ -25,11 +25,15 @@ export function watchFixture(options: Partial<WatchOptions> = {}) {
   const clock = { now: () => now };
   const notified: string[] = [];
   const replica = (differs: Partial<WatchOptions> = {}) => {
-    let [sketch, memory] = [HEALTHY, undefined as Memory | undefined];
+    let [sketch, memory] = [HEALTHY, undefined as ClusterMemory | undefined];
     const polls: boolean[] = [];
     const renewals: (() => void)[] = [];
     const scrape = () => {
-      const evaluated = evaluateCluster(PROBLEMS, seen({ ...sketch, at: now, last: memory?.last ?? {} }), memory);
+      const evaluated = evaluateCluster(
+        PROBLEMS,
+        buildClusterState({ ...sketch, at: now, last: memory?.last ?? {} }),
+        memory,
+      );
       ({ memory } = evaluated);
       return evaluated.evaluation;
     };

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
-import { createAccepts, type Silence } from "../../src/alerting/silence.ts";
+import { createMatcherPredicate, type Silence } from "../../src/alerting/silence.ts";
 import { Watch } from "../../src/alerting/watch.ts";
-import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { wait } from "../../src/lib/clock.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import { NOW, seen, type Sketch } from "../diagnosis/seen.ts";
+import { NOW, buildClusterState, type Sketch } from "../diagnosis/cluster-state.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 import { ALL_SEALED, HEALTHY, membersWithout, ONE_SEALED, watchFixture } from "./watch-fixture.ts";
 
@@ -192,7 +192,7 @@ describe("a watch of several clusters", () => {
   /** In each of them a node is sealed. `pollMs` has the duration of a poll, by name. */
   function start(pollMs: Map<string, number>) {
     const { clock, timers, advance, pending } = createManualTime();
-    const memories = new Map<string, Memory>();
+    const memories = new Map<string, ClusterMemory>();
     const posted: string[] = [];
     const clusterOf = ([name, milliseconds]: [string, number]) => ({
       name,
@@ -202,7 +202,7 @@ describe("a watch of several clusters", () => {
         await wait(milliseconds, timers, signal);
         const evaluated = evaluateCluster(
           PROBLEMS,
-          { ...seen({ ...ONE_SEALED, at }), cluster: name },
+          { ...buildClusterState({ ...ONE_SEALED, at }), cluster: name },
           memories.get(name),
         );
         memories.set(name, evaluated.memory);
@@ -275,7 +275,7 @@ describe("a silence", () => {
     const matchers = Object.entries(labels).map(([name, value]) => ({ name, value, operator: "=" as const }));
     let state: Silence["state"] = "active";
     const list = async () => [{ id: "1", state, matchers, startsAt: 0, endsAt: 0, createdBy: "", comment: "" }];
-    const { see, alerts } = watchFixture({ silences: { list, accepts: createAccepts() } });
+    const { see, alerts } = watchFixture({ silences: { list, accepts: createMatcherPredicate() } });
     await see(ONE_SEALED, 60);
     expect(await alerts()).toEqual(left);
     state = "expired";
@@ -285,7 +285,7 @@ describe("a silence", () => {
 
   it("that cannot be read holds nothing back", async () => {
     const list = async () => await Promise.reject(new Error("down"));
-    const { see, alerts } = watchFixture({ silences: { list, accepts: createAccepts() } });
+    const { see, alerts } = watchFixture({ silences: { list, accepts: createMatcherPredicate() } });
     await see(ONE_SEALED, 25);
     expect(await alerts()).toEqual([SEALED]);
   });

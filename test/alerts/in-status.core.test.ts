@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles } from "../../src/alerting/rule-files.ts";
 import { openStore } from "../../src/app/open-store.ts";
-import { isBehind } from "../../src/diagnosis/firing.ts";
+import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { call } from "../cli/captured-io.ts";
@@ -21,7 +21,7 @@ async function statusWith(files: ClusterFiles, firing: readonly Record<string, s
 
 it("has a problem behind every page about Vault", () => {
   const pages = rules.filter(({ alert, labels }) => alert.startsWith("Vault") && labels.severity === "critical");
-  expect(pages.filter(({ alert }) => !PROBLEMS.some((problem) => isBehind(alert, problem)))).toEqual([]);
+  expect(pages.filter(({ alert }) => !PROBLEMS.some((problem) => isAlertOfProblem(alert, problem)))).toEqual([]);
 });
 
 it("shows every rule that fires, although the cluster looks healthy", async () => {

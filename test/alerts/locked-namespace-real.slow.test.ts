@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { answerTime } from "../../src/actions/checks/answer-time.ts";
-import { systemChance, systemClock, systemTimers } from "../../src/app/system.ts";
+import { systemRandom, systemClock, systemTimers } from "../../src/app/system.ts";
 import { Auth } from "../../src/config/sections/auth.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { audit } from "../../src/exporter/collectors/audit.ts";
@@ -56,7 +56,7 @@ describeWith(["openbao", "openssl"], "a locked namespace of a real OpenBao, whic
           login: {
             clock: systemClock,
             timers: systemTimers,
-            random: systemChance,
+            random: systemRandom,
             readSecret: async (source) => await readSecret(source, { env }),
           },
         },

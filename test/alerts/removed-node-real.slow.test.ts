@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { write } from "../incidents/operator.ts";

@@ -3,7 +3,7 @@ import { readdirSync, readlinkSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { startApp, startWholeApp } from "../../src/app/app.ts";
+import { startApp, startReadyApp } from "../../src/app/app.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
@@ -53,7 +53,7 @@ describe("startApp", () => {
       );
       expect(openFiles().filter((file) => file.startsWith(directory.path))).toEqual([]);
       // The store is free: the same settings start on another port.
-      const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
+      const app = await startReadyApp({ settings, env: {}, logger: silentLogger });
       expect(openFiles().some((file) => file.startsWith(String(config.store.path)))).toBe(true);
       await app.stop();
       expect(openFiles().filter((file) => file.startsWith(directory.path))).toEqual([]);
@@ -156,7 +156,7 @@ async function takePort(): Promise<AsyncDisposable & { readonly port: number }> 
 /** Starts, stops when it could be started, and then does nothing: a timer or a handle that is left would keep it alive. */
 function program(file: string, listen: string): string {
   return `
-    import { startApp, startWholeApp } from "./src/app/app.ts";
+    import { startApp, startReadyApp } from "./src/app/app.ts";
     import { loadSettings } from "./test/app/load-settings.ts";
     import { silentLogger } from "./src/lib/logger.ts";
     const { settings } = await loadSettings(${JSON.stringify(file)}, {});

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import express from "express";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { createWebRouter } from "../../src/web/router.ts";
@@ -58,7 +58,7 @@ describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalU
   beforeAll(async () => {
     const directory = stack.use(await temporaryDirectory());
     const files = await writeSettings(directory.path, { externalUrl, exporter: { collectors: ["node"] } }, RUNBOOKS);
-    const app = await startWholeApp({ settings: await files.load(), env: {}, logger: silentLogger });
+    const app = await startReadyApp({ settings: await files.load(), env: {}, logger: silentLogger });
     stack.defer(app.stop);
     program = app.address;
     await (await fetch(`${program}/metrics`)).text();

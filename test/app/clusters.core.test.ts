@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { openClusters } from "../../src/app/clusters.ts";
 import { Cluster, type ClusterConfig } from "../../src/config/sections/cluster.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -107,7 +107,7 @@ describe("the server of a cluster with node discovery", () => {
     const files = await writeSettings(directory.path, {
       clusters: [{ name, discovery: { ...discovery, refresh: "30s" } }],
     });
-    const app = await startWholeApp({ settings: await files.load(), env: {}, logger: silentLogger });
+    const app = await startReadyApp({ settings: await files.load(), env: {}, logger: silentLogger });
     try {
       const page = await (await fetch(`${app.address}/metrics`)).text();
 
@@ -124,7 +124,7 @@ describe("the server of a cluster with node discovery", () => {
   it("starts and serves when nothing can be found", async () => {
     const discovery = { type: "dns", name: "no-such-host.invalid" };
     const files = await writeSettings(directory.path, { clusters: [{ name: "prod", discovery }] });
-    const app = await startWholeApp({ settings: await files.load(), env: {}, logger: silentLogger });
+    const app = await startReadyApp({ settings: await files.load(), env: {}, logger: silentLogger });
     try {
       const page = await (await fetch(`${app.address}/metrics`)).text();
 

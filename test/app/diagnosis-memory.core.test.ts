@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { openStore } from "../../src/app/open-store.ts";
 import type { Settings } from "../../src/app/load-settings.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
@@ -8,7 +8,7 @@ import { writeSettings } from "./settings-files.ts";
 
 /** Runs the server for one scrape, and gives since when it says that no node leads. */
 async function seenInOneLife(settings: Settings): Promise<unknown> {
-  const app = await startWholeApp({ settings, env: {}, logger });
+  const app = await startReadyApp({ settings, env: {}, logger });
   await (await fetch(`${app.address}/metrics`)).text();
   await app.stop();
   const store = await openStore(settings.config.store, { env: {}, logger });

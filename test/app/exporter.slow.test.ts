@@ -3,8 +3,8 @@ import { request } from "node:https";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "@jest/globals";
-import { startWholeApp, type WholeApp } from "../../src/app/app.ts";
-import type { ServeFlags } from "../../src/app/watching.ts";
+import { startReadyApp, type ReadyApp } from "../../src/app/app.ts";
+import type { ServeFlags } from "../../src/app/monitoring.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { HASH, makeCertificate, PASSWORD, writeWebConfig } from "../config/web-files.ts";
 import { startPrometheus } from "../support/prometheus.ts";
@@ -14,7 +14,7 @@ import { recordingLogger } from "./recording-logger.ts";
 import { writeSettings, type SettingsFiles } from "./settings-files.ts";
 
 type Running = {
-  readonly app: WholeApp;
+  readonly app: ReadyApp;
   readonly files: SettingsFiles;
   readonly directory: TemporaryDirectory;
   readonly entries: ReturnType<typeof recordingLogger>["entries"];
@@ -35,7 +35,7 @@ async function start(
   const directory = await temporaryDirectory();
   const files = await writeSettings(directory.path, typeof parts === "function" ? await parts(directory.path) : parts);
   const { logger, entries } = recordingLogger();
-  const app = await startWholeApp({ settings: await files.load(), env: {}, logger, flags: flags(directory.path) });
+  const app = await startReadyApp({ settings: await files.load(), env: {}, logger, flags: flags(directory.path) });
   const started = { app, files, directory, entries };
   running.push(started);
   return started;

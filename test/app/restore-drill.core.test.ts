@@ -2,7 +2,7 @@ import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
-import { findDrillLacks } from "../../src/app/restore-drill.ts";
+import { findMissingDrillPrerequisites } from "../../src/app/restore-drill.ts";
 import { allFindings, loadConfig } from "../../src/config/load.ts";
 import { Cluster } from "../../src/config/sections/cluster.ts";
 import { call } from "../cli/captured-io.ts";
@@ -40,7 +40,7 @@ async function programs(name: string, scripts: Readonly<Record<string, string>>)
 
 async function lacks(restoreDrill: object, more: object = {}, path = ""): Promise<string> {
   const config = Cluster.parse(clusterWith(restoreDrill, more));
-  return (await findDrillLacks(config, "nightly", { env: { PATH: path, TOKEN: "token" } })).join("\n");
+  return (await findMissingDrillPrerequisites(config, "nightly", { env: { PATH: path, TOKEN: "token" } })).join("\n");
 }
 
 describe("what a restore drill lacks", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { REFUSALS } from "../../src/runs/engine/commands.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -9,7 +9,7 @@ describe("/metrics of the program", () => {
   it("exports open runs from the store, and counts approval outcomes from 0", async () => {
     await using directory = await temporaryDirectory();
     const settings = await (await writeSettings(directory.path)).load();
-    const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
+    const app = await startReadyApp({ settings, env: {}, logger: silentLogger });
     try {
       await app.core.runs.request({
         type: "approve",
@@ -32,10 +32,10 @@ describe("/metrics of the program", () => {
     }
   });
 
-  it("gives a run away as a post-mortem, and says that there is none of another name", async () => {
+  it("exports a run as a post-mortem, and reports an unknown run as missing", async () => {
     await using directory = await temporaryDirectory();
     const settings = await (await writeSettings(directory.path)).load();
-    const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
+    const app = await startReadyApp({ settings, env: {}, logger: silentLogger });
     try {
       const inputs = { cluster: "prod", node: "vault-0" };
       const by = { id: "bob", name: "bob", role: "approver", groups: [] } as const;

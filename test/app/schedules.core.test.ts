@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { call } from "../cli/captured-io.ts";
@@ -51,7 +51,7 @@ describe("a wrong schedule", () => {
   it("is reported by the server, which takes schedules at a reload and keeps the others", async () => {
     await using directory = await temporaryDirectory();
     const settings = await writeSettings(directory.path);
-    const app = await startWholeApp({ settings: await settings.load(), env: {}, logger: recordingLogger().logger });
+    const app = await startReadyApp({ settings: await settings.load(), env: {}, logger: recordingLogger().logger });
     try {
       await settings.change({ schedule: [WEEKLY, { ...WEEKLY, name: "bad", runbook: "nothing" }] });
       expect(await app.reload()).toBe(true);

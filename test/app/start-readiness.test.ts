@@ -44,7 +44,7 @@ describe("readiness", () => {
     expect(ready()).toEqual(READY);
   });
 
-  it("never goes away again, whatever Slack does", () => {
+  it("stays ready, whatever Slack does", () => {
     const { fixture, ready } = starting({ slack });
     fixture.state = "connected";
     ready();

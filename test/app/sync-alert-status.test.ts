@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { rerenderAlerts } from "../../src/app/begin-parts.ts";
-import { syncAlertStatus } from "../../src/app/late-runs.ts";
+import { rerenderAlerts } from "../../src/app/start-subsystems.ts";
+import { syncAlertStatus } from "../../src/app/lazy-runs.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runs/runner/ports.ts";
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { hostname, userInfo } from "node:os";
 import { describe, expect, it } from "@jest/globals";
 import { holderName, systemClock, systemIds, systemTimers, terminalUser } from "../../src/app/system.ts";
-import { holderLives, thisMachine } from "../../src/runs/store/holder.ts";
+import { isHolderAlive, thisMachine } from "../../src/runs/store/holder.ts";
 
 describe("systemClock", () => {
   it("gives Unix time in milliseconds", () => {
@@ -60,11 +60,11 @@ describe("holderName", () => {
 
   it("is understood by the store: it lives while the process does, and not when the process is gone", async () => {
     const seen = { beatAt: 1000, at: 2000 };
-    expect(holderLives(holderName(), seen, thisMachine)).toBe(true);
+    expect(isHolderAlive(holderName(), seen, thisMachine)).toBe(true);
     const { spawn } = await import("node:child_process");
     const child = spawn(process.execPath, ["--version"], { stdio: "ignore" });
     await once(child, "exit");
-    expect(holderLives(`${hostname()}:${child.pid}:0a0b0c0d`, seen, thisMachine)).toBe(false);
+    expect(isHolderAlive(`${hostname()}:${child.pid}:0a0b0c0d`, seen, thisMachine)).toBe(false);
   });
 });
 

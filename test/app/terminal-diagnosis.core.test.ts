@@ -9,7 +9,7 @@ import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { buildName } from "../../src/lib/package/files.ts";
 import { call } from "../cli/captured-io.ts";
 import { startClusterFiles } from "../cli/cluster-files.ts";
-import { member } from "../diagnosis/seen.ts";
+import { member } from "../diagnosis/cluster-state.ts";
 
 const MINUTE = 60_000;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { RUN_TOOLS } from "../../src/assistant/run-tools.ts";
-import type { Reach } from "../../src/assistant/tool.ts";
+import type { AssistantContext } from "../../src/assistant/tool.ts";
 import { assistantOf } from "../../src/people/access/person.ts";
 import { createFakeCluster } from "../actions/fake-cluster.ts";
 import { memoryRuns } from "../slack/memory.ts";
@@ -17,7 +17,7 @@ async function callTool(name: string, inputs: object = INPUTS, earlierRuns: read
     clusters: () => [createFakeCluster(["active", "sealed"]).cluster],
     clock: { now: () => T0 },
     publicUrl: "https://sealwatch.example",
-  } as unknown as Reach;
+  } as unknown as AssistantContext;
   const tool = RUN_TOOLS.find((each) => each.name === name);
   return { result: await tool?.handle(services, { runbook: runbook.id, inputs }, by), started: runs.started };
 }

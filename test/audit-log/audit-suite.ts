@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { investigationList as listCheck } from "../../src/actions/checks/investigation-list.ts";
 import { openActionServices } from "../../src/app/action-services.ts";
-import { INVESTIGATION_POLICY } from "../../src/audit-log/living-tokens.ts";
+import { INVESTIGATION_POLICY } from "../../src/audit-log/live-tokens.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
@@ -138,7 +138,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
     expect(found.actors.map(({ displayName }) => displayName)).not.toContain("token-honest");
   });
 
-  it("is listed by the token itself also when it was only given away, and never used", async () => {
+  it("is listed by the token itself also when it was only issued, and never used", async () => {
     await writeFile(file("unused"), orphan.token);
     const hashing = ["--hash-of", file("unused"), "--device", "file-a", "--token-file", file("investigator")];
     const { code, err } = await search("--file", file("audit.log"), ...hashing, "--list", "unused");
@@ -220,7 +220,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
   });
 
   it.each([{ name: "a device that is not there", args: ["--device", "nowhere"], says: "sys/audit-hash/nowhere" }])(
-    "is matched with no living token by $name",
+    "is matched with no live token by $name",
     async ({ args, says }) => {
       const listing = ["--list", "never", "--display-name", "token-leaked", "--token-file", file("investigator")];
       const { code, err } = await search("--file", file("audit.log"), ...listing, ...args);

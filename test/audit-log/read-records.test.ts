@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
-import { searchLogs, type Found } from "../../src/audit-log/search-log.ts";
+import { searchLogs, type LogSearchResult } from "../../src/audit-log/search-log.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { cri, dockerJournal, dockerJson, fileOf, fluentBit, journal, PART_BYTES } from "./ship-log.ts";
 
@@ -26,7 +26,10 @@ const RECORDS = LINES.map((line) => JSON.parse(line) as object);
 const ALL = ["first", "long", "last"];
 const SERVER = "2026-01-01T00:00:00.000Z [INFO]  core: vault is unsealed";
 
-async function search(files: readonly Buffer[], { pieceBytes = 4099, longestLine = 1024 * 1024 } = {}): Promise<Found> {
+async function search(
+  files: readonly Buffer[],
+  { pieceBytes = 4099, longestLine = 1024 * 1024 } = {},
+): Promise<LogSearchResult> {
   const { signal } = new AbortController();
   const piecesOf = async function* (file: Buffer): AsyncGenerator<Buffer> {
     for (let at = 0; at < file.length; at += pieceBytes)
@@ -36,7 +39,7 @@ async function search(files: readonly Buffer[], { pieceBytes = 4099, longestLine
   return await searchLogs({ logs, filter: { path: "secret/küche/" }, paths: true, onProgress: () => {}, longestLine });
 }
 
-const namesOf = ({ actors }: Found): readonly string[] => actors.map(({ displayName }) => displayName);
+const namesOf = ({ actors }: LogSearchResult): readonly string[] => actors.map(({ displayName }) => displayName);
 const wrapped = (wrap: (line: string) => object): Buffer => fileOf(LINES.map((line) => JSON.stringify(wrap(line))));
 const parsed = (wrap: (record: object) => object): Buffer => fileOf(RECORDS.map((each) => JSON.stringify(wrap(each))));
 const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, "utf16le");

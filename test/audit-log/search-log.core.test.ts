@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import type { RecordFilter } from "../../src/audit-log/record-filter.ts";
-import { searchLogs, type Found, type SearchOptions } from "../../src/audit-log/search-log.ts";
+import { searchLogs, type LogSearchResult, type SearchOptions } from "../../src/audit-log/search-log.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
@@ -43,7 +43,10 @@ const pair = (given: Given = {}): readonly string[] => {
   return [record({ ...given, id }), record({ ...given, id, type: "response" })];
 };
 
-async function search(lines: readonly (string | Buffer)[], options: Partial<SearchOptions> = {}): Promise<Found> {
+async function search(
+  lines: readonly (string | Buffer)[],
+  options: Partial<SearchOptions> = {},
+): Promise<LogSearchResult> {
   const text = Buffer.concat(lines.map((line) => Buffer.concat([Buffer.from(line), Buffer.from("\n")])));
   // In pieces of odd size, so that lines lie across them.
   const stdin = (async function* () {
@@ -312,7 +315,7 @@ describe("a search", () => {
   });
 });
 
-async function searchBytes(file: Buffer, size: number): Promise<Found> {
+async function searchBytes(file: Buffer, size: number): Promise<LogSearchResult> {
   const stdin = (async function* () {
     for (let at = 0; at < file.length; at += size) yield await Promise.resolve(file.subarray(at, at + size));
   })();

@@ -12,7 +12,7 @@ import { startTunnelProxy } from "../support/tunnel-proxy.ts";
 import { keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-destinations.ts";
 import { serveHttp } from "./fault-server.ts";
 import { inPieces } from "./make-snapshot.ts";
-import { serveRelay, type Meddle, type Seen } from "./relay.ts";
+import { serveRelay, type Interceptor, type Seen } from "./relay.ts";
 
 /** An empty bucket or container on an emulator. */
 export type Cloud = {
@@ -115,7 +115,7 @@ function midUpload(open: () => Promise<Cloud>): void {
     expect(await keysOf(cloud.at(cloud.endpoint))).toEqual([]);
   });
 
-  it("sends a part again after one 500 and one broken connection, and the object is whole", async () => {
+  it("sends a part again after one 500 and one broken connection, and the object is intact", async () => {
     const cloud = await open();
     const faults = [
       (response: ServerResponse) => cloud.refuse(response, 500, ""),
@@ -262,7 +262,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
 
   /** Sends the headers of a whole object, and its first bytes. */
   const begins =
-    (then: (response: ServerResponse) => void): Meddle =>
+    (then: (response: ServerResponse) => void): Interceptor =>
     (_request, response) => {
       const headers = { "content-length": 5000, etag: '"1"', "x-ms-request-id": "1", "x-goog-generation": "1" };
       response.writeHead(200, headers).write(noise(1000), () => then(response));

@@ -163,7 +163,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
   afterAll(async () => await resources.disposeAsync());
 
   /** Gives the result of each step. Whatever else an SDK prints would be among them. */
-  const play = async (
+  const runSteps = async (
     destination: object,
     steps: string,
     env: Record<string, string> = {},
@@ -197,7 +197,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
     });
 
     it("uses the metadata server by default, and caches its token", async () => {
-      expect(await play(gcs(), "list list")).toEqual(["ok", "ok"]);
+      expect(await runSteps(gcs(), "list list")).toEqual(["ok", "ok"]);
 
       expect(tokensSent()).toEqual(["Bearer canary-of-machine", "Bearer canary-of-machine"]);
       expect(requestsTo("/default/token")).toHaveLength(1);
@@ -207,7 +207,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       const RENEWED = await file("default.json", "canary");
       await file("default.json.new", await externalAccount());
 
-      expect(await play(gcs(), "list renew list", { GOOGLE_APPLICATION_CREDENTIALS: RENEWED, RENEWED })).toEqual([
+      expect(await runSteps(gcs(), "list renew list", { GOOGLE_APPLICATION_CREDENTIALS: RENEWED, RENEWED })).toEqual([
         expect.stringMatching(/^denied: there are no usable credentials in GOOGLE_APPLICATION_CREDENTIALS/u),
         "ok",
         "ok",
@@ -221,7 +221,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       await file("key.json.new", keyOf(RSA));
 
       expect(
-        await play(gcs({ credentialsFile: RENEWED }), "list renew list", { RENEWED, HTTPS_PROXY: proxy.host }),
+        await runSteps(gcs({ credentialsFile: RENEWED }), "list renew list", { RENEWED, HTTPS_PROXY: proxy.host }),
       ).toEqual([
         expect.stringMatching(/^denied: the login was refused \(400 invalid_grant\); check that the key/u),
         "ok",
@@ -235,7 +235,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       const RENEWED = await file("pool.json", await externalAccount());
       await file("pool.json.new", { installed: { client_secret: "canary" } });
 
-      expect(await play(gcs({ credentialsFile: RENEWED }), "list renew list", { RENEWED })).toEqual([
+      expect(await runSteps(gcs({ credentialsFile: RENEWED }), "list renew list", { RENEWED })).toEqual([
         "ok",
         "ok",
         expect.stringMatching(/^denied: gcs.credentialsFile is neither a service account's key nor an external/u),
@@ -256,16 +256,16 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
         AZURE_FEDERATED_TOKEN_FILE: await file("federated", "canary-right"),
       };
 
-      expect(await play(await azure(), "write list", injected)).toEqual(["ok", "ok"]);
+      expect(await runSteps(await azure(), "write list", injected)).toEqual(["ok", "ok"]);
       expect(requestsTo("/v2.0/token")).toHaveLength(1);
     });
 
     it("requests the managed identity that clientId names", async () => {
-      expect(await play(await azure({ clientId: CLIENT }), "write list")).toEqual(["ok", "ok"]);
+      expect(await runSteps(await azure({ clientId: CLIENT }), "write list")).toEqual(["ok", "ok"]);
     });
 
     it("says that there is no identity", async () => {
-      expect(await play(await azure(), "list")).toEqual([
+      expect(await runSteps(await azure(), "list")).toEqual([
         expect.stringMatching(/^denied: neither the environment nor a workload identity nor a managed identity gives/u),
       ]);
     });
@@ -275,7 +275,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       await file("secret.new", "canary-right\n");
       const application = { tenantId: TENANT, clientId: CLIENT, clientSecret: { file: RENEWED } };
 
-      expect(await play(await azure(application), "list renew list", { RENEWED })).toEqual([
+      expect(await runSteps(await azure(application), "list renew list", { RENEWED })).toEqual([
         expect.stringMatching(/^denied: Entra ID refused the login \(AADSTS7000215\)/u),
         "ok",
         "ok",
@@ -286,7 +286,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
     it("gives the server the token with which it reads the source of a copy", async () => {
       const destination = await azure({ clientId: CLIENT, endpoint: standIn, container: "copies" });
 
-      expect(await play(destination, "point")).toEqual(["ok"]);
+      expect(await runSteps(destination, "point")).toEqual(["ok"]);
 
       const { headers } = requests.find(({ url }) => url.searchParams.get("comp") === "block") ?? {};
       expect(headers?.["x-ms-copy-source"]).toBe(`${standIn}/copies/a.snap`);

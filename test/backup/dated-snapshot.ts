@@ -4,7 +4,7 @@ import { snapshotParts, tar } from "./make-snapshot.ts";
 
 export const DAY = 86_400_000;
 
-/** A whole snapshot that a server wrote so many days after 1970 began, at the raft index `day * 100`. */
+/** An intact snapshot that a server wrote so many days after 1970 began, at the raft index `day * 100`. */
 export function snapshotOfDay(day: number): Buffer {
   const state = createHash("shake256", { outputLength: 32_768 }).update(String(day)).digest();
   const archive = tar(snapshotParts(state, day * 100));

@@ -9,7 +9,7 @@ export type Part = { readonly name: string; readonly content: Buffer };
 /** Does not compress, like a server's ciphertext, and is the same in every run. */
 const ciphertext = (bytes: number) => createHash("shake256", { outputLength: bytes }).digest();
 
-/** A whole snapshot of a little over so many bytes: large enough to count as a backup. */
+/** An intact snapshot of a little over so many bytes: large enough to count as a backup. */
 export function wholeSnapshot(bytes = 16_384): Buffer {
   return packSnapshot(snapshotParts(ciphertext(bytes)));
 }
@@ -29,7 +29,7 @@ export type SnapshotOptions = {
   readonly bytes?: number;
 };
 
-/** A whole snapshot with records, laid out as a server's. The same options give the same file. */
+/** An intact snapshot with records, laid out as a server's. The same options give the same file. */
 export function makeSnapshot(options: SnapshotOptions = {}): Buffer {
   const { index = 41, term = 2, writtenAt = 0, leases = 0, bytes = 16_384 } = options;
   const { seal = { type: "shamir", shares: 5, threshold: 3 } } = options;

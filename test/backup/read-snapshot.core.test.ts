@@ -9,7 +9,7 @@ import { head, inPieces, packSnapshot, padded, snapshotParts, tar, type Part } f
 const { signal } = new AbortController();
 
 describe("readSnapshot", () => {
-  it.each([1, 7, 511, 512, 65_536])("reads a whole snapshot that comes in pieces of %d bytes", async (bytes) => {
+  it.each([1, 7, 511, 512, 65_536])("reads an intact snapshot that comes in chunks of %d bytes", async (bytes) => {
     const file = packSnapshot(snapshotParts());
     expect(await readSnapshot(inPieces(file, bytes), { signal })).toEqual({
       index: 41,
@@ -112,17 +112,17 @@ describe("readSnapshot", () => {
     },
   ];
 
-  it.each(spoiled)("finds a file not whole that $name", async ({ file, why }) => {
+  it.each(spoiled)("rejects a file that $name", async ({ file, why }) => {
     await expect(readSnapshot(inPieces(file, 100), { signal })).rejects.toMatchObject({
-      name: "NotWhole",
+      name: "InvalidSnapshotError",
       message: expect.stringContaining(why),
     });
   });
 
-  it("never takes a file that is cut off anywhere for a whole one", async () => {
+  it("rejects a file that is truncated at any byte", async () => {
     for (let length = 0; length < whole.length; length++)
       await expect(readSnapshot(inPieces(whole.subarray(0, length), 64), { signal })).rejects.toMatchObject({
-        name: "NotWhole",
+        name: "InvalidSnapshotError",
       });
   });
 

@@ -13,12 +13,12 @@ export type Seen = {
  * May change the body or respond by itself. `pass` sends the request on, and `lose` does so too, but then breaks the
  * connection instead of responding.
  */
-export type Meddle = (request: Seen, response: ServerResponse) => "pass" | "lose" | "done";
+export type Interceptor = (request: Seen, response: ServerResponse) => "pass" | "lose" | "done";
 
 /** Stands between the code under test and an emulator. Its endpoint has the emulator's path. */
 export async function serveRelay(
   upstream: string,
-  meddle: Meddle = () => "pass",
+  meddle: Interceptor = () => "pass",
 ): Promise<FaultServer & { readonly seen: readonly Seen[] }> {
   const { origin, pathname } = new URL(upstream);
   const seen: Seen[] = [];

@@ -313,7 +313,7 @@ describe("keys that cannot be read", () => {
 });
 
 describeWith(["openssl"], "a bucket whose server has a certificate", () => {
-  it("of an authority that nobody knows is not trusted", async () => {
+  it("of an unknown CA is not trusted", async () => {
     await using directory = await temporaryDirectory();
     const authority = await createCertificateAuthority(directory.path, "storage");
     const { certFile, keyFile } = await authority.issue("minio");

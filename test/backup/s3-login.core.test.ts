@@ -169,7 +169,7 @@ describe("the SDK's credential chain", () => {
   });
 });
 
-describeWith(["openssl"], "a server with a certificate of a private authority", () => {
+describeWith(["openssl"], "a server with a certificate of a private CA", () => {
   it("is trusted by s3.caFile, as S3 and as STS", async () => {
     await using directory = await temporaryDirectory();
     const authority = await createCertificateAuthority(directory.path, "storage");

@@ -61,7 +61,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     };
   };
 
-  it("keeps a whole snapshot below the prefix, and finds it again", async () => {
+  it("stores an intact snapshot below the prefix, and finds it again", async () => {
     const on = await createFixture();
     const saved = await on.save(inPieces(FILE, 50));
     expect(saved).toMatchObject({ bytes: FILE.length, index: 41 });
@@ -87,7 +87,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     expect(await on.place.find("night.snap", { signal })).toBeUndefined();
   });
 
-  it("leaves nothing when the server goes away, and passes its failure on", async () => {
+  it("leaves nothing when the server disconnects, and passes its failure on", async () => {
     const on = await createFixture();
     const gone = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read: it went away" });
     const breaking = async function* (): AsyncGenerator<Uint8Array> {

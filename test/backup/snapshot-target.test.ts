@@ -23,7 +23,7 @@ describe("snapshots in a directory", () => {
     return { ...directory, target, save, files: async () => await readdir(directory.path) };
   };
 
-  it("keeps a whole snapshot, for its owner alone, and finds it again", async () => {
+  it("stores an intact snapshot, for its owner alone, and finds it again", async () => {
     await using on = await createFixture();
     const saved = await on.save(inPieces(FILE, 50));
     expect(saved).toMatchObject({ name: "night.snap", bytes: FILE.length, index: 41 });
@@ -43,7 +43,7 @@ describe("snapshots in a directory", () => {
     expect(await on.files()).toEqual([]);
   });
 
-  it("leaves nothing when the server goes away, and passes its failure on", async () => {
+  it("leaves nothing when the server disconnects, and passes its failure on", async () => {
     await using on = await createFixture();
     const gone = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read: it went away" });
     const breaking = async function* (): AsyncGenerator<Uint8Array> {
@@ -54,7 +54,7 @@ describe("snapshots in a directory", () => {
     expect(await on.files()).toEqual([]);
   });
 
-  it("has a file under a name that no listing takes for a backup until it is whole", async () => {
+  it("has a file under a name that no listing takes for a backup until it is complete", async () => {
     await using on = await createFixture();
     const seen: string[][] = [];
     const watched = async function* (): AsyncGenerator<Uint8Array> {

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
-import type { BackupListing, Doubt } from "../../src/backup/listing.ts";
+import type { BackupListing, UnverifiedReason } from "../../src/backup/listing.ts";
 import { createTally } from "../../src/backup/tally.ts";
 import { createVerifier } from "../../src/backup/verifier.ts";
 import { createBackupWatch } from "../../src/backup/watch.ts";
@@ -37,7 +37,7 @@ function verifierOf(budgetBytes = 1e9) {
   });
   const put = (name: string, content: Buffer, ageMs = HOUR): void =>
     void files.set(name, { content, modifiedMs: time.clock.now() - ageMs });
-  const list = (doubt?: Doubt): BackupListing => {
+  const list = (doubt?: UnverifiedReason): BackupListing => {
     const tally = createTally(".snap");
     for (const [name, { content, modifiedMs }] of files)
       tally.add("backup", { name, modifiedMs, sizeBytes: content.length });
@@ -241,7 +241,7 @@ describe("the budget of verification", () => {
     expect(reads).toEqual([]);
   });
 
-  it("is spent by earlier backups of the day, and is whole again at midnight UTC", async () => {
+  it("is spent by earlier backups of the day, and resets at midnight UTC", async () => {
     const { put, poll, time } = verifierOf(WHOLE.length + 1024);
     put("a.snap", WHOLE, 2 * HOUR);
     await poll();

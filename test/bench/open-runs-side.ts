@@ -75,14 +75,14 @@ await writeFile(
 const env = { APP: "xapp-bench", BOT: "xoxb-bench" };
 // In the order of `sealwatch serve`.
 keepHeapSmall("");
-const [{ loadConfig }, { startWholeApp }] = await Promise.all([
+const [{ loadConfig }, { startReadyApp }] = await Promise.all([
   import("../../src/config/load.ts"),
   import("../../src/app/app.ts"),
 ]);
 const loading = await loadConfig({ file, env });
 if (!loading.ok) throw new Error(loading.findings.map(({ message }) => message).join("\n"));
 const settings = { file, config: loading.config };
-const app = await startWholeApp({ settings, env, logger: silentLogger });
+const app = await startReadyApp({ settings, env, logger: silentLogger });
 const { runs } = app.core;
 
 for (let index = 0; index < RUNS; index += 1) {

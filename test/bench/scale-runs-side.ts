@@ -4,7 +4,7 @@
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -38,7 +38,7 @@ const clusters = [{ name: "prod", nodes: cluster.nodes.map(({ name, address }) =
 const config = { listen: "127.0.0.1:0", store: { path: "runs.db" }, runbooks: { directory: "runbooks" }, clusters };
 const file = join(directory.path, "sealwatch.json");
 await writeFile(file, JSON.stringify(config));
-const app = await startWholeApp({ settings: await settingsOf(file, {}), env: {}, logger: silentLogger });
+const app = await startReadyApp({ settings: await settingsOf(file, {}), env: {}, logger: silentLogger });
 const { runs } = app.core;
 
 async function startToManual(ticket: number): Promise<void> {

@@ -19,7 +19,7 @@ const RATIO = 1.25;
 const SLOW_MS = 300;
 const SLOW_TURNS = 3;
 
-/** The waits of each turn, and the processor's time for one request, in microseconds. */
+/** The waits of each round, and the processor's time for one request, in microseconds. */
 type Measured = { readonly turns: readonly Waits[]; readonly cpuUs: readonly number[] };
 type Kind = keyof Waits;
 

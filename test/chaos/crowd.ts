@@ -34,7 +34,7 @@ export type Crowd = {
 };
 
 /** All four people press whatever they see, whether they may or not, also in messages that have changed since. */
-export function callCrowd(fixture: ChaosFixture, dice: Dice, onClick: () => void): Crowd {
+export function startCrowd(fixture: ChaosFixture, dice: Dice, onClick: () => void): Crowd {
   const ending = new AbortController();
   const repeat = async (act: () => Promise<void>, pauseMs: number): Promise<void> => {
     while (!ending.signal.aborted) {

@@ -7,7 +7,7 @@ import type { ChaosFixture } from "./fixture.ts";
 /** One round's surroundings. `flooded` collects the names of the alerts of all floods. */
 export type Round = { readonly fixture: ChaosFixture; readonly dice: Dice; readonly flooded: string[] };
 
-/** Breaks something, waits, and mends it. */
+/** Breaks something, waits, and fixes it. */
 type Fault = (round: Round) => Promise<void>;
 
 /** Some outages are shorter and some longer than the 30 s after which a replica counts as dead. */
@@ -39,9 +39,9 @@ const DATABASE: Readonly<Record<string, Fault>> = {
     await postgresql.start();
   },
   "a replica is cut off from PostgreSQL": async ({ fixture, dice }) => {
-    const mend = dice.pick(fixture.replicas).toDatabase.cut();
+    const restore = dice.pick(fixture.replicas).toDatabase.cut();
     await outage(dice);
-    mend();
+    restore();
   },
 };
 
@@ -62,9 +62,9 @@ const VAULT: Readonly<Record<string, Fault>> = {
   },
   "the leader steps down": async ({ fixture }) => void (await fixture.asRoot("PUT", "sys/step-down")),
   "a replica is cut off from the nodes": async ({ fixture, dice }) => {
-    const mends = dice.pick(fixture.replicas).toNodes.map((relay) => relay.cut());
+    const restores = dice.pick(fixture.replicas).toNodes.map((relay) => relay.cut());
     await outage(dice);
-    for (const mend of mends) mend();
+    for (const restore of restores) restore();
   },
 };
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { loadRun, untruthsOf } from "../acceptance/rolling/truth.ts";
+import { loadRun, findMismatches } from "../acceptance/rolling/truth.ts";
 import { CHANGES } from "./configuration.ts";
 import { PASTED } from "./crowd.ts";
 import { checkCalls, type Journals, type ReceivedChange } from "./check-calls.ts";
@@ -153,7 +153,7 @@ async function untrueRuns({ store, slack }: ChaosFixture): Promise<readonly stri
   const findings: string[] = [];
   for (const { id } of await store.runs.list({ limit: 10_000 })) {
     const run = await loadRun(store, id);
-    findings.push(...untruthsOf(run, slack.messages()).map((untruth) => `P6: ${untruth}`));
+    findings.push(...findMismatches(run, slack.messages()).map((untruth) => `P6: ${untruth}`));
     if (run.status === "open" && BUSY.has(run.phase.name))
       findings.push(`P2: no replica carries ${id}, which is ${run.phase.name}`);
   }

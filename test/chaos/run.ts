@@ -11,7 +11,7 @@ import { z } from "zod";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { createDice } from "../support/dice.ts";
 import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
-import { callCrowd } from "./crowd.ts";
+import { startCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
 import { checkIdle, checkRecords, keepScraping } from "./promises.ts";
 import { SCENARIOS } from "./scenarios.ts";
@@ -66,7 +66,7 @@ await Promise.all(scraping);
 await report();
 
 async function storm(): Promise<void> {
-  const crowd = callCrowd(fixture, newDice(), () => (counts.clicks += 1));
+  const crowd = startCrowd(fixture, newDice(), () => (counts.clicks += 1));
   for (let round = 0; round < ROUNDS && goesOn(); round += 1) {
     // People get something done between two rounds.
     await delay(10_000);

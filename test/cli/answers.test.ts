@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
-import { answers, type Given } from "../../src/cli/answer-commands.ts";
+import { answerCommands, type AnswerArguments } from "../../src/cli/answer-commands.ts";
 import type { RunCommand } from "../../src/runs/engine/commands.ts";
 import { viewRun, type RunChoice } from "../../src/runs/engine/view.ts";
 import { actor, play, start, T0, toGate, toManual, toRechecking } from "../runs/engine/run-specification.ts";
 
 const bob = actor("bob");
-const given: Given = {
+const given: AnswerArguments = {
   reason: "why",
   phrase: undefined,
   gate: undefined,
@@ -41,14 +41,16 @@ describe("answers", () => {
   it.each(cases)("$name makes $request", ({ name, at, given: more, request }) => {
     const { run } = play(at);
     if (run.status === "none") throw new Error("no run");
-    const answer = answers.find((candidate) => candidate.name === name);
+    const answer = answerCommands.find((candidate) => candidate.name === name);
     expect(answer?.request(run, bob, { ...given, ...more })).toMatchObject({ ...request, runId: "R1", by: bob });
   });
 
   it("sends no phrase when none was typed, so that the gate asks for it", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    expect(answers.find(({ name }) => name === "approve")?.request(run, bob, given)).not.toHaveProperty("phrase");
+    expect(answerCommands.find(({ name }) => name === "approve")?.request(run, bob, given)).not.toHaveProperty(
+      "phrase",
+    );
   });
 
   it.each([
@@ -81,7 +83,7 @@ describe("answers", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
     const hash = run.gates[0]?.gate.planHash ?? "";
-    const answer = answers.find(({ name }) => name === "approve");
+    const answer = answerCommands.find(({ name }) => name === "approve");
     expect(answer?.request(run, bob, { ...given, plan: plan?.(hash) })).toMatchObject({ planHash: sent(hash) });
   });
 
@@ -98,7 +100,7 @@ describe("answers", () => {
     ];
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    const types = answers.map(({ request }) => request(run, bob, given).type);
+    const types = answerCommands.map(({ request }) => request(run, bob, given).type);
     expect(types).toEqual(expect.arrayContaining([...offered]));
     expect(offered).toEqual(expect.arrayContaining([...viewRun(run).choices]));
   });
@@ -106,7 +108,7 @@ describe("answers", () => {
   it("asks for a reason wherever one is always recorded", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    for (const { takes, request } of answers) {
+    for (const { takes, request } of answerCommands) {
       if (takes === "reason-if-unknown") continue;
       expect("reason" in request(run, bob, given)).toBe(takes === "reason");
     }

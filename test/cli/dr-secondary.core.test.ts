@@ -56,7 +56,7 @@ describe.each([
     expect(code).toBe(0);
   });
 
-  it("is well for status, which gives one reason for all that it does not know", async () => {
+  it("is healthy for status, which gives one reason for all that it does not know", async () => {
     const { code, out } = await callOnSecondary(["status"], credentials);
 
     expect(out.match(/because .+?;/gu)).toEqual(["because a disaster recovery secondary takes no token;"]);

@@ -73,7 +73,7 @@ describe("sealwatch demo, when it is stopped", () => {
   );
 
   it(
-    "by SIGKILL leaves its directory to the next demo, which leaves that of a living one alone",
+    "by SIGKILL leaves its directory to the next demo, which leaves that of a running one alone",
     async () => {
       await using directory = await temporaryDirectory();
       const killed = await start(directory.path, ["demo", "--port=0"], "or Ctrl-C");
@@ -141,7 +141,7 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
   );
 });
 
-describe("a reader that goes away, as `head` does", () => {
+describe("a reader that closes the pipe, as `head` does", () => {
   it("leaves no stack trace, and the exit code of the work", async () => {
     const runbook = fileURLToPath(new URL("../../runbooks/diagnose.test.yaml", import.meta.url));
     const child = spawn(process.execPath, [PROGRAM, "runbook", "test", runbook], { stdio: ["ignore", "pipe", "pipe"] });

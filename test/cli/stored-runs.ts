@@ -6,7 +6,7 @@ import { play, runbook, start, T0 } from "../runs/engine/run-specification.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 
 /** How runs are stored. */
-export type Keeping = {
+export type StoreOptions = {
   /** The run that has cluster prod to itself. */
   readonly locked?: { readonly runId: string; readonly since: number };
   /** When they began; default: when specifications do, so that every gate has expired by now. */
@@ -17,7 +17,7 @@ export type Keeping = {
 export async function keepRuns(
   { store: path }: Pick<ClusterFiles, "store">,
   runs: Readonly<Record<string, readonly RunCommand[]>>,
-  { locked, began = T0 }: Keeping = {},
+  { locked, began = T0 }: StoreOptions = {},
 ): Promise<void> {
   const store = openSqliteStore({ path });
   for (const [runId, commands] of Object.entries(runs)) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
-import { loadConfig, type ConfigLoading } from "../../src/config/load.ts";
+import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const base = {
@@ -11,7 +11,7 @@ const oidc = { issuer: "https://issuer.example", audience: "sealwatch" };
 const dba = { name: "dba", role: "approver", slackUserGroup: "@dba" };
 const ops = { name: "ops", role: "approver", claim: { value: "ops" } };
 
-async function load(access: unknown): Promise<ConfigLoading> {
+async function load(access: unknown): Promise<ConfigLoadResult> {
   const text = stringify({ ...base, access });
   return await loadConfig({ file: "c.yaml", env, readers: fakeDisk({ "c.yaml": text }) });
 }

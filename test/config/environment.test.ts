@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { loadConfig, type ConfigLoading } from "../../src/config/load.ts";
+import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
@@ -9,7 +9,7 @@ const ONE = `clusters:
     nodes: [{ name: vault-0, address: "https://vault-0.example:8200" }]
 `;
 
-async function load(env: Readonly<Record<string, string>>, text?: string): Promise<ConfigLoading> {
+async function load(env: Readonly<Record<string, string>>, text?: string): Promise<ConfigLoadResult> {
   return await loadConfig({ file: "sealwatch.yaml", env, readers: fakeDisk({ "sealwatch.yaml": text }) });
 }
 
@@ -19,7 +19,7 @@ async function cluster(env: Readonly<Record<string, string>>, text?: string) {
   return loading.config.clusters[0];
 }
 
-function texts(loading: ConfigLoading): readonly string[] {
+function texts(loading: ConfigLoadResult): readonly string[] {
   return (loading.ok ? loading.warnings : loading.findings).map(formatFinding);
 }
 

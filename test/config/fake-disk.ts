@@ -29,7 +29,7 @@ const KEY = createPrivateKey({
   type: "pkcs8",
 }).export({ type: "pkcs8", format: "pem" });
 
-/** A disk that holds these files and directories and nothing else; `texts` adds files or takes them away. */
+/** A disk that holds these files and directories and nothing else; `texts` adds or removes files. */
 export function fakeDisk(texts: Readonly<Record<string, string | undefined>> = {}): ConfigReaders {
   const files: Readonly<Record<string, string | undefined>> = {
     "/etc/sealwatch/ca.pem": `${CERTIFICATE}${String(KEY)}`,

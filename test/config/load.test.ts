@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { loadConfig, type ConfigLoading } from "../../src/config/load.ts";
+import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 import { invalidConfigs } from "./invalid-configs.ts";
@@ -9,11 +9,11 @@ import { invalidConfigs } from "./invalid-configs.ts";
 const folder = new URL("../fixtures/config/", import.meta.url);
 const read = (name: string): string => readFileSync(new URL(`${name}.yaml`, folder), "utf8");
 
-async function load(text: string, files: Readonly<Record<string, string | undefined>> = {}): Promise<ConfigLoading> {
+async function load(text: string, files: Readonly<Record<string, string | undefined>> = {}): Promise<ConfigLoadResult> {
   return await loadConfig({ file: "c.yaml", env, readers: fakeDisk({ ...files, "c.yaml": text }) });
 }
 
-function texts(loading: ConfigLoading): readonly string[] {
+function texts(loading: ConfigLoadResult): readonly string[] {
   const found = loading.ok ? loading.warnings : loading.findings;
   return found.map((finding) => formatFinding(finding).replace("c.yaml:", ""));
 }

@@ -73,7 +73,7 @@ export function checkContract(check: Check): void {
     });
   });
 
-  it("gives a result when the cluster is well", async () => {
+  it("gives a result when the cluster is healthy", async () => {
     const outcome = await settle(check.read(contextOf(createFakeCluster(["active", "standby", "standby"])), input));
     expect(outcome).not.toBeInstanceOf(Error);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Collector, Family, Outcome } from "../../src/exporter/collector.ts";
+import type { Collector, Family, CollectorOutcome } from "../../src/exporter/collector.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
 import { fakeCluster, type FakeCluster, type FakeNode, type FakeState } from "../exporter/cluster-fixture.ts";
@@ -59,7 +59,7 @@ async function run(
   collector: Collector,
   cluster: FakeCluster,
   signal = new AbortController().signal,
-): Promise<Outcome> {
+): Promise<CollectorOutcome> {
   const [outcome] = await collect({ clusters: [cluster], collectors: [collector], clock, signal, timeoutMs: 500 });
   if (outcome === undefined) throw new Error("collect gave no outcome");
   return outcome;

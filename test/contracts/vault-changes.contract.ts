@@ -33,7 +33,7 @@ export function changesContract({ product, server, open }: SystemContractOptions
       expect(await node.read(sysKeyStatus)).toMatchObject({ term: term + 1 });
     });
 
-    it("make a quota, replace it and take it away; a name that no quota has is answered well", async () => {
+    it("create, replace and delete a quota; an unknown name succeeds too", async () => {
       const node = await active();
       await node.change(quotaUpdate("contract", { ...QUOTA, rate: 1 }));
       await node.change(quotaUpdate("contract", QUOTA));
@@ -89,7 +89,7 @@ export function changesContract({ product, server, open }: SystemContractOptions
       await expect(revoke()).rejects.toMatchObject({ reason: "refused" });
     });
 
-    it("take an audit device away unless the configuration file declares it; one that is not there is answered well", async () => {
+    it("disable an audit device unless the configuration file declares it; an unknown device succeeds too", async () => {
       const node = await active();
       const declared = await node.read(declaredAuditDevices);
       expect(declared.toSorted()).toEqual(facts.declaredAudit);

@@ -83,7 +83,7 @@ export function leasesContract({ server, open }: SystemContractOptions): void {
       expect(found).toMatchObject({ policies: ["root"], ttlSeconds: 0, expires: "" });
     });
 
-    it("list the accessor of every living token, each once", async () => {
+    it("list the accessor of every live token, each once", async () => {
       const own = await holding([
         { path: "auth/token/lookup-self", capabilities: ["read"] },
         { path: "auth/token/accessors/", capabilities: ["list", "sudo"] },

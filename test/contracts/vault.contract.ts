@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
 import type { Agent, Dispatcher } from "undici";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { followTlsFiles } from "../../src/lib/files/tls-files.ts";
+import { createReloadingTls } from "../../src/lib/files/tls-files.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
 import { createDispatcher } from "../../src/lib/wire/dispatcher.ts";
@@ -20,7 +20,7 @@ import { systemContract } from "./vault-system.contract.ts";
 export type ContractCluster = AsyncDisposable & {
   readonly name: string;
   readonly nodes: readonly { readonly name: string; readonly address: string; readonly raftNodeId: string }[];
-  /** PEM file of the authority; undefined without TLS. */
+  /** PEM file of the CA; undefined without TLS. */
   readonly caFile: string | undefined;
   readonly rootToken: string;
   readonly createToken: (rules: readonly PolicyRule[]) => Promise<string>;
@@ -250,7 +250,7 @@ export function vaultContract(product: ServerLine, start: () => Promise<Contract
       expect(await active.raftConfiguration()).toEqual(before);
     });
 
-    it("removes a stopped one for good, and a living one, which says so where its product does", async () => {
+    it("removes a stopped one for good, and a running one, which says so where its product does", async () => {
       const own = await start();
       const cluster = openCluster(own, {});
       try {
@@ -357,7 +357,7 @@ function openCluster(server: ContractCluster, options: OpenOptions): VaultCluste
 /** Adds the header by which a standby returns 307 instead of forwarding: the product never sends it. */
 function unforwarded(server: ContractCluster): NonNullable<ClusterDependencies["transportFor"]> {
   return ({ name, address }) => {
-    const tls = followTlsFiles({ caFile: server.caFile }, { section: "tls" });
+    const tls = createReloadingTls({ caFile: server.caFile }, { section: "tls" });
     const pool = createDispatcher({ tls, connectMs: 2000 }) as Agent;
     const dispatcher: Dispatcher = pool.compose((dispatch) => (request, handler) => {
       const headers = { ...(request.headers as Record<string, string>), "x-vault-no-request-forwarding": "1" };

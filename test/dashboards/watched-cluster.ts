@@ -3,7 +3,7 @@ import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { parse, stringify } from "yaml";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { policyText } from "../../src/cli/subcommands/policy.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
@@ -64,7 +64,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   await call("POST", "sys/mounts/kv", { type: "kv" });
   await call("POST", "sys/quotas/rate-limit/kv", { path: "kv/", rate: 1, interval: "2s" });
 
-  const app = await startWholeApp({ settings, env, logger: silentLogger });
+  const app = await startReadyApp({ settings, env, logger: silentLogger });
   resources.defer(app.stop);
   const startRun = async (runbook: string, inputs: Readonly<Record<string, string>> = {}, drill = false) => {
     const origin = { surface: "cli" } as const;

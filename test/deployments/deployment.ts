@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import type { StatusReport } from "../../src/cli/subcommands/status.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
@@ -62,7 +62,7 @@ export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "t
   env.VAULT = await deployment.tokenFor((await terminal("policy", "exporter")).out);
   const loading = await loadSettings(file, env);
   if (!loading.ok) throw new Error(`cannot load ${file}: ${JSON.stringify(loading)}`);
-  const app = await startWholeApp({ settings: loading.settings, env, logger });
+  const app = await startReadyApp({ settings: loading.settings, env, logger });
   const scrape = async () => await (await fetch(`${app.address}/metrics`)).text();
   return {
     app,

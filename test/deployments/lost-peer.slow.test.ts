@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { call } from "../cli/captured-io.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended } from "../runbooks/drills/carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, fixedBy } from "../runbooks/drills/run-drill.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { readPeers } from "../runbooks/drills/raft-of.ts";
 import { startHaproxy } from "../support/haproxy.ts";
@@ -36,7 +36,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "lost-peer with one a
       fixture.env,
     );
 
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { command: "runbook lost-peer prod node=vault-2", by: "alice" },
       {
@@ -47,7 +47,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "lost-peer with one a
           await waitFor("a survey without the node", isUnlisted, { timeoutMs: 90_000, everyMs: 1000 });
           await answeredBy("alice", "replace")(moment);
         },
-        joined: mended(async () => await lost.start().then(lost.unseal)),
+        joined: fixedBy(async () => await lost.start().then(lost.unseal)),
       },
     );
 

@@ -6,7 +6,7 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, skippedBy } from "../runbooks/drills/carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, skippedBy } from "../runbooks/drills/run-drill.ts";
 import { startDrill, type DrillOptions, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { makeLeasesAt } from "../runbooks/drills/lease-storm.ts";
 import { commandsOf, openShell } from "../runbooks/drills/operator-shell.ts";
@@ -74,7 +74,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       await makeLeasesAt(cluster, batch, 300);
       expect(await seeMetric(fixture, /mount="team\/sub\/ssh\/"\} 300$/mu)).toMatch(/lease_walk_complete.* 1/u);
 
-      const storm = await carryOut(fixture, LEASES, {
+      const storm = await runDrill(fixture, LEASES, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "limit it"),
@@ -91,7 +91,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       expect(await hasLeases(cluster, "team/sub/", "ssh")).toBe(false);
 
       const enough = answeredBy("alice", "it is over");
-      await carryOut(fixture, EMERGENCY, {
+      await runDrill(fixture, EMERGENCY, {
         measure: answeredBy("alice", "one prefix"),
         prefix: answeredBy("alice", "team/auth/approle/login"),
         revoke_prefix: approvedBy("bob", "carol"),
@@ -100,14 +100,14 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       expect(await hasLeases(cluster, "team/", "auth/approle")).toBe(false);
 
       const measure = answeredBy("alice", "one auth method");
-      const mistyped = await carryOut(fixture, EMERGENCY, { measure, method: answeredBy("alice", "aprole") });
+      const mistyped = await runDrill(fixture, EMERGENCY, { measure, method: answeredBy("alice", "aprole") });
       expect(mistyped.ended.run).toMatchObject({ text: expect.stringContaining("team/auth/approle/") });
       const script = { measure, method: answeredBy("alice", "team/auth/approle"), enough };
-      await carryOut(fixture, EMERGENCY, { ...script, how: answeredBy("alice", "block"), block: approvedBy("bob") });
+      await runDrill(fixture, EMERGENCY, { ...script, how: answeredBy("alice", "block"), block: approvedBy("bob") });
       expect(await twice(cluster, "team/auth/approle/login", LOGIN)).toEqual([200, 429]);
       const shell = await openShell(fixture);
       await writeFile(join(fixture.directory, "operator", ".vault-token"), cluster.rootToken);
-      const disabled = await carryOut(fixture, EMERGENCY, {
+      const disabled = await runDrill(fixture, EMERGENCY, {
         ...script,
         how: answeredBy("alice", "disable"),
         disable: async (moment) => expect(await shell(commandsOf(moment).at(-1) ?? "")).toMatchObject({ code: 0 }),
@@ -148,7 +148,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
         /^prod: (?:Healthy|Unknown.*Not checked: broken-backup, stale-backup,)/su,
       );
       expect(await fixture.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
-      const { ended } = await carryOut(fixture, LEASES, { typed: skippedBy("alice", "unknown") });
+      const { ended } = await runDrill(fixture, LEASES, { typed: skippedBy("alice", "unknown") });
       expect(ended.run).toMatchObject({ result: "stopped" });
       expect(pathOf(ended)).not.toContain("which");
       expect(textOf(ended, "summary")).toMatch(/has not seen (?:299|300) of 302 leases/u);
@@ -173,7 +173,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
         expect(said.split("a token of the root namespace")).toHaveLength(2);
         expect(said).not.toContain("capabilities =");
       }
-      const { ended } = await carryOut(fixture, LEASES, {
+      const { ended } = await runDrill(fixture, LEASES, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "it is stopped"),
@@ -181,7 +181,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       });
       expect(textOf(ended, "target")).toContain("`team/auth/approle/login/`: 30 leases");
       expect(ended.run).toMatchObject({ result: "stopped" });
-      await carryOut(fixture, EMERGENCY, {
+      await runDrill(fixture, EMERGENCY, {
         measure: answeredBy("alice", "one prefix"),
         prefix: answeredBy("alice", "team/auth/approle/login"),
         revoke_prefix: approvedBy("bob", "carol"),

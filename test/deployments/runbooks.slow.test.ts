@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { answeredBy, carryOut, doneBy, mended, skippedBy } from "../runbooks/drills/carry-out.ts";
-import type { Script } from "../runbooks/drills/carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "../runbooks/drills/run-drill.ts";
+import type { Script } from "../runbooks/drills/run-drill.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
@@ -10,11 +10,11 @@ import {
   preparedBy,
   saidIn,
   startedNew,
-  turnOf,
+  currentNode,
   unsealed,
   upgraded,
   VERSIONS,
-} from "../runbooks/drills/upgrade-hands.ts";
+} from "../runbooks/drills/upgrade-steps.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startHaproxy } from "../support/haproxy.ts";
 import { pathOf } from "../support/kubernetes/objects.ts";
@@ -34,7 +34,7 @@ const SEALING: Script = {
 };
 
 async function run(fixture: DrillFixture, command: string, result: string, script: Script = {}): Promise<string> {
-  const carried = await carryOut(fixture, { command: `runbook ${command}`, by: "alice" }, script);
+  const carried = await runDrill(fixture, { command: `runbook ${command}`, by: "alice" }, script);
   const said = await saidIn(fixture, carried);
   const { run: ended } = carried.ended;
   expect(`${"result" in ended ? ended.result : ended.status}: ${said}`).toMatch(new RegExp(`^${result}:`, "u"));
@@ -50,8 +50,9 @@ const upgrading = (touched: string[]): Script => ({
   storage_backup: doneBy("alice"),
   "rolling.swap": upgraded(touched),
   "rolling.unseal": unsealed,
-  "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
-  "rolling.swap_leader": async (moment) => await startedNew(moment.fixture.cluster.product, turnOf(moment), touched),
+  "rolling.stop_leader": async (moment) => await currentNode(moment).kill("SIGTERM"),
+  "rolling.swap_leader": async (moment) =>
+    await startedNew(moment.fixture.cluster.product, currentNode(moment), touched),
 });
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"] as const;
@@ -70,7 +71,7 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
       {
         await storage.delayWrites(500);
         using _writer = keepWriting(fixture.cluster);
-        const repair = mended(async () => await storage.delayWrites(0));
+        const repair = fixedBy(async () => await storage.delayWrites(0));
         expect(await run(fixture, "high-latency prod", "resolved", { repair })).toContain(
           `Check the storage backend, ${type}`,
         );
@@ -80,7 +81,7 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
       await eventually("the outage", async () =>
         expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
       );
-      expect(await run(fixture, "no-leader prod", "resolved", { cause: mended(storage.start) })).toContain(
+      expect(await run(fixture, "no-leader prod", "resolved", { cause: fixedBy(storage.start) })).toContain(
         "connection refused",
       );
 
@@ -140,7 +141,7 @@ describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
     );
 
     await node("vault-1").kill();
-    const bringBack = mended(async () => await node("vault-1").start().then(node("vault-1").unseal));
+    const bringBack = fixedBy(async () => await node("vault-1").start().then(node("vault-1").unseal));
     const said = await run(fixture, "no-leader prod", "resolved", {
       way: answeredBy("alice", "yes"),
       bring_back: bringBack,

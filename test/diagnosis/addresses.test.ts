@@ -3,7 +3,7 @@ import { createDiagnosis, createDiagnosisMemory } from "../../src/diagnosis/diag
 import { nameAddresses } from "../../src/diagnosis/facts/members.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW } from "../exporter/cluster-fixture.ts";
-import { seen } from "./seen.ts";
+import { buildClusterState } from "./cluster-state.ts";
 
 describe("the nodes' own cluster addresses", () => {
   it("are requested again after ten minutes, or when raft has a node elsewhere", async () => {
@@ -43,6 +43,6 @@ describe("the nodes' own cluster addresses", () => {
   it("are found by the nodes' hosts where each names its API by the address of its pod", () => {
     const reported = [{ apiAddress: "https://10.0.0.7:8200", clusterAddress: "https://vault-1.vault-internal:8201" }];
 
-    expect(nameAddresses(seen().nodes, reported)).toEqual({ "vault-1": "vault-1.vault-internal:8201" });
+    expect(nameAddresses(buildClusterState().nodes, reported)).toEqual({ "vault-1": "vault-1.vault-internal:8201" });
   });
 });

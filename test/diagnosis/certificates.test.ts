@@ -5,7 +5,7 @@ import { certificateNotBegun } from "../../src/diagnosis/problems/certificate-no
 import { certificateOtherName } from "../../src/diagnosis/problems/certificate-other-name.ts";
 import { certificateUnknownAuthority } from "../../src/diagnosis/problems/certificate-unknown-authority.ts";
 import type { ListenerCertificate } from "../../src/vault/call.ts";
-import { certificate, found, evaluateSketch, NOW } from "./seen.ts";
+import { certificate, found, evaluateSketch, NOW } from "./cluster-state.ts";
 
 const DAY_MS = 86_400_000;
 const PROBLEMS = [

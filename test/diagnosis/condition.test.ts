@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { conditionOf } from "../../src/diagnosis/condition.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
-import { evaluateSketch, newProblem } from "./seen.ts";
+import { evaluateSketch, newProblem } from "./cluster-state.ts";
 
 const sealed = { state: "sealed" } as const;
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
-import type { Memory } from "../../src/diagnosis/evaluate.ts";
+import type { ClusterMemory } from "../../src/diagnosis/evaluate.ts";
 import { defineProblem } from "../../src/diagnosis/problem.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";
 
-/** Is there when writes wait. */
+/** Is reported when writes wait. */
 const waits = defineProblem({
   name: "waits",
   severity: "critical",
@@ -60,7 +60,7 @@ describe("one poll", () => {
 
 describe("a poll without the right to read the leader's metrics", () => {
   const writes = { leader: "vault-0", begun: 6, ended: 7, begunAtLastEnd: 5, waitingSince: NOW - 90_000 };
-  const left: Memory = { at: NOW, leader: "vault-0", last: { writes: { value: writes, at: NOW } }, since: {} };
+  const left: ClusterMemory = { at: NOW, leader: "vault-0", last: { writes: { value: writes, at: NOW } }, since: {} };
   const DENIED = [{ name: "vault-0", state: "denied" }, LED[1]] as const;
 
   it.each([

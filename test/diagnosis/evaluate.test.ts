@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../src/diagnosis/evaluate.ts";
 import { defineProblem } from "../../src/diagnosis/problem.ts";
-import { evaluateSketch, NOW, seen } from "./seen.ts";
+import { evaluateSketch, NOW, buildClusterState } from "./cluster-state.ts";
 
 const SAYS = {
   severity: "warning",
@@ -23,17 +23,17 @@ const counts = defineProblem({ ...SAYS, name: "counts", settlesMs: 0, needs: ["w
 
 describe("evaluating a cluster", () => {
   it("fills in the names, and remembers since when each problem is seen", () => {
-    const first = evaluateCluster([limps], seen(), undefined);
-    const second = evaluateCluster([limps], seen({ at: NOW + 10_000 }), first.memory);
+    const first = evaluateCluster([limps], buildClusterState(), undefined);
+    const second = evaluateCluster([limps], buildClusterState({ at: NOW + 10_000 }), first.memory);
 
     expect(first.evaluation.problems).toMatchObject([{ says: "vault-1 of prod limps", since: NOW, isSettled: false }]);
     expect(second.evaluation.problems).toMatchObject([{ since: NOW, isSettled: true }]);
   });
 
   it("treats a problem as new after a long gap between polls", () => {
-    const { memory } = evaluateCluster([limps], seen(), undefined);
+    const { memory } = evaluateCluster([limps], buildClusterState(), undefined);
     const later = (minutes: number) =>
-      evaluateCluster([limps], seen({ at: NOW + minutes * 60_000 }), memory).evaluation;
+      evaluateCluster([limps], buildClusterState({ at: NOW + minutes * 60_000 }), memory).evaluation;
 
     expect(later(15).problems).toMatchObject([{ since: NOW }]);
     expect(later(16).problems).toMatchObject([{ since: NOW + 16 * 60_000, isSettled: false }]);
@@ -41,7 +41,7 @@ describe("evaluating a cluster", () => {
 
   it("leaves out what is only the consequence of another at the same node", () => {
     const at = (node: string) =>
-      evaluateCluster([limps, falls], seen({ nodes: { [node]: "closed" } }), undefined).evaluation;
+      evaluateCluster([limps, falls], buildClusterState({ nodes: { [node]: "closed" } }), undefined).evaluation;
 
     expect(at("vault-1").problems.map(({ name }) => name)).toEqual(["falls"]);
     expect(at("vault-1").consequences.map(({ name }) => name)).toEqual(["limps"]);
@@ -56,9 +56,9 @@ describe("evaluating a cluster", () => {
 
   it("reports a problem as unknown if a fact is missing, and keeps its start time", () => {
     const writes = { leader: "vault-0", begun: 1, ended: 1, begunAtLastEnd: 1, waitingSince: undefined };
-    const first = evaluateCluster([counts], seen({ facts: { writes } }), undefined);
-    const second = evaluateCluster([counts], seen({ at: NOW + 5000 }), first.memory);
-    const third = evaluateCluster([counts], seen({ at: NOW + 9000, facts: { writes } }), second.memory);
+    const first = evaluateCluster([counts], buildClusterState({ facts: { writes } }), undefined);
+    const second = evaluateCluster([counts], buildClusterState({ at: NOW + 5000 }), first.memory);
+    const third = evaluateCluster([counts], buildClusterState({ at: NOW + 9000, facts: { writes } }), second.memory);
 
     expect(second.evaluation).toMatchObject({
       problems: [],

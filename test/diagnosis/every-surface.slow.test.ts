@@ -6,10 +6,10 @@ import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { COMMAND } from "../../src/slack/ids.ts";
-import { abortedBy, answeredBy, carryOut, doneBy } from "../runbooks/drills/carry-out.ts";
+import { abortedBy, answeredBy, runDrill, doneBy } from "../runbooks/drills/run-drill.ts";
 import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
-import { allTextOf } from "../runbooks/drills/seen.ts";
+import { allTextOf } from "../runbooks/drills/inspect.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
@@ -105,7 +105,7 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
       { product, nodes: 3, tls: false },
       { config: () => ({ runbooks: { directories: [own.path] }, ...(postgres && { store: { postgres } }) }) },
     );
-    await carryOut(
+    await runDrill(
       fixture,
       { command: "runbook acme-emergency prod", by: "erin" },
       {
@@ -122,7 +122,7 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
       },
     );
     for (const command of ["runbook sealed-node prod vault-1", "runbook no-leader prod"]) {
-      const { ended } = await carryOut(fixture, { command }, {});
+      const { ended } = await runDrill(fixture, { command }, {});
       expect([ended.run, allTextOf(ended)]).toMatchObject([{ result: "stopped" }, expect.stringMatching(SENTENCE)]);
     }
 
@@ -169,7 +169,7 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     ]);
     await kms.call(active, "DELETE", "transit/keys/unseal-prod/soft-delete");
 
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" },
       {},

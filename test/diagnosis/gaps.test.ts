@@ -6,14 +6,14 @@ import { voteWithoutNode } from "../../src/diagnosis/problems/vote-without-node.
 import { toFailure, type Failure } from "../../src/lib/failure.ts";
 import { outOfReach } from "../../src/lib/out-of-reach.ts";
 import { findActiveNode } from "../../src/vault/active-node.ts";
-import { seen } from "./seen.ts";
+import { buildClusterState } from "./cluster-state.ts";
 
 const noLeader = await findActiveNode("prod", [], {}).then(toFailure, toFailure);
 const oneAddress = toFailure(outOfReach("vault-0", "sys/metrics"));
 
 /** One of the two problems needs the members, and the other is in doubt without them. */
 function withoutMembers(unknown: Failure): Evaluation {
-  const base = seen();
+  const base = buildClusterState();
   const facts = { ...base.facts, members: { unknown } };
   return evaluateCluster([nonMember, { ...voteWithoutNode, needs: ["members"] }], { ...base, facts }, undefined)
     .evaluation;

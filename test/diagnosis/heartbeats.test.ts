@@ -18,7 +18,7 @@ async function pollNodes(nodes) {
   return {
     condition: buildStatusView(evaluation).condition,
     first: evaluation.problems[0].name,
-    lead: evaluation.lead.by,
+    leaderStatus: evaluation.leaderStatus.by,
   };
 }
 
@@ -29,5 +29,9 @@ it("a cluster is Down as soon as its leader and a standby are dead, although the
   const health = await fetch(`${server.nodes[2].address}/v1/sys/health`);
 
   expect(await health.json()).toMatchObject({ ha_connection_healthy: true });
-  expect(await pollNodes([...server.nodes])).toEqual({ condition: "Down", first: "majority-lost", lead: "nobody" });
+  expect(await pollNodes([...server.nodes])).toEqual({
+    condition: "Down",
+    first: "majority-lost",
+    leaderStatus: "nobody",
+  });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { autopilotReport, evaluateMember } from "../../src/diagnosis/facts/members.ts";
 import { autopilotServer, autopilotState } from "../exporter/cluster-fixture.ts";
-import { NOW } from "./seen.ts";
+import { NOW } from "./cluster-state.ts";
 
 const LAGS = { healthy: false, lastIndex: 7500 };
 const unsealed = (index: number, standsSince?: number) => ({ isUnsealed: true, progress: { index, standsSince } });

@@ -6,7 +6,7 @@ import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
-import { member, NOW, seen } from "./seen.ts";
+import { member, NOW, buildClusterState } from "./cluster-state.ts";
 
 const ALL = ["vault-0", "vault-1", "vault-2"];
 const OLD = ALL.slice(1);
@@ -41,7 +41,7 @@ function observe(...states) {
     const before = last && readMemory(writeMemory(last.memory, "older"), "newer");
     return evaluateCluster(
       PROBLEMS,
-      seen({ ...sketch, at: (before?.at ?? NOW) + afterMs, last: before?.last }),
+      buildClusterState({ ...sketch, at: (before?.at ?? NOW) + afterMs, last: before?.last }),
       before,
     );
   }, undefined);

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { evaluateSketch } from "./seen.ts";
+import { evaluateSketch } from "./cluster-state.ts";
 
 const FOLDER = new URL("../../src/diagnosis/problems/", import.meta.url);
 

@@ -115,7 +115,7 @@ function testIncidents(product: ServerProduct): void {
 
     expect(hanging).not.toBe(leader.name);
     started.use(await unblock());
-    await waitFor("a leader", async () => ((await poll()).lead.by === "itself" ? true : undefined));
+    await waitFor("a leader", async () => ((await poll()).leaderStatus.by === "itself" ? true : undefined));
     await leader.start();
     await leader.unseal();
     await untilWell();

@@ -7,7 +7,7 @@ import { buildName } from "../../src/lib/package/files.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 import { temporaryFiles } from "../runs/store/sqlite/temporary-file.ts";
-import { evaluateSketch } from "./seen.ts";
+import { evaluateSketch } from "./cluster-state.ts";
 
 const temporaryFile = temporaryFiles();
 const QUORUM_LOST_AT = 1_798_760_359_532;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
-import { evaluateSketch, member } from "./seen.ts";
+import { evaluateSketch, member } from "./cluster-state.ts";
 
 const wipe = (node: string) => ({ kind: "wipe", nodes: [node], outage: false, begun: false }) as const;
 

@@ -6,7 +6,7 @@ import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
-import { certificate, evaluateSketch, member, NOW, seen } from "./seen.ts";
+import { certificate, evaluateSketch, member, NOW, buildClusterState } from "./cluster-state.ts";
 
 /** The remedies that a text advises, recognised by its wording alone. The most dangerous first. */
 const ORDERS = {
@@ -38,7 +38,7 @@ describe.each(PROBLEMS)("the advice on $name", (problem) => {
     const present = PROBLEMS.filter(({ name }) => name === problem.name || problem.explains?.includes(name)).map(
       (each) => ({ ...each, needs: [], find: () => [{ node: "vault-1" }] }),
     );
-    const { problems } = evaluateCluster(present, seen(), undefined).evaluation;
+    const { problems } = evaluateCluster(present, buildClusterState(), undefined).evaluation;
 
     expect(problems.find(({ name }) => name === problem.name).helps).toBe(
       fill(problem.helps, { cluster: "prod", node: "vault-1" }),
@@ -165,13 +165,13 @@ function contradictions({ problems, nodes }) {
     const left = open.filter(({ name }) => name !== found.node).length - Number(found.node === undefined);
     const harms = [
       ...banning.map(({ name }) => name),
-      ...(remedy === "restart" && isOpen && left < 2 && nodes.some(isAway) ? ["the quorum"] : []),
+      ...(remedy === "restart" && isOpen && left < 2 && nodes.some(isUnavailable) ? ["the quorum"] : []),
     ];
     return harms.map((harm) => `${found.name} orders ${kind} against ${harm}`);
   });
 }
 
-const isAway = ({ contact, status }) => contact === "closed" || status?.state === "sealed";
+const isUnavailable = ({ contact, status }) => contact === "closed" || status?.state === "sealed";
 
 describe("in any cluster state", () => {
   it("no advice orders what another problem forbids, or what costs the quorum", () => {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Memory } from "../../src/diagnosis/evaluate.ts";
+import type { ClusterMemory } from "../../src/diagnosis/evaluate.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createManualTime, T0 } from "../runs/runner/manual-time.ts";
-import { member } from "./seen.ts";
+import { member } from "./cluster-state.ts";
 
 const MEMBERS = { value: [], at: T0 };
 
-function memoryAt(seconds: number, since: Memory["since"] = {}): Memory {
+function memoryAt(seconds: number, since: ClusterMemory["since"] = {}): ClusterMemory {
   return { at: T0 + seconds * 1000, last: {}, since };
 }
 
@@ -31,7 +31,7 @@ function startFixture() {
 describe("the state that a poll passes to the next", () => {
   it("outlives the program", async () => {
     const { memory, start } = startFixture();
-    const left: Memory = { at: T0, last: { members: MEMBERS }, since: { "silent-node vault-2": T0 } };
+    const left: ClusterMemory = { at: T0, last: { members: MEMBERS }, since: { "silent-node vault-2": T0 } };
     memory.save("prod", left);
     await memory.flush();
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import { notForwarding } from "../../src/diagnosis/facts/forwarding.ts";
-import { withLead } from "../../src/diagnosis/heartbeats.ts";
-import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
-import { findLead } from "../../src/diagnosis/lead.ts";
+import { withLeaderStatus } from "../../src/diagnosis/heartbeats.ts";
+import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluate.ts";
+import { findLeaderStatus } from "../../src/diagnosis/leader-status.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
-import { evaluateSketch, NOW, seen } from "./seen.ts";
+import { evaluateSketch, NOW, buildClusterState } from "./cluster-state.ts";
 
 const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heartbeatAgeMs: undefined };
 
@@ -41,18 +41,22 @@ describe.each([
   ["OpenBao", OPENBAO],
 ])("a leader of %s that stops responding to sealwatch", (_product, health) => {
   /** Polls every 10 s, starting with a healthy cluster. */
-  async function follow(succeeding: readonly string[], indexes: readonly number[], meanwhile = {}) {
-    let before: Memory | undefined;
+  async function pollIndexes(succeeding: readonly string[], indexes: readonly number[], meanwhile = {}) {
+    let before: ClusterMemory | undefined;
     let reported;
     for (const [turn, raftCommittedIndex] of [100, ...indexes].entries()) {
       const standby = { health, leader: { raftCommittedIndex } };
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
       const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
-      const [reads, observation] = [readsOf(succeeding), seen(sketch)];
+      const [reads, observation] = [readsOf(succeeding), buildClusterState(sketch)];
       const leader = async () => ({ ...observation.nodes[1].status.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
-      const { lead } = await withLead({ ...reads, cluster }, observation);
-      ({ evaluation: reported, memory: before } = evaluateCluster(PROBLEMS, seen({ ...sketch, lead }), before));
+      const { leaderStatus } = await withLeaderStatus({ ...reads, cluster }, observation);
+      ({ evaluation: reported, memory: before } = evaluateCluster(
+        PROBLEMS,
+        buildClusterState({ ...sketch, leaderStatus }),
+        before,
+      ));
     }
     return {
       names: reported.problems.filter(hasAlert).map(({ name }) => name),
@@ -61,37 +65,37 @@ describe.each([
   }
 
   it("is not to be killed while it serves a read through a standby", async () => {
-    const reported = await follow(["sys/step-down", "sys/ha-status"], [100, 100]);
+    const reported = await pollIndexes(["sys/step-down", "sys/ha-status"], [100, 100]);
 
     expect(reported).toEqual({ names: ["unreachable-leader"], condition: "Degraded" });
   });
 
   it("nor, without a token, while it responds through a standby and commits writes", async () => {
-    expect((await follow(["sys/step-down"], [120, 140, 140])).names).toEqual(["unreachable-leader"]);
+    expect((await pollIndexes(["sys/step-down"], [120, 140, 140])).names).toEqual(["unreachable-leader"]);
   });
 
   it.each(["leaderAddress", "leaderClusterAddress"])(
     "does not serve if the standbys name another %s by then",
     async (field) => {
-      const reported = await follow(["sys/step-down", "sys/ha-status"], [100], { [field]: "https://vault-1" });
+      const reported = await pollIndexes(["sys/step-down", "sys/ha-status"], [100], { [field]: "https://vault-1" });
 
       expect(reported.names).toEqual(["hanging-leader"]);
     },
   );
 
   it("hangs if it only refuses what needs neither storage nor audit, and commits nothing", async () => {
-    expect((await follow(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
+    expect((await pollIndexes(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
   });
 
   it("is not to be killed if the standbys themselves are too slow to query it", async () => {
-    expect(await follow([SLOW_LINK], [100, 100])).toEqual({
+    expect(await pollIndexes([SLOW_LINK], [100, 100])).toEqual({
       names: ["unseen-leader", "silent-node"],
       condition: "Unknown",
     });
   });
 
   it("is not taken for a series of elections because the index grows", async () => {
-    expect((await follow([], [120, 140, 160])).names).toEqual(["hanging-leader"]);
+    expect((await pollIndexes([], [120, 140, 160])).names).toEqual(["hanging-leader"]);
   });
 });
 
@@ -109,7 +113,7 @@ describe("standbys that may not reach the leader", () => {
     const active = () => ({ raftConfiguration: () => ({ servers }), autopilotState: () => ({ servers }) });
     const requested: string[] = [];
     const cut = await notForwarding.read(
-      { ...readsOf(succeeding, requested, reason), active, observation: seen({ nodes }) },
+      { ...readsOf(succeeding, requested, reason), active, observation: buildClusterState({ nodes }) },
       undefined,
     );
     const getsData = { index: 90, standsSince: undefined };
@@ -151,6 +155,10 @@ describe("standbys that may not reach the leader", () => {
 
 it("does not say that there is no leader because sys/leader times out on every node", () => {
   const refusals = [{ path: "sys/leader", reason: "timeout" }];
-  const nodes = seen().nodes.map((node) => ({ ...node, refusals, status: { ...node.status, leader: undefined } }));
-  expect(findLead(nodes)).toEqual({ by: "unknown" });
+  const nodes = buildClusterState().nodes.map((node) => ({
+    ...node,
+    refusals,
+    status: { ...node.status, leader: undefined },
+  }));
+  expect(findLeaderStatus(nodes)).toEqual({ by: "unknown" });
 });

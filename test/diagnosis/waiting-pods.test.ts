@@ -1,9 +1,11 @@
 import { expect, it } from "@jest/globals";
 import { findWaitingPods } from "../../src/diagnosis/waiting-pods.ts";
-import { seen } from "./seen.ts";
+import { buildClusterState } from "./cluster-state.ts";
 
 const NAMES = ["vault-0", "vault-1", "vault-2"];
-const { nodes } = seen({ nodes: { "vault-0": { state: "sealed" }, "vault-1": "unreached", "vault-2": "unreached" } });
+const { nodes } = buildClusterState({
+  nodes: { "vault-0": { state: "sealed" }, "vault-1": "unreached", "vault-2": "unreached" },
+});
 
 it.each([
   ["only the sealed pod exists", { existing: ["vault-0"] }, ["vault-1", "vault-2"]],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { followWrites, type Writes } from "../../src/diagnosis/facts/writes.ts";
+import { updateWrites, type Writes } from "../../src/diagnosis/facts/writes.ts";
 
 const MINUTE = 60_000;
 
@@ -8,7 +8,7 @@ function waitingSince(begun: readonly number[], ended: readonly number[], leader
   let last: Writes | undefined;
   for (const [minute, count] of begun.entries()) {
     const now = { leader: leaders[minute] ?? "vault-0", begun: count, ended: ended[minute] ?? 0 };
-    last = followWrites(now, last && { value: last, at: (minute - 1) * MINUTE }, minute * MINUTE);
+    last = updateWrites(now, last && { value: last, at: (minute - 1) * MINUTE }, minute * MINUTE);
   }
   return last?.waitingSince;
 }
@@ -31,12 +31,12 @@ describe("the writes of a leader", () => {
   });
 
   it("do not wait because one began between two polls that are a moment apart", () => {
-    const calm = followWrites({ leader: "vault-0", begun: 5, ended: 5 }, undefined, 0);
+    const calm = updateWrites({ leader: "vault-0", begun: 5, ended: 5 }, undefined, 0);
     const writing = { leader: "vault-0", begun: 6, ended: 5 };
-    const soon = followWrites(writing, { value: calm, at: 0 }, 50);
+    const soon = updateWrites(writing, { value: calm, at: 0 }, 50);
 
     expect(soon.waitingSince).toBeUndefined();
-    expect(followWrites(writing, { value: soon, at: 50 }, 2000).waitingSince).toBe(2000);
+    expect(updateWrites(writing, { value: soon, at: 50 }, 2000).waitingSince).toBe(2000);
   });
 });
 
@@ -46,12 +46,12 @@ describe("writes that all began between two polls, after which no counter moves,
     { name: "have failed when it serves none", underWay: 0, ledSince: "early", since: undefined },
     { name: "have failed when it lost the lead in between", underWay: 1, ledSince: "late", since: undefined },
   ])("$name", ({ underWay, ledSince, since }) => {
-    const calm = followWrites({ leader: "vault-0", begun: 55, ended: 63, ledSince: "early" }, undefined, 0);
+    const calm = updateWrites({ leader: "vault-0", begun: 55, ended: 63, ledSince: "early" }, undefined, 0);
     const full = { leader: "vault-0", begun: 184, ended: 64, underWay, ledSince };
-    const first = followWrites(full, { value: calm, at: 0 }, MINUTE);
+    const first = updateWrites(full, { value: calm, at: 0 }, MINUTE);
 
-    expect(followWrites(full, { value: first, at: MINUTE }, 2 * MINUTE).waitingSince).toBe(since);
+    expect(updateWrites(full, { value: first, at: MINUTE }, 2 * MINUTE).waitingSince).toBe(since);
     // A moment later they may only be slow.
-    expect(followWrites(full, { value: first, at: MINUTE }, MINUTE + 200).waitingSince).toBeUndefined();
+    expect(updateWrites(full, { value: first, at: MINUTE }, MINUTE + 200).waitingSince).toBeUndefined();
   });
 });

@@ -4,7 +4,7 @@ import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { sysMetrics } from "../../src/vault/endpoints/server.ts";
-import { createResponseCache, type Reader } from "../../src/vault/response-cache.ts";
+import { createResponseCache, type ReaderKind } from "../../src/vault/response-cache.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 
@@ -14,7 +14,7 @@ function createPoller(methods: Partial<VaultNode>, time = { now: 0 }) {
   const activeNode = async () => ({ ...(await fake.activeNode(limits)), ...methods });
   const cluster = { ...fake, activeNode, responseCache: createResponseCache(() => 15_000) };
   const limits = { clock: { now: () => time.now }, signal: new AbortController().signal, timeoutMs: 9000 };
-  return (reader: Reader) => createReads(cluster, { ...limits, reader, native: DIAGNOSIS_NATIVE });
+  return (reader: ReaderKind) => createReads(cluster, { ...limits, reader, native: DIAGNOSIS_NATIVE });
 }
 
 const streamOf = (chunks: readonly string[]) => ({
@@ -29,7 +29,7 @@ describe("a poll with cached responses", () => {
     const page = () =>
       `vault_core_in_flight_requests 3\nvault_raft_apply ${begun}\nvault_raft_commitTime_count ${ended}\n`;
     const reads = createPoller({ stream: async () => streamOf([page()]) }, time);
-    const waitingAt = async (now: number, reader: Reader) => {
+    const waitingAt = async (now: number, reader: ReaderKind) => {
       time.now = now;
       await createDiagnosis(memory).poll(reads(reader));
       return (await memory.load("prod"))?.last.writes?.value?.waitingSince;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Outcome } from "../../src/exporter/collector.ts";
+import type { CollectorOutcome } from "../../src/exporter/collector.ts";
 import { createFailureLog } from "../../src/exporter/scrape.ts";
 import type { FailureReason } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 
-const outcome = (reason: FailureReason | undefined, message = "cannot read it"): Outcome => ({
+const outcome = (reason: FailureReason | undefined, message = "cannot read it"): CollectorOutcome => ({
   cluster: "prod",
   collector: "raft",
   families: [],

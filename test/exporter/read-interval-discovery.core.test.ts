@@ -43,7 +43,7 @@ describe("with one address", () => {
     expect(paths.length / BEATS).toBeLessThanOrEqual(5);
   });
 
-  it("the nodes are listed at every turn while one is away, or nothing looks", async () => {
+  it("the nodes are listed at every iteration while one is unavailable, or nothing polls", async () => {
     await using fixture = await startAtOneAddress({ product: "vault" });
     const lists = async (): Promise<boolean> =>
       (await fixture.audited(async () => await fixture.cluster.oneAddress?.refresh())).includes("sys/ha-status");

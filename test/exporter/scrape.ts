@@ -1,4 +1,4 @@
-import type { Collector, Outcome } from "../../src/exporter/collector.ts";
+import type { Collector, CollectorOutcome } from "../../src/exporter/collector.ts";
 import { expose } from "../../src/exporter/expose.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { SCRAPE_FAMILIES, scrapeFamilies } from "../../src/exporter/scrape-families.ts";
@@ -13,7 +13,7 @@ export async function scrape(
   cluster: VaultCluster,
   collectors: readonly Collector[],
   { signal = new AbortController().signal, timeoutMs = 100 }: { signal?: AbortSignal; timeoutMs?: number } = {},
-): Promise<readonly Outcome[]> {
+): Promise<readonly CollectorOutcome[]> {
   return collect({ clusters: [cluster], collectors, clock, signal, timeoutMs });
 }
 

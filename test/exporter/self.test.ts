@@ -1,14 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
 import { expose } from "../../src/exporter/expose.ts";
-import { createSelf, type Self } from "../../src/exporter/self.ts";
+import { createSelfMetrics, type SelfMetrics } from "../../src/exporter/self.ts";
 
-async function pageOf(self: Self | undefined): Promise<string> {
+async function pageOf(self: SelfMetrics | undefined): Promise<string> {
   return await expose((await self?.families()) ?? []);
 }
 
-describe("createSelf", () => {
+describe("createSelfMetrics", () => {
   it("reports the versions and measures its own process", async () => {
-    const page = await pageOf(createSelf({ version: "0.1.0", nodeVersion: "v24.0.0", revision: "c0ffee" }));
+    const page = await pageOf(createSelfMetrics({ version: "0.1.0", nodeVersion: "v24.0.0", revision: "c0ffee" }));
 
     expect(page).toContain(`sealwatch_build_info{version="0.1.0",node_version="v24.0.0",revision="c0ffee"} 1\n`);
     expect(page).toMatch(/^process_resident_memory_bytes [1-9]\d+$/mu);
@@ -17,7 +17,7 @@ describe("createSelf", () => {
 
   it("leaves out what could not be measured, as the lag of the event loop at the second of two scrapes at once", async () => {
     const gauges = [{ name: "sealwatch_of_a_test" as const, help: "Of this test.", read: () => NaN }];
-    const self = createSelf({ version: "0.1.0", nodeVersion: "v24.0.0", gauges });
+    const self = createSelfMetrics({ version: "0.1.0", nodeVersion: "v24.0.0", gauges });
 
     const pages = await Promise.all([pageOf(self), pageOf(self)]);
 
@@ -26,7 +26,7 @@ describe("createSelf", () => {
   });
 
   it("can be created twice: nothing is shared", async () => {
-    const [one, two] = ["1.0.0", "2.0.0"].map((version) => createSelf({ version, nodeVersion: "v24.0.0" }));
+    const [one, two] = ["1.0.0", "2.0.0"].map((version) => createSelfMetrics({ version, nodeVersion: "v24.0.0" }));
 
     expect(await pageOf(one)).toContain(`version="1.0.0"`);
     expect(await pageOf(two)).not.toContain(`version="1.0.0"`);

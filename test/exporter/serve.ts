@@ -7,7 +7,7 @@ import type { Collector } from "../../src/exporter/collector.ts";
 import type { ExporterSetup, ScrapeModule } from "../../src/exporter/modules.ts";
 import { createCallRecorder, createProbeHistory } from "../../src/exporter/probe-history.ts";
 import { createMetricsRouter, type MetricsRouterOptions } from "../../src/exporter/router.ts";
-import { createSelf } from "../../src/exporter/self.ts";
+import { createSelfMetrics } from "../../src/exporter/self.ts";
 import { clock } from "./scrape.ts";
 
 /** A running server with the router, on a free port; disposal stops it. */
@@ -39,7 +39,7 @@ export async function serve(options: ServeOptions): Promise<Served> {
       setup: () => setup,
       clock,
       timers: systemTimers,
-      self: createSelf({ version: "0.1.0", nodeVersion: "v24.0.0" }),
+      self: createSelfMetrics({ version: "0.1.0", nodeVersion: "v24.0.0" }),
       recorder: createCallRecorder(clock),
       history: createProbeHistory(),
       ...rest,

@@ -214,8 +214,8 @@ export function systemSuite(product: ServerProduct): void {
     expect(page.get("audit_check_success")).toBe(0);
     expect(page.has("audit_devices")).toBe(false);
     expect(succeeded(page)).toEqual(["kms", "license", "replication"]);
-    await mendDevice(active, "audit-file-a.log");
-    await mendDevice(active, "audit-file-b.log");
+    await repairDevice(active, "audit-file-a.log");
+    await repairDevice(active, "audit-file-b.log");
     await waitFor("a trusted audit", async () =>
       succeeded(await scrape()).length === NAMES.length ? true : undefined,
     );
@@ -264,7 +264,7 @@ async function breakDevice({ directory, pid }: OpenBaoNode, file: string): Promi
   process.kill(pid ?? Number.NaN, "SIGHUP");
 }
 
-async function mendDevice({ directory, pid }: OpenBaoNode, file: string): Promise<void> {
+async function repairDevice({ directory, pid }: OpenBaoNode, file: string): Promise<void> {
   await rm(join(directory, file));
   process.kill(pid ?? Number.NaN, "SIGHUP");
 }

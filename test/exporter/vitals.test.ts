@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { Outcome } from "../../src/exporter/collector.ts";
+import type { CollectorOutcome } from "../../src/exporter/collector.ts";
 import { createVitals, VITAL_STEP_MS } from "../../src/exporter/vitals.ts";
 
 function start() {
@@ -12,7 +12,7 @@ function start() {
   ) => {
     const labels = { vault_node: more.node ?? "vault-0" };
     const families = Object.entries(values).map(([name, value]) => ({ name, samples: [{ labels, value }] }));
-    vitals.note([{ cluster: "prod", collector, families, failure: more.failure } as unknown as Outcome]);
+    vitals.note([{ cluster: "prod", collector, families, failure: more.failure } as unknown as CollectorOutcome]);
   };
   return { time, scrape, vital: (name: string) => vitals.of("prod").find((each) => each.name === name) };
 }

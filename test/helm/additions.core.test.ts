@@ -99,7 +99,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
       );
     });
 
-    it("trusts the authority that Prometheus trusts", async () => {
+    it("trusts the CA that Prometheus trusts", async () => {
       const ca = { secret: { name: "tls", key: "ca.crt" } };
       const token = { file: "/etc/sealwatch/secrets/webhook/token" };
       const release = await withWebhook({ token }, { serviceMonitor: { tlsConfig: { ca } } });

@@ -7,7 +7,7 @@ export type Application = Disposable;
 const INTERVAL_MS = 500;
 
 /** Its pool of connections. When 128 writes wait, a leader does not respond at all, which is an incident of its own. */
-const AT_ONCE = 40;
+const CONCURRENCY = 40;
 
 /**
  * Starts an application that writes new secrets through each node in turn: a cluster in which nothing is written hides
@@ -17,11 +17,17 @@ export async function startApplication(cluster: OpenBaoCluster): Promise<Applica
   const token = await cluster.createToken(`path "cubbyhole/*" { capabilities = ["create", "read", "update"] }`);
   const api = await createApiClient(cluster.caFile);
   let waiting = 0;
-  return every(INTERVAL_MS, async (turn) => {
-    const node = cluster.nodes[turn % cluster.nodes.length];
-    if (node === undefined || waiting >= AT_ONCE) return;
+  return every(INTERVAL_MS, async (iteration) => {
+    const node = cluster.nodes[iteration % cluster.nodes.length];
+    if (node === undefined || waiting >= CONCURRENCY) return;
     waiting++;
-    const order = { method: "POST", path: `cubbyhole/order-${turn}`, body: { turn }, token, timeoutMs: 600_000 };
+    const order = {
+      method: "POST",
+      path: `cubbyhole/order-${iteration}`,
+      body: { turn: iteration },
+      token,
+      timeoutMs: 600_000,
+    };
     await api({ address: node.address, ...order }).finally(() => waiting--);
   });
 }
@@ -37,8 +43,8 @@ export function keepRequesting(clients: number, send: () => Promise<unknown>): A
 }
 
 /** Sends requests at a steady rate, without waiting for the responses. */
-export function every(milliseconds: number, send: (turn: number) => Promise<unknown>): Application {
-  let turn = 0;
-  const timer = setInterval(() => void send(turn++).catch(() => undefined), milliseconds);
+export function every(milliseconds: number, send: (iteration: number) => Promise<unknown>): Application {
+  let iteration = 0;
+  const timer = setInterval(() => void send(iteration++).catch(() => undefined), milliseconds);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -1,8 +1,8 @@
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeWith } from "../support/real.ts";
 import { showOldCertificate } from "./old-certificate.ts";
 import { reload } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
 const ADVICE = "The listener's `tls_cert_file` may be renewed already.";

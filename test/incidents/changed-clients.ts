@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SignJWT } from "jose";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import type { Fault, Request } from "./clients.ts";
 import { write } from "./operator.ts";
 

@@ -1,4 +1,4 @@
-/* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's cure. */
+/* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's fix. */
 import { expect } from "@jest/globals";
 import { runTestCases } from "../alerts/cases/run-test-cases.ts";
 import type { AlertTestCase, AlertTestEnvironment } from "../alerts/cases/test-case.ts";

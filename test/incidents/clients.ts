@@ -12,7 +12,7 @@ import { write } from "./operator.ts";
 /** One request through a node. Returns the status code. */
 export type Request = (node: OpenBaoNode) => Promise<number>;
 
-/** Causes the fault, and returns its cure. */
+/** Causes the fault, and returns its fix. */
 export type Fault = () => Promise<() => Promise<unknown>>;
 
 export type Clients = Awaited<ReturnType<typeof startClients>>;

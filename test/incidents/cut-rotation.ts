@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect as connectWithTls } from "node:tls";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { termAt } from "../runbooks/drills/seen.ts";
+import { termAt } from "../runbooks/drills/inspect.ts";
 import { isStopped } from "../support/is-running.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { restart, write } from "./operator.ts";

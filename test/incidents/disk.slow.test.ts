@@ -5,14 +5,14 @@ import { hangDisk } from "../support/slow-disk.ts";
 import { every } from "./application.ts";
 import { restart } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { runIncidents } from "./play.ts";
-import type { Made, IncidentEnvironment, Incident } from "./incident.ts";
+import { runIncidents } from "./run-incidents.ts";
+import type { ActiveIncident, IncidentEnvironment, Incident } from "./incident.ts";
 
 /** Hangs the leader's disk under raft, or under these files. The fix kills its process while the disk still hangs. */
 async function hangLeader(
   { cluster, hold }: IncidentEnvironment,
   files: readonly string[] = ["data/raft/raft.db"],
-): Promise<Required<Made>> {
+): Promise<Required<ActiveIncident>> {
   const leader = await cluster.activeNode();
   const paths = files.map((file) => join(leader.directory, file));
   const disk = hold(await hangDisk(leader.pid ?? 0, paths));

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { request } from "undici";
 import type { PortRange } from "../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { every } from "./application.ts";
@@ -50,7 +50,7 @@ const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
     const [{ link }] = await standbysOf(cluster);
     link?.cut();
     await pause(5000);
-    link?.mend();
+    link?.reconnect();
   },
   "all nodes are restarted at once": async ({ cluster }) =>
     await Promise.all(cluster.nodes.map(async (node) => await restart(node, "SIGTERM"))),

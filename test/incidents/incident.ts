@@ -29,7 +29,7 @@ export type Incident = {
   readonly alertCases?: Readonly<Record<string, ServerProduct>>;
   /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
   readonly unwatched?: true;
-  readonly make: (environment: IncidentEnvironment) => Promise<Made>;
+  readonly make: (environment: IncidentEnvironment) => Promise<ActiveIncident>;
 };
 
 /** A healthy cluster that sealwatch has not polled yet. */
@@ -42,7 +42,7 @@ export type IncidentEnvironment = Pick<IncidentFixture, "cluster" | "backups" | 
 };
 
 /** An incident that has been provoked. */
-export type Made = {
+export type ActiveIncident = {
   /** The node at which the problem must be reported; absent: it is the whole cluster's. */
   readonly node?: string;
   /** Does what sealwatch advises, after which the problem must end. Absent where only time helps. */

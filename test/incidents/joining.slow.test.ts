@@ -1,10 +1,10 @@
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
 import { editConfig, joinAnew, repeat, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
 /** Makes a node a cluster of its own: it starts without data, is initialised instead of joined, and unsealed. */

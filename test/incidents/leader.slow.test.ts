@@ -78,7 +78,7 @@ const TEST_CASES: readonly AlertTestCase[] = [
       leader.link?.refuseIncoming();
       const [reported] = await expectReported(environment, ["forwarding-fails"]);
       expect(reported.detail).toContain(`${leader.name} is active`);
-      return () => leader.link?.mend();
+      return () => leader.link?.reconnect();
     },
   },
 ];

@@ -5,13 +5,13 @@ import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { dataDirectory } from "../../src/demo/openbao/server-config.ts";
 import { configFile, createServerNode } from "../../src/demo/openbao/server-node.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { portsOfWorker } from "../support/ports.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { editConfig, joinAnew, restart, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { IncidentEnvironment, Incident } from "./incident.ts";
 
 const hostOf = (address: string): string => new URL(address).host;

@@ -4,11 +4,11 @@ import { expect, it } from "@jest/globals";
 import { dataDirectory } from "../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { joinAnew, repeat, restart, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 
 /** Stops every node, and recovers one with `peers.json`, without sealwatch. */
 async function recover(cluster, survivor) {

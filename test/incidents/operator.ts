@@ -1,4 +1,4 @@
-/* What people do to their cluster by hand, rightly or by mistake. */
+/* What people do to their cluster by hand, correctly or by mistake. */
 import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { configFile } from "../../src/demo/openbao/server-node.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 
@@ -34,10 +34,10 @@ export async function write(cluster: OpenBaoCluster, path: string, body: object 
 }
 
 /** Does something so many times, eight at a time. */
-export async function repeat(times: number, action: (turn: number) => Promise<unknown>): Promise<void> {
-  let turn = 0;
+export async function repeat(times: number, action: (iteration: number) => Promise<unknown>): Promise<void> {
+  let iteration = 0;
   const work = async (): Promise<void> => {
-    while (turn < times) await action(turn++);
+    while (iteration < times) await action(iteration++);
   };
   await Promise.all(Array.from({ length: 8 }, work));
 }
@@ -55,7 +55,7 @@ export function reload({ name, pid }: OpenBaoNode): void {
   process.kill(pid, "SIGHUP");
 }
 
-/** Runs `openssl` in the folder of the cluster's certificate authority. */
+/** Runs `openssl` in the folder of the cluster's CA. */
 export async function openssl({ caFile }: OpenBaoCluster, args: readonly string[]): Promise<void> {
   await promisify(execFile)(requireBinary("openssl"), args, { cwd: dirname(caFile) });
 }

@@ -5,7 +5,7 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { every } from "./application.ts";
 import { editConfig, repeat, rollOut, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
 const SMALL_ENTRIES = '\n  max_entry_size = "8192"';

@@ -5,14 +5,14 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { runTestCases } from "../alerts/cases/run-test-cases.ts";
 import type { AlertTestCase } from "../alerts/cases/test-case.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { forceRestore, saveSnapshot } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { runIncidents } from "./play.ts";
-import type { Made, IncidentEnvironment, Incident } from "./incident.ts";
+import { runIncidents } from "./run-incidents.ts";
+import type { ActiveIncident, IncidentEnvironment, Incident } from "./incident.ts";
 import { FIRST_BACKUP } from "./incident-fixture.ts";
 
 /** Restores by force the snapshot of another cluster, which needs three of five key shares; gives that cluster's secrets. */
@@ -44,7 +44,11 @@ async function restartWith({ nodes }: OpenBaoCluster, shares: readonly string[])
 }
 
 /** Saves whatever is served, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
-async function saveResponse({ cluster, backups }: IncidentEnvironment, address: string, token: string): Promise<Made> {
+async function saveResponse(
+  { cluster, backups }: IncidentEnvironment,
+  address: string,
+  token: string,
+): Promise<ActiveIncident> {
   const headers = { "x-vault-token": token };
   const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
   await writeFile(join(backups, "nightly.snap"), Buffer.from(await response.arrayBuffer()));

@@ -6,14 +6,14 @@ import { textsOf } from "../../src/runbook-test/evaluate.ts";
 import { isWithdrawn } from "../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { line } from "../../src/slack/render/mrkdwn.ts";
-import { seeRun } from "../runbooks/drills/carry-out.ts";
+import { waitForRun } from "../runbooks/drills/run-drill.ts";
 import type { PrometheusAlert, RunningPrometheus } from "../support/prometheus.ts";
 import { PROBLEM_ALERTS } from "../support/rules.ts";
-import { giveUp, openRunbook } from "../support/slack-hands.ts";
+import { giveUp, openRunbook } from "../support/slack-actions.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
 
 /** A problem, and the sentence that every interface must show for it. */
-export type Sought = { readonly problem: Problem; readonly sentence: string };
+export type ExpectedProblem = { readonly problem: Problem; readonly sentence: string };
 
 /** A cluster needs so long to notice some faults, and a busy machine longer. */
 const PATIENCE_MS = 200_000;
@@ -34,7 +34,7 @@ export async function waitForSeries(prometheus: RunningPrometheus, query: string
 /** Waits until Prometheus fires the alert with that sentence. */
 export async function waitForAlertAt(
   { prometheus }: IncidentFixture,
-  { problem, sentence }: Sought,
+  { problem, sentence }: ExpectedProblem,
 ): Promise<PrometheusAlert> {
   return await waitFor(
     `${problem.alert} firing with "${sentence}"`,
@@ -59,7 +59,7 @@ export type Opened = {
 /** Waits for the alert's card that shows the sentence, and opens its runbook there. */
 export async function openFromCard(
   fixture: IncidentFixture,
-  { problem, sentence }: Sought,
+  { problem, sentence }: ExpectedProblem,
   node: string | undefined,
 ): Promise<Opened> {
   const inJson = JSON.stringify(line(sentence)).slice(1, -1);
@@ -73,7 +73,7 @@ export async function openAndRead(
   inputs: Readonly<Record<string, string>>,
 ): Promise<Opened> {
   const runId = await openRunbook(fixture, "alice", texts, inputs);
-  const loaded = await seeRun(fixture, runId, "wait for people, or end", ({ run }) => isWaiting(run));
+  const loaded = await waitForRun(fixture, runId, "wait for people, or end", ({ run }) => isWaiting(run));
   const events = (await fixture.app.core.store.runs.read(runId)).map(({ event }) => event);
   const { run } = loaded;
   if (run.status === "open") await giveUp(fixture, loaded, "alice", { what: "abort", reason: "it was read" });

@@ -1,13 +1,13 @@
 import { mkdir, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeWith } from "../support/real.ts";
 import { restart, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
-/** Puts a directory where the standbys will look for these audit logs; gives what takes it away. */
+/** Puts a directory where the standbys will look for these audit logs; returns the function that removes it. */
 async function obstruct(cluster: OpenBaoCluster, files: readonly string[]): Promise<() => Promise<unknown>> {
   const paths = (await standbysOf(cluster)).flatMap(({ directory }) => files.map((file) => join(directory, file)));
   for (const path of paths) {

@@ -1,6 +1,6 @@
 import { describeWith } from "../support/real.ts";
 import { repeat, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
 const ATTEMPT = { vault: "sys/generate-root/attempt", openbao: "sys/generate-root-token/attempt" };

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { describe } from "@jest/globals";
 import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
-import { standbysOf } from "../runbooks/drills/seen.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { createSealable } from "../support/namespaces.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
 import { keepRequesting } from "./application.ts";
 import { joinAnew, write } from "./operator.ts";
-import { runIncidents } from "./play.ts";
+import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
 
 const INCIDENTS: readonly Incident[] = [

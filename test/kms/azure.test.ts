@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "@jest/globals";
-import { azureWays, createAzureKey, type AzureWays } from "../../src/kms/azure.ts";
+import { createAzureConnections, createAzureKey, type AzureConnections } from "../../src/kms/azure.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { closedAddress, keyServiceContract, readOnce, type Situation } from "../contracts/key-service.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
 import {
   handleAsKeyVault,
   bundle,
@@ -29,8 +29,8 @@ async function keyAt(vault: KeyVault | "closed", more: object = {}) {
     vault === "closed"
       ? await closedAddress()
       : servers.use(await serveHttp((response, request) => void handleAsKeyVault(vault, request, response))).endpoint;
-  const { send } = azureWays({});
-  const ways: AzureWays = {
+  const { send } = createAzureConnections({});
+  const ways: AzureConnections = {
     logIn: async () => ({ getToken: async () => ({ token: TOKEN, expiresOnTimestamp: Date.now() + 3_600_000 }) }),
     send: async (request) => {
       const { pathname, search } = new URL(request.url);
@@ -56,7 +56,7 @@ const VAULTS: Readonly<Record<Situation, KeyVault | "closed">> = {
 };
 
 describe("a key of Azure Key Vault, as documented", () => {
-  keyServiceContract({ keyThatIs: async (situation) => await keyAt(VAULTS[situation]) });
+  kmsContract({ keyThatIs: async (situation) => await keyAt(VAULTS[situation]) });
 
   it("has its purge date and the command that recovers it when it is soft-deleted", async () => {
     expect(await readOnce(await keyAt(VAULTS["pending-deletion"]))).toMatchObject({

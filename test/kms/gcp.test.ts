@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { closedAddress, keyServiceContract, readOnce, type Situation } from "../contracts/key-service.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
 
 const KEY = "projects/acme/locations/europe-west3/keyRings/vault/cryptoKeys/unseal";
 const TOKEN = "canary-access-token";
@@ -76,7 +76,7 @@ const SERVICES: Readonly<Record<Situation, Service>> = {
 };
 
 describe("a key of Google Cloud KMS, as documented", () => {
-  keyServiceContract({
+  kmsContract({
     keyThatIs: async (situation) =>
       await keyAt(SERVICES[situation], situation === "unreachable" ? { endpoint: await closedAddress() } : {}),
   });

@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
 import { handleAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "./key-vault.ts";
 
-/* Node reads its authorities at the start, and the SDKs read the environment. The process can reach loopback only. */
+/* Node reads its CAs at the start, and the SDKs read the environment. The process can reach loopback only. */
 const PROGRAM = `
   import { Socket } from "node:net";
   const { connect } = Socket.prototype;
@@ -27,8 +27,8 @@ const PROGRAM = `
   for (const { says } of await createKeyServices({ clusters: [cluster] }, process).request(cluster.name, new AbortController())) console.log(says);
 `;
 
-describeWith(["openssl"], "the logins to Google's and Azure's key services, on stand-ins", () => {
-  it("give a token for the key service, over TLS and through a proxy, or say that the login failed", async () => {
+describeWith(["openssl"], "the logins to Google's and Azure's KMS, on stand-ins", () => {
+  it("give a token for the KMS, over TLS and through a proxy, or say that the login failed", async () => {
     await using directory = await temporaryDirectory();
     const { caFile, issue } = await createCertificateAuthority(directory.path, "clouds");
     const { certFile, keyFile } = await issue(VAULT_HOST);

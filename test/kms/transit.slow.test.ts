@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { closedAddress, keyServiceContract, readOnce, type Situation } from "../contracts/key-service.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
@@ -76,7 +76,7 @@ describeOnBoth(["openbao", "vault"], "a transit key", (product) => {
         return open(keyName, situation === "forbidden" ? { token: { env: "READER" } } : {});
     }
   };
-  keyServiceContract({ keyThatIs, never: ["pending-deletion"], secrets: () => Object.values(env) });
+  kmsContract({ keyThatIs, never: ["pending-deletion"], secrets: () => Object.values(env) });
 
   it("reports its rotation, versions that no longer decrypt, and that it may be deleted", async () => {
     const keyName = await createKey({ auto_rotate_period: "24h" });

@@ -6,7 +6,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 
 const ENABLED: KeyDescription = { state: "enabled", deletionAt: undefined };
-const AWAY = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the key" });
+const UNREACHABLE = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the key" });
 const HOUR_MS = 3_600_000;
 
 /** Starts an hourly watch of a key that gives these responses in order, and then hangs. */
@@ -40,7 +40,7 @@ describe("the watch of a key", () => {
   });
 
   it("forgets the state when a read fails, and tries again within a minute", async () => {
-    const { watch, advance } = await watching(ENABLED, AWAY, ENABLED);
+    const { watch, advance } = await watching(ENABLED, UNREACHABLE, ENABLED);
 
     await advance(HOUR_MS);
     expect(watch.reading()).toEqual({ failure: expect.objectContaining({ reason: "unreachable" }) });
@@ -50,7 +50,7 @@ describe("the watch of a key", () => {
 
   it("logs each change once", async () => {
     const DISABLED = { ...ENABLED, state: "disabled" } as const;
-    const { advance, log } = await watching(ENABLED, DISABLED, DISABLED, ENABLED, AWAY, AWAY, ENABLED);
+    const { advance, log } = await watching(ENABLED, DISABLED, DISABLED, ENABLED, UNREACHABLE, UNREACHABLE, ENABLED);
 
     for (const pause of [HOUR_MS, HOUR_MS, HOUR_MS, HOUR_MS, 60_000, 60_000]) await advance(pause);
 

@@ -61,7 +61,7 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
     }));
   });
 
-  it("does not call a change refused while the API server is away, because it may have arrived", async () => {
+  it("does not call a change refused while the API server is unavailable, because it may have arrived", async () => {
     const { workload, api } = fixture;
     const statefulSet = await workload.statefulSet(options);
     await api.kill();

@@ -1,7 +1,7 @@
 import { describe } from "@jest/globals";
 import { SELF_HEALER_KINDS } from "../../src/lib/kubernetes-role.ts";
 import { simulateKubernetes } from "../../src/sandbox/kubernetes/simulated-workload.ts";
-import { usualConditions } from "../../src/sandbox/kubernetes/state.ts";
+import { defaultConditions } from "../../src/sandbox/kubernetes/state.ts";
 import { IMAGE } from "../actions/fake-kubernetes.ts";
 import { workloadContract } from "../contracts/workload.contract.ts";
 
@@ -11,7 +11,7 @@ describe("the simulated StatefulSet", () => {
   const { workload } = simulateKubernetes(
     { namespace: "vault", statefulSet: "vault", dataVolume: "data", readOnly: false, selfHealing, pods: new Map() },
     {
-      conditions: { ...usualConditions(3, IMAGE), strategy: "RollingUpdate" },
+      conditions: { ...defaultConditions(3, IMAGE), strategy: "RollingUpdate" },
       servers: {
         inspect: (pod) => ({ isRunning: true, isUnsealed: !sealed.has(pod), image: IMAGE }),
         stop: async (pod) => void sealed.add(pod),

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "@jest/globals";
-import { cachedRead, onceItWorks, setNewest } from "../../src/lib/cache.ts";
+import { cachedRead, cacheFirstSuccess, setNewest } from "../../src/lib/cache.ts";
 
-describe("onceItWorks", () => {
+describe("cacheFirstSuccess", () => {
   it("reads once, also for concurrent callers, and caches the result", async () => {
     let calls = 0;
-    const read = onceItWorks(async () => await Promise.resolve((calls += 1)));
+    const read = cacheFirstSuccess(async () => await Promise.resolve((calls += 1)));
     expect(await Promise.all([read(), read(), read()])).toEqual([1, 1, 1]);
     expect(await read()).toBe(1);
   });
 
   it("reads again after a failure, and rejects every waiting caller", async () => {
     let calls = 0;
-    const read = onceItWorks(async () => {
+    const read = cacheFirstSuccess(async () => {
       calls += 1;
       if (calls === 1) throw new Error("not yet");
       return await Promise.resolve(calls);

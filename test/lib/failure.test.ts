@@ -16,7 +16,7 @@ describe("toFailure", () => {
     { name: "a bug", thrown: new TypeError("x is not a function"), message: "x is not a function" },
     { name: "a thrown text", thrown: "no", message: "no" },
     { name: "nothing", thrown: undefined, message: "undefined" },
-  ])("takes $name for a server error that no retry mends", ({ thrown, message }) => {
+  ])("takes $name for a server error that no retry fixes", ({ thrown, message }) => {
     expect(toFailure(thrown)).toEqual({ reason: "server-error", retryable: false, message });
   });
 

@@ -44,20 +44,20 @@ describe("holdLock", () => {
     expect(time.pending()).toBe(0);
   });
 
-  it("outlives a store that is away for a moment, but not for longer than the lock lives", async () => {
-    let away = false;
+  it("outlives a store that is unavailable for a moment, but not for longer than the lock lives", async () => {
+    let unavailable = false;
     const { time, hold } = createFixture((lock) => ({
-      renew: async (held, at) => await (away ? broken() : lock.renew(held, at)),
+      renew: async (held, at) => await (unavailable ? broken() : lock.renew(held, at)),
     }));
     const acquired = await hold();
 
-    away = true;
+    unavailable = true;
     await time.advance(LOCK_TTL_MS - 1);
-    away = false;
+    unavailable = false;
     await time.advance(LOCK_TTL_MS);
     expect(acquired?.lost.aborted).toBe(false);
 
-    away = true;
+    unavailable = true;
     await time.advance(2 * LOCK_TTL_MS);
     expect(acquired?.lost.aborted).toBe(true);
   });

@@ -26,7 +26,7 @@ describe("createLiveList", () => {
     expect(went).toEqual([stage]);
   });
 
-  it("makes an item anew when the key that is given changes, and not for anything else", () => {
+  it("makes an item again when the key that is given changes, and not for anything else", () => {
     const list = createLiveList(make, ({ name }) => name);
     list.follow([{ name: "prod", port: 1 }]);
     const [first] = list.items;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { afterRemoval, tally } from "../../src/diagnosis/topology.ts";
+import { tallyAfterRemoval, tally } from "../../src/diagnosis/topology.ts";
 import { quorum } from "../../src/lib/raft.ts";
 
 describe("quorum", () => {
@@ -32,7 +32,7 @@ function raft({ voters, healthy }: { voters: number; healthy: number }) {
     voter: true,
     health: index < healthy ? ("healthy" as const) : ("lost" as const),
   }));
-  return { ha: "raft", seats: [...seats, { name: "reader", voter: false, health: "healthy" }] } as const;
+  return { ha: "raft", members: [...seats, { name: "reader", voter: false, health: "healthy" }] } as const;
 }
 
 describe("failure tolerance", () => {
@@ -53,14 +53,14 @@ describe("a removal", () => {
     { name: "a healthy voter", member: "vault-0", after: { voters: 4, healthy: 3 } },
     { name: "one that does not vote", member: "reader", after: { voters: 5, healthy: 4 } },
   ])("counts what is left after $name", ({ member, after }) => {
-    expect(afterRemoval(raft({ voters: 5, healthy: 4 }), member)).toMatchObject(after);
+    expect(tallyAfterRemoval(raft({ voters: 5, healthy: 4 }), member)).toMatchObject(after);
   });
 
   it("never lowers the margin by taking out a dead voter", () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.nat(8), (voters, dead) => {
         const before = { voters, healthy: Math.max(0, voters - 1 - dead) };
-        expect(afterRemoval(raft(before), `vault-${voters - 1}`).tolerance).toBeGreaterThanOrEqual(
+        expect(tallyAfterRemoval(raft(before), `vault-${voters - 1}`).tolerance).toBeGreaterThanOrEqual(
           tally(raft(before)).tolerance,
         );
       }),

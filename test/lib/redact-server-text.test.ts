@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { groupLog } from "../../src/actions/shared/clients/log-groups.ts";
 import { describeErrors } from "../../src/actions/shared/irrevocable.ts";
-import { redactLines } from "../../src/actions/shared/kubernetes/foreign-text.ts";
+import { redactLines } from "../../src/actions/shared/kubernetes/untrusted-text.ts";
 import { redactServerMessage, redactServerText } from "../../src/lib/redact-server-text.ts";
 import { errorText } from "../../src/vault/response-failure.ts";
 import { snapshotAutoStatus } from "../../src/vault/endpoints/raft.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { scaleOf, writeScaled } from "../../src/lib/chart.ts";
+import { scaleOf, formatScaled } from "../../src/lib/chart.ts";
 
 const write = (values: readonly number[], unit: string): readonly string[] =>
-  values.map((value) => writeScaled(value, scaleOf(values, unit)));
+  values.map((value) => formatScaled(value, scaleOf(values, unit)));
 
 describe("writing values beside each other", () => {
   it.each([

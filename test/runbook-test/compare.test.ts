@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { compare, diff, type Facts } from "../../src/runbook-test/evaluate.ts";
+import { compare, diff, type ActualResults } from "../../src/runbook-test/evaluate.ts";
 import type { Expectation } from "../../src/runbook-test/test-file.ts";
 
-const facts: Facts = {
+const facts: ActualResults = {
   path: ["look", "remove"],
   outcome: "resolved",
   calls: ["vault.step-down on vault-0"],
@@ -45,7 +45,7 @@ describe("compare", () => {
     expect(compare(quoting, { ...facts, said: [today.replace("12", "21")] })).toMatchObject([{ what: "says" }]);
   });
 
-  const others: readonly { name: string; facts: Partial<Facts>; what: string; lines: readonly string[] }[] = [
+  const others: readonly { name: string; facts: Partial<ActualResults>; what: string; lines: readonly string[] }[] = [
     { name: "another path", facts: { path: ["look"] }, what: "path", lines: ["  look", "- remove"] },
     { name: "another end", facts: { outcome: "stopped" }, what: "outcome", lines: ["- resolved", "+ stopped"] },
     {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { Action } from "../../src/actions/action.ts";
 import { actions } from "../../src/actions/registry.ts";
 import { evaluateCrash, evaluateExecution } from "../../src/runbook-test/evaluate.ts";
-import { play, type Performance } from "../../src/runbook-test/play.ts";
+import { executeTest, type TestExecution } from "../../src/runbook-test/execute.ts";
 import type { PreparedTest } from "../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 import { leaderStepDown } from "../../src/vault/endpoints/health.ts";
@@ -30,26 +30,26 @@ async function withForgetfulProbe(): Promise<PreparedTest> {
   return { ...(await handedOver()), actions: new Map([...actions, [real.name, forgetful]]) };
 }
 
-async function whole(): Promise<Performance> {
-  return await play(await handedOver());
+async function whole(): Promise<TestExecution> {
+  return await executeTest(await handedOver());
 }
 
 describe("evaluateCrash", () => {
   it("finds nothing where the crash made no difference", async () => {
-    expect(evaluateCrash(await play(await handedOver(), responseLost), await whole())).toEqual([]);
+    expect(evaluateCrash(await executeTest(await handedOver(), responseLost), await whole())).toEqual([]);
   });
 
   it("finds a call that was made twice because its probe did not see what the first had done", async () => {
     const prepared = await withForgetfulProbe();
-    const played = await play(prepared, responseLost);
-    const differences = evaluateCrash(played, await play(prepared));
+    const execution = await executeTest(prepared, responseLost);
+    const differences = evaluateCrash(execution, await executeTest(prepared));
     expect(differences).toContainEqual({
       what: "repeated calls",
       lines: ["let_go vault.step-down sys/step-down: 2 times, and 1 without the crash"],
     });
   });
 
-  const flaws: readonly { name: string; flaw: Partial<Performance>; what: string }[] = [
+  const flaws: readonly { name: string; flaw: Partial<TestExecution>; what: string }[] = [
     { name: "a broken chain", flaw: { brokenAt: 3 }, what: "chain" },
     { name: "a lock that was kept", flaw: { holdsLock: true }, what: "lock" },
     { name: "a program that was not killed", flaw: { crashed: false }, what: "crash" },
@@ -64,21 +64,23 @@ describe("evaluateCrash", () => {
   ];
 
   it.each(flaws)("finds $name", async ({ flaw, what }) => {
-    const played = await play(await handedOver(), responseLost);
-    expect(evaluateCrash({ ...played, ...flaw }, await whole()).map((difference) => difference.what)).toContain(what);
+    const execution = await executeTest(await handedOver(), responseLost);
+    expect(evaluateCrash({ ...execution, ...flaw }, await whole()).map((difference) => difference.what)).toContain(
+      what,
+    );
   });
 
   it("accepts a run that reports an unknown outcome", async () => {
-    const played = await play(await handedOver(), responseLost);
-    expect(evaluateCrash({ ...played, leftToPeople: true, events: [] }, await whole())).toEqual([]);
+    const execution = await executeTest(await handedOver(), responseLost);
+    expect(evaluateCrash({ ...execution, leftToPeople: true, events: [] }, await whole())).toEqual([]);
   });
 });
 
 describe("evaluateExecution", () => {
   it("says what went wrong in the play, and not what followed from it", async () => {
     const { test } = await handedOver();
-    const played = await play(await handedOver({ people: [] }));
-    expect(evaluateExecution(played, test.expect).map(({ what }) => what)).toEqual(["play"]);
+    const execution = await executeTest(await handedOver({ people: [] }));
+    expect(evaluateExecution(execution, test.expect).map(({ what }) => what)).toEqual(["play"]);
   });
 
   const paths = [
@@ -91,7 +93,7 @@ describe("evaluateExecution", () => {
 
   it.each(paths)("compares a path that names $name", async ({ path, missed }) => {
     const { test } = await handedOver();
-    const played = await whole();
+    const execution = await whole();
     const included = ["first", "first.seal", "first.raft", "first.raft.peers"].flatMap((step): RunEvent[] => [
       { type: "StepStarted", at: 0, step, title: step },
       ...(step === "first" || step === "first.raft"
@@ -99,7 +101,7 @@ describe("evaluateExecution", () => {
         : []),
     ]);
     const differences = evaluateExecution(
-      { ...played, events: [...included, ...played.events] },
+      { ...execution, events: [...included, ...execution.events] },
       { ...test.expect, path: [...path, ...(test.expect.path ?? [])] },
     );
     expect(differences.flatMap(({ lines }) => lines).filter((line) => !line.startsWith(" "))).toEqual(missed);
@@ -121,10 +123,10 @@ describe("a test without a path", () => {
     [{ neverReaches: ["first.seal"] }, ["neverReaches", "+ first.seal"]],
     [{ neverReaches: ["zones.nodes.stop"] }, ["neverReaches", "+ zones[0].nodes[1].stop", "+ zones[1].nodes[0].stop"]],
   ])("that expects %j differs by %j", async (expected, differences) => {
-    const [{ test }, played] = [await handedOver(), await whole()];
+    const [{ test }, execution] = [await handedOver(), await whole()];
 
     const found = evaluateExecution(
-      { ...played, events: [...events, ...played.events] },
+      { ...execution, events: [...events, ...execution.events] },
       { ...test.expect, path: undefined, ...expected },
     );
 

@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(async () => await rm(directory, { recursive: true }));
 
 /** Plays a runbook of the fixtures with another test file. */
-async function played(runbook: string, change: (text: string) => string, ...flags: readonly string[]) {
+async function execution(runbook: string, change: (text: string) => string, ...flags: readonly string[]) {
   const file = join(directory, `${runbook}.test.yaml`);
   await writeFile(file, change(await readFile(join(fixtures, `${runbook}.test.yaml`), "utf8")));
   const { code, out, err } = await call(["runbook", "test", file, ...flags]);
@@ -45,7 +45,7 @@ describe("scripted responses to custom calls, programs and probes", () => {
     { runbook: "hand-out", only: "second attempt" },
     { runbook: "clean-disks", only: "picked by" },
   ])("outlive a crash at every point: $only", async ({ runbook, only }) => {
-    const { code, said } = await played(runbook, (text) => text, "--crash-everywhere", "--only", only);
+    const { code, said } = await execution(runbook, (text) => text, "--crash-everywhere", "--only", only);
     expect(said).toMatch(/1 test\(s\), 0 failed, sealwatch was killed \d+ times/u);
     expect(code).toBe(0);
   });
@@ -53,12 +53,12 @@ describe("scripted responses to custom calls, programs and probes", () => {
   it("are suggested with lines that work when they are pasted", async () => {
     let responses = "answers:\n  - { call: roles, body: { data: { keys: [shop] } } }\n";
     for (const name of ["new-secret-id", "restart", "notify"]) {
-      const { code, said } = await played("hand-out", withResponses(responses), "--only", "answer well");
+      const { code, said } = await execution("hand-out", withResponses(responses), "--only", "answer well");
       expect(said).toMatch(new RegExp(`the test has no answer for (?:the proof of )?${name}`, "u"));
       expect(code).toBe(1);
       responses += /^ {6}answers:\n(?<lines>(?: {8}.*\n)+)/mu.exec(said)?.groups?.["lines"]?.replaceAll(/^ {6}/gmu, "");
     }
-    const { said } = await played("hand-out", withResponses(responses), "--only", "answer well");
+    const { said } = await execution("hand-out", withResponses(responses), "--only", "answer well");
     expect(said).toContain("RunFinished  Every step is done.");
   });
 
@@ -72,7 +72,7 @@ describe("scripted responses to custom calls, programs and probes", () => {
     { answer: "{ call: restart, fails: timeout, status: 200 }", message: "with `fails` no answer comes" },
     { answer: "{ call: roles, missing: true }", message: "roles has no precondition about a program or a file" },
   ])("are refused with their line: $answer", async ({ answer, message }) => {
-    const { code, said } = await played("hand-out", withResponses(`answers:\n  - ${answer}\n`));
+    const { code, said } = await execution("hand-out", withResponses(`answers:\n  - ${answer}\n`));
     expect(said).toContain("hand-out.test.yaml:5:");
     expect(said).toContain(message);
     expect(code).toBe(2);
@@ -80,9 +80,9 @@ describe("scripted responses to custom calls, programs and probes", () => {
 
   it("take the configuration from --config before the file's own, and say so when there is none", async () => {
     const elsewhere = (text: string) => text.replace("config: sealwatch.yaml", "config: missing.yaml");
-    expect((await played("hand-out", elsewhere)).said).toMatch(/missing\.yaml:1:1.*cannot be read \(ENOENT\)/u);
-    expect((await played("hand-out", elsewhere, "--config", join(fixtures, "sealwatch.yaml"))).code).toBe(0);
-    const without = await played("hand-out", (text) => text.replace("config: sealwatch.yaml\n", ""));
+    expect((await execution("hand-out", elsewhere)).said).toMatch(/missing\.yaml:1:1.*cannot be read \(ENOENT\)/u);
+    expect((await execution("hand-out", elsewhere, "--config", join(fixtures, "sealwatch.yaml"))).code).toBe(0);
+    const without = await execution("hand-out", (text) => text.replace("config: sealwatch.yaml\n", ""));
     expect(without.said).toContain("with `config: FILE` in this file or --config");
   });
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { formatFinding } from "../../src/lib/finding.ts";
 import type { Library } from "../../src/runbook/library.ts";
-import { lintRest, lintRunbook } from "../../src/runbook/lint.ts";
+import { lintValidParts, lintRunbook } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
 import { declarations } from "./declarations.ts";
 
@@ -38,6 +38,6 @@ export function findingsIn(text: string, name = "file"): readonly string[] {
   const surroundings = { library, groups: ["platform", "owners"] };
   const findings = parsing.ok
     ? lintRunbook(parsing.parsed, declarations, surroundings)
-    : lintRest({ file: name, text, findings: parsing.findings }, declarations, surroundings);
+    : lintValidParts({ file: name, text, findings: parsing.findings }, declarations, surroundings);
   return findings.map((finding) => formatFinding(finding).slice(name.length + 1));
 }

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { parsers } from "prettier/plugins/markdown";
 import { renderTerminalText as renderForTerminal } from "../../src/cli/run/render-text.ts";
 import { formatFilled, formatRunText } from "../../src/runbook/format-filled.ts";
-import type { Formatted } from "../../src/runbook/formatting.ts";
+import type { FormattedText } from "../../src/runbook/formatting.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
 import { renderCell, renderMarkdown as renderForMarkdown } from "../../src/runs/export/render-markdown.ts";
@@ -16,7 +16,7 @@ const FENCE = "```";
 const bold = (text: string) => `\u001B[1m${text}\u001B[22m`;
 const cyan = (text: string) => `\u001B[36m${text}\u001B[39m`;
 
-function renderAll(text: Formatted) {
+function renderAll(text: FormattedText) {
   return {
     slack: renderForSlack(text),
     piped: renderForTerminal(text, { indent: "", styled: false }).join("\n"),
@@ -27,7 +27,7 @@ function renderAll(text: Formatted) {
 }
 
 /** The sentences as a run stores them, with `value` for every `${v}`. */
-function said(sentences: readonly string[], value = ""): Formatted {
+function said(sentences: readonly string[], value = ""): FormattedText {
   return formatFilled(sentences.join(" ").split("${v}").join(value), sentences);
 }
 
@@ -229,7 +229,7 @@ describe("a hostile value", () => {
   const isAuthors = expect.stringMatching(/^https:\/\/a\.example\//u);
 
   it("adds no link, block or mention in Slack", () => {
-    const holds = (text: Formatted) => {
+    const holds = (text: FormattedText) => {
       const { slack } = renderAll(text);
       expect(slack.match(/<[^<>]*>|[<>]/gu)?.map((link) => link.slice(1))).toEqual([isAuthors, isAuthors]);
       expect(slack.split(FENCE)).toHaveLength(3);
@@ -238,7 +238,7 @@ describe("a hostile value", () => {
   });
 
   it("adds no link, block or tag on the web page", () => {
-    const holds = (text: Formatted) => {
+    const holds = (text: FormattedText) => {
       const { web } = renderAll(text);
       expect([...web.matchAll(/<a href="([^"]*)"/gu)].map(([, address]) => address)).toEqual([isAuthors, isAuthors]);
       expect(web.split("<pre>")).toHaveLength(2);
@@ -249,7 +249,7 @@ describe("a hostile value", () => {
   });
 
   it("sends no control character to the terminal", () => {
-    const holds = (text: Formatted) => {
+    const holds = (text: FormattedText) => {
       const { piped, terminal } = renderAll(text);
       expect(piped).not.toMatch(/(?!\n)\p{Cc}/u);
       expect(terminal.replaceAll(/\p{Cc}\[(?:1|22|36|39)m/gu, "")).not.toMatch(/(?!\n)\p{Cc}/u);
@@ -259,7 +259,7 @@ describe("a hostile value", () => {
 
   it("adds no link, block, mention, heading or cell in the export", async () => {
     const own = "root paragraph list listItem text strong inlineCode code link html table tableRow tableCell";
-    const holds = async (text: Formatted) => {
+    const holds = async (text: FormattedText) => {
       const nodes = await nodesOf(`${renderForMarkdown(text)}\n\n| a | b |\n| - | - |\n| ${renderCell(text)} | end |`);
       const all = (wanted: string) => nodes.filter(({ type }) => type === wanted);
       expect(nodes.filter(({ type }) => !own.split(" ").includes(type))).toEqual([]);

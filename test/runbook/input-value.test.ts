@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { defaultText, inputDefault, readInputText, readInputValue } from "../../src/runbook/input-value.ts";
-import { Answer, Input } from "../../src/runbook/schema.ts";
+import { AnswerSpec, Input } from "../../src/runbook/schema.ts";
 
 const types = {
   text: Input.parse({ type: "string", pattern: "[A-Z]+-[0-9]+", default: "OPS-1" }),
@@ -89,7 +89,10 @@ describe("readInputValue", () => {
   });
 
   it("refuses a negative time that has no bounds", () => {
-    expect(readInputValue(Answer.parse({ type: "duration" }), -1)).toEqual({ ok: false, why: "must not be negative" });
+    expect(readInputValue(AnswerSpec.parse({ type: "duration" }), -1)).toEqual({
+      ok: false,
+      why: "must not be negative",
+    });
   });
 
   it("takes every default that the linter lets pass, as text and as a value", () => {

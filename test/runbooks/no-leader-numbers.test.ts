@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { compileSteps } from "../../src/runbook/compile-step.ts";
-import { createGivesCompiler } from "../../src/runbook/gives.ts";
+import { createOutputsCompiler } from "../../src/runbook/outputs.ts";
 import { writeCauses } from "../../src/runbook/render-text.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
 import { readShipped } from "../support/shipped-runbook.ts";
@@ -10,7 +10,7 @@ const runbook = (id: string): Runbook => readShipped(id).runbook;
 
 /** The table of causes when `vault.host` names no shortage, and `vault-1` in the list `unknown`. */
 function tableWith(unknown: string): string {
-  const { typesOf } = createGivesCompiler({ checks, actions }, runbook);
+  const { typesOf } = createOutputsCompiler({ checks, actions }, runbook);
   const steps = compileSteps(runbook("no-leader"), { checks, actions }, typesOf);
   const table = steps.find(({ step }) => step.id === "numbers")?.compiled;
   if (table?.kind !== "causes") throw new Error("no-leader has no table of causes with the id numbers");

@@ -250,14 +250,14 @@ describe("the runbooks", () => {
     expect(order).toEqual(["cut_off", "first", "led", "revoke_list", "revoke_prefix", "rotate", "rest", "let_in"]);
   });
 
-  it("stop the source in lease-explosion before they revoke, and take the quota away at the end", () => {
+  it("stop the source in lease-explosion before they revoke, and remove the quota at the end", () => {
     const order = runbook("lease-explosion").steps.flatMap((step) =>
       "manual" in step || "do" in step ? [step.id] : [],
     );
     expect(order).toEqual(["source", "quota", "revoke", "client", "clear"]);
   });
 
-  it("take an audit device away at once only when it blocks, and else after it is repaired", () => {
+  it("disable an audit device at once only when it blocks, and else after it is repaired", () => {
     const order = runbook("audit-device-failure").steps.flatMap((step) =>
       "manual" in step || "do" in step || "wait" in step ? [step.id] : [],
     );

@@ -11,7 +11,7 @@ import {
   type RunSource,
 } from "../../src/runs/metrics/run-metrics.ts";
 import type { RunSummary } from "../../src/runs/runner/ports.ts";
-import type { Appended } from "../../src/runs/runner/timeline.ts";
+import type { AppendedEvents } from "../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { atGate, began, manual, NIGHT, resolved } from "../web/runs.ts";
 
@@ -60,7 +60,7 @@ async function keep(...summaries: readonly RunSummary[]) {
   return store;
 }
 
-function appended(events: readonly RunEvent[], from: number): Appended {
+function appended(events: readonly RunEvent[], from: number): AppendedEvents {
   const before = from === 0 ? initialRun : replay(events.slice(0, from));
   const after = replay(events.slice(from), before);
   if (after.status === "none") throw new Error("no run");

@@ -13,7 +13,7 @@ import { fitView } from "../../src/slack/render/limits.ts";
 import { clean } from "../../src/slack/render/mrkdwn.ts";
 import type { Insight } from "../../src/slack/insight.ts";
 import { noopObserver, type SlackRefusal } from "../../src/slack/observer.ts";
-import type { OpenedView, Outgoing } from "../../src/slack/outgoing.ts";
+import type { OpenedView, OutgoingClient } from "../../src/slack/outgoing.ts";
 import { fitted } from "../../src/slack/publish/create-outgoing.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { identify, memoryAlerts, memoryMessages, memoryRuns, type MemoryRuns } from "./memory.ts";
@@ -52,7 +52,7 @@ type PrivateMessage = {
   readonly content: Content;
 };
 
-type Overrides = Partial<Omit<Bot, "outgoing">> & { readonly outgoing?: Partial<Outgoing> };
+type Overrides = Partial<Omit<Bot, "outgoing">> & { readonly outgoing?: Partial<OutgoingClient> };
 
 export const CHANNEL = "C0INCIDENTS";
 
@@ -99,11 +99,11 @@ function fakeSlack(order: string[]) {
     views.push(sent);
     if (call === "update") updated = view;
   };
-  const outgoing: Outgoing = {
+  const outgoing: OutgoingClient = {
     post: unexpectedCall,
     direct: async (to, content) => void privateMessages.push({ how: "direct", to, where: to, content }),
     update: unexpectedCall,
-    whisper: async ({ channel, threadTs = "" }, to, content) =>
+    postEphemeral: async ({ channel, threadTs = "" }, to, content) =>
       void privateMessages.push({ how: "whisper", to, where: `${channel}/${threadTs}`, content }),
     respond: unexpectedCall,
     publishHome: unexpectedCall,
@@ -170,7 +170,7 @@ export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
     match: ({ key }) =>
       key === GROUP_KEY ? { runbook: runbook.id, inputs: { cluster: "prod", node: "vault-2" } } : undefined,
     identify: recorded("identify", role === undefined ? identify : bob),
-    inTurn: createKeyedMutex().run,
+    serialize: createKeyedMutex().run,
     channel: CHANNEL,
     channelOf: () => CHANNEL,
     externalUrl: "https://sealwatch.example",

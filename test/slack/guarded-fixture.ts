@@ -24,7 +24,7 @@ const GROUP = { id: "S0APPROVE", handle: "approvers" };
 export type Mode = "socket" | "http";
 
 /** What a test works with. */
-export type Guarded = AsyncDisposable & {
+export type GuardedFixture = AsyncDisposable & {
   readonly fixture: BotFixture;
   readonly service: RunningService;
   readonly store: Store;
@@ -45,7 +45,7 @@ export type Guarded = AsyncDisposable & {
 };
 
 /** Opens it with a gate of the given strength: `disruptive` is approved by a button, `destructive` by a form with the cluster's name. */
-export async function openGuarded(mode: Mode, danger: Danger = "disruptive"): Promise<Guarded> {
+export async function openGuarded(mode: Mode, danger: Danger = "disruptive"): Promise<GuardedFixture> {
   const store = createMemoryStore();
   const service = createGuardedService(store, danger);
   const observer = recordingObserver();

@@ -5,7 +5,7 @@ import { compileProgram } from "../../src/runs/runner/compile-program.ts";
 import { createRunService, type RunningService } from "../../src/runs/runner/run-service.ts";
 import type { Store } from "../../src/runs/store/store.ts";
 import { createManualTime, settled } from "../runs/runner/manual-time.ts";
-import { cluster, goodOutside, registriesOf, runbookOf } from "../runs/runner/runner-fixture.ts";
+import { cluster, healthySystem, registriesOf, runbookOf } from "../runs/runner/runner-fixture.ts";
 
 /** The run that `startGuardedRun` starts. */
 export const RUN = "run-1";
@@ -18,7 +18,7 @@ export type Danger = "disruptive" | "destructive";
 
 /** Makes the real run service over a store, with one runbook that does one thing. Its time stands still. */
 export function createGuardedService(store: Pick<Store, "runs" | "locks" | "holders">, danger: Danger): RunningService {
-  const { checks } = registriesOf(goodOutside());
+  const { checks } = registriesOf(healthySystem());
   const actions: ReadonlyMap<string, Action> = new Map([["test.restart", restart(danger)]]);
   const time = createManualTime();
   let count = 0;

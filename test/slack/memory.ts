@@ -31,10 +31,10 @@ export type MemoryRuns = RunService & {
 };
 
 /** The outbox to notify of a change, and the clock to use. */
-export type Noting = { readonly outbox: Pick<Outbox, "note">; readonly clock: Clock };
+export type OutboxNotifier = { readonly outbox: Pick<Outbox, "note">; readonly clock: Clock };
 
 /** Runs of which every change is noted in the outbox, if there is one. */
-export function memoryRuns(noting?: Noting): MemoryRuns {
+export function memoryRuns(noting?: OutboxNotifier): MemoryRuns {
   const timelines = new Map<string, readonly RunEvent[]>();
   const listeners = new Set<(runId: string) => void>();
   const load = (runId: string): LoadedRun | undefined => {
@@ -106,7 +106,7 @@ export function memoryMessages(): MemoryMessages {
   return store;
 }
 
-export function memoryAlerts(noting?: Noting): AlertStore & { readonly all: Map<string, AlertGroup> } {
+export function memoryAlerts(noting?: OutboxNotifier): AlertStore & { readonly all: Map<string, AlertGroup> } {
   const all = new Map<string, AlertGroup>();
   return {
     all,

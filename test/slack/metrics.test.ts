@@ -26,7 +26,8 @@ function metrics(change: Partial<SlackMetricsOptions> = {}): SlackMetrics {
 const bot = (change: Partial<SlackSource> = {}): SlackSource => ({
   state: () => "connected",
   connections: () => 2,
-  status: async () => await Promise.resolve({ depth: 3, oldestAt: NOW - 60_000, awaySince: undefined, isSender: true }),
+  status: async () =>
+    await Promise.resolve({ depth: 3, oldestAt: NOW - 60_000, unavailableSince: undefined, isSender: true }),
   ...change,
 });
 
@@ -86,7 +87,8 @@ describe("the metrics of slack", () => {
   });
 
   it("say that slack does not respond, and which replica does not send", async () => {
-    const status = async () => await Promise.resolve({ depth: 3, oldestAt: NOW, awaySince: NOW, isSender: false });
+    const status = async () =>
+      await Promise.resolve({ depth: 3, oldestAt: NOW, unavailableSince: NOW, isSender: false });
     expect(await page(metrics(), bot({ state: () => "connecting", status }))).toEqual(
       expect.arrayContaining(["sealwatch_slack_connected 0", "sealwatch_slack_sender 0", "sealwatch_slack_away 1"]),
     );
@@ -94,7 +96,7 @@ describe("the metrics of slack", () => {
 
   it("leave out what nobody can know", async () => {
     const status = async () =>
-      await Promise.resolve({ depth: 0, oldestAt: undefined, awaySince: undefined, isSender: true });
+      await Promise.resolve({ depth: 0, oldestAt: undefined, unavailableSince: undefined, isSender: true });
     const text = (await page(metrics(), bot({ connections: () => undefined, status }))).join("\n");
     expect(text).toContain("sealwatch_slack_outbox_subjects 0");
     for (const name of ["slack_connections", "last_heard", "outbox_oldest"]) expect(text).not.toContain(name);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { openPress, type Press } from "./publish/press.ts";
+import { openPublisherFixture, type PublisherFixture } from "./publish/publisher-fixture.ts";
 import { alertGroup, gateOpened, started, T0 } from "./timeline.ts";
 import { CHANNEL, openBotFixture, textOf, until, type BotFixture } from "./fixture.ts";
 
@@ -15,7 +15,7 @@ async function untilRefused({ messages }: Pick<BotFixture, "messages">, isOver =
 }
 
 /** Waits until the sender has tried so many more posts. */
-async function untilRetried({ calls }: Press, times: number): Promise<void> {
+async function untilRetried({ calls }: PublisherFixture, times: number): Promise<void> {
   const count = (): number => calls.filter(({ method }) => method === "post").length;
   const before = count();
   await until(() => count() >= before + times);
@@ -47,7 +47,7 @@ describe("a channel that Slack refuses", () => {
     { error: "token_revoked", kind: "token" },
     { error: "missing_scope", kind: "token" },
   ])("is stored for every replica when Slack returns $error", async ({ error, kind }) => {
-    await using press = await openPress();
+    await using press = await openPublisherFixture();
     press.slack.failNext("chat.postMessage", { error });
     await press.alert(alertGroup());
     await untilRefused(press, true);
@@ -60,7 +60,7 @@ describe("a channel that Slack refuses", () => {
     { name: "a user group, in the default channel", escalateTo: "S0DBA", begins: "<!subteam^S0DBA> :warning:" },
   ])("is reported once to escalateTo, with what fires: $name", async ({ escalateTo, begins }) => {
     const channelOf = (cluster: string | undefined) => (cluster === undefined ? OTHER : CHANNEL);
-    await using press = await openPress({ publisher: { channelOf, waits: { ...waits, escalateTo } } });
+    await using press = await openPublisherFixture({ publisher: { channelOf, waits: { ...waits, escalateTo } } });
     press.slack.setChannel({ id: OTHER, name: "other" });
     archive(press);
     await press.alert(alertGroup());
@@ -74,7 +74,7 @@ describe("a channel that Slack refuses", () => {
   });
 
   it("counts as behind since the first notification, however often Alertmanager repeats it", async () => {
-    await using press = await openPress();
+    await using press = await openPublisherFixture();
     archive(press);
     await press.alert(alertGroup());
     await untilRetried(press, 3);
@@ -86,7 +86,7 @@ describe("a channel that Slack refuses", () => {
 
   it("gives its cards and threads up when the configuration names another channel", async () => {
     let channel = CHANNEL;
-    await using press = await openPress({ publisher: { channelOf: () => channel, waits } });
+    await using press = await openPublisherFixture({ publisher: { channelOf: () => channel, waits } });
     press.slack.setChannel({ id: OTHER, name: "other" });
     await press.alert(alertGroup());
     press.runs.append("R1", started("R1"));

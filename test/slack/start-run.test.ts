@@ -27,7 +27,7 @@ const request = (alertGroupKey: string | undefined): StartRequest => ({
 function starter() {
   const runs = memoryRuns();
   startSlowly(runs);
-  return { runs, inTurn: createKeyedMutex().run, externalUrl: "https://sealwatch.example" };
+  return { runs, serialize: createKeyedMutex().run, externalUrl: "https://sealwatch.example" };
 }
 
 describe("starting a run", () => {

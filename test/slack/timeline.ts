@@ -1,4 +1,4 @@
-import { Runbook, type Answer } from "../../src/runbook/schema.ts";
+import { Runbook, type AnswerSpec } from "../../src/runbook/schema.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 import type { Gate, Origin } from "../../src/runs/engine/run.ts";
 import type { AlertFact, AlertGroup } from "../../src/runs/runner/ports.ts";
@@ -132,7 +132,7 @@ export function finished(result: "resolved" | "aborted" = "resolved"): RunEvent 
 }
 
 /** A question of the run's. */
-export function asked(answer: Answer = { type: "enum", options: ["dark", "lit"] }): readonly RunEvent[] {
+export function asked(answer: AnswerSpec = { type: "enum", options: ["dark", "lit"] }): readonly RunEvent[] {
   return [
     { type: "StepStarted", at: T0 + 2500, step: "step_down", title: "Is the rack dark?" },
     { type: "AskBegun", at: T0 + 2500, step: "step_down", text: "Is the rack dark?", answer },

@@ -2,27 +2,27 @@ import { describe, expect, it } from "@jest/globals";
 import type { SlackRefusal } from "../../src/slack/observer.ts";
 import { ACTIONS, BLOCKS, VIEWS, writeValue } from "../../src/slack/ids.ts";
 import { RUN } from "./guarded-run.ts";
-import { openGuarded, type Guarded, type Mode } from "./guarded-fixture.ts";
+import { openGuarded, type GuardedFixture, type Mode } from "./guarded-fixture.ts";
 import { textOf } from "./fixture.ts";
 
 /** Who pressed or submitted what; the private reply that they get. */
 type Attempt = {
   readonly name: string;
   readonly who: string;
-  readonly act: (guarded: Guarded) => Promise<unknown>;
+  readonly act: (guarded: GuardedFixture) => Promise<unknown>;
   readonly reason: SlackRefusal;
   readonly words: string;
 };
 
 const approve =
   (who: string, value?: string) =>
-  async ({ fixture, isGate }: Guarded): Promise<unknown> =>
+  async ({ fixture, isGate }: GuardedFixture): Promise<unknown> =>
     await fixture.slack.as(who).click(isGate, ACTIONS.approve, value);
 
 /** Presses a button of the gate's message after its value, or its id, was edited on the way. */
 const edited =
   (change: { readonly value?: string; readonly action_id?: string }) =>
-  async ({ fixture, isGate }: Guarded): Promise<unknown> => {
+  async ({ fixture, isGate }: GuardedFixture): Promise<unknown> => {
     const message = fixture.slack.messages().find(isGate);
     if (message === undefined) throw new Error("there is no gate");
     const button = {
@@ -99,7 +99,7 @@ const ATTEMPTS: readonly Attempt[] = [
 ];
 
 /** What one person alone was shown: messages, and forms that opened. */
-function readBy({ fixture }: Guarded, who: string): string {
+function readBy({ fixture }: GuardedFixture, who: string): string {
   const messages = fixture.slack.ephemerals(who).map((message) => textOf(message));
   const forms = fixture.slack.views(who).map(({ view, errors }) => JSON.stringify([view, errors]));
   return [...messages, ...forms].join("\n");
@@ -142,7 +142,7 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
 
 describe("a form", () => {
   /** Opens the form of a gate for bob, and gives what his client would post. */
-  async function openForm(guarded: Guarded) {
+  async function openForm(guarded: GuardedFixture) {
     const { fixture, isGate } = guarded;
     await fixture.slack.as("U0BOB").click(isGate, ACTIONS.confirmGate);
     const { view, id } = await fixture.slack.waitForView("U0BOB", VIEWS.confirmGate);
@@ -157,7 +157,7 @@ describe("a form", () => {
     });
   }
 
-  async function post({ fixture, url }: Guarded, payload: object): Promise<unknown> {
+  async function post({ fixture, url }: GuardedFixture, payload: object): Promise<unknown> {
     const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
     const headers = { "content-type": "application/x-www-form-urlencoded", ...fixture.slack.sign(body) };
     const response = await fetch(url, { method: "POST", headers, body });

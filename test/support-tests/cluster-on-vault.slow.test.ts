@@ -7,7 +7,7 @@ import { healthOf, threeNodes } from "./three-nodes.ts";
 
 describeWith(["vault", "openssl"], "three nodes of HashiCorp Vault with a Shamir seal", () => threeNodes("vault"));
 
-describeWith(["vault"], "three nodes of HashiCorp Vault whose key service is another cluster", () => {
+describeWith(["vault"], "three nodes of HashiCorp Vault whose KMS is another cluster", () => {
   const started = new AsyncDisposableStack();
   let cluster: OpenBaoCluster;
 

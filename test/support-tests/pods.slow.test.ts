@@ -54,7 +54,7 @@ describeWith(
       await until("another eviction allowed", ({ budget }) => budget?.status?.disruptionsAllowed === 1);
     });
 
-    it("restart a process that died while the API server was away, and serve the log of each", async () => {
+    it("restart a process that died while the API server was unavailable, and serve the log of each", async () => {
       await fixture.api.kill();
       await fixture.cluster.node("vault-2").kill();
       await fixture.api.start();

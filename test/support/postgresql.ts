@@ -17,7 +17,7 @@ import { portsOfWorker } from "./ports.ts";
 export type PostgresqlOptions = {
   /** Waits for the disk at each commit; only a test that kills the server needs it. */
   readonly durable?: boolean;
-  /** Speaks TLS with a certificate for 127.0.0.1, localhost and `db.example`, of an authority of its own; needs `openssl`. */
+  /** Speaks TLS with a certificate for 127.0.0.1, localhost and `db.example`, of a CA of its own; needs `openssl`. */
   readonly tls?: boolean;
   /** Begins as a copy of that server and follows it, until `promote`. */
   readonly standbyOf?: Pick<RunningPostgresql, "host" | "port">;
@@ -32,7 +32,7 @@ export const ROLE = { user: "sealwatch", password: "a-password-of-tests" } as co
 export type RunningPostgresql = AsyncDisposable & {
   readonly host: "127.0.0.1";
   readonly port: number;
-  /** PEM file of its certificate authority; undefined without TLS. */
+  /** PEM file of its CA; undefined without TLS. */
   readonly caFile: string | undefined;
   /** Makes an empty database of `ROLE`; gives its name. */
   readonly createDatabase: () => Promise<string>;

@@ -1,21 +1,21 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
-import { assemble, type Assembled } from "../../src/runbook/assembly/assemble.ts";
+import { assemble, type AssembledRunbook } from "../../src/runbook/assembly/assemble.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
 
 const names = readdirSync(builtinRunbooks).flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
 
-const cache = new Map<string, Assembled>();
+const cache = new Map<string, AssembledRunbook>();
 
 /** A shipped runbook with its parts in place, without the cost of linting it. */
-export function readShipped(id: string): Assembled {
+export function readShipped(id: string): AssembledRunbook {
   const assembled = cache.get(id) ?? assembleShipped(id);
   cache.set(id, assembled);
   return assembled;
 }
 
-function assembleShipped(id: string): Assembled {
+function assembleShipped(id: string): AssembledRunbook {
   const file = join(builtinRunbooks, `${id}.yaml`);
   const parsing = parseFile(file, readFileSync(file, "utf8"));
   if (!parsing.ok || !("written" in parsing.parsed)) throw new Error(`${file} is no runbook`);

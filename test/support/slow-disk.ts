@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { startOwnedProcess } from "../../src/demo/openbao/owned-process.ts";
 import { requireBinary } from "./binaries.ts";
 
-/** A process whose disk is worse than before, until it is mended. */
+/** A process whose disk is worse than before, until it is fixed. */
 export type SlowDisk = AsyncDisposable & { readonly mend: () => Promise<void> };
 
 /** Makes the disk of a process slow, as a worn or busy one is: every write to these files takes longer, or without them every fdatasync. */
@@ -17,7 +17,10 @@ export function slowDownDisk(pid: number, milliseconds: number, files: readonly 
   return { mend, [Symbol.asyncDispose]: mend };
 }
 
-/** Makes the disk of a process hang: no write to these files ends, or without them no fdatasync. The process can be killed, and is gone when the disk is mended. */
+/**
+ * Makes the disk of a process hang: no write to these files ends, or without them no fdatasync. The process can be
+ * killed, and is gone when the disk is fixed.
+ */
 export async function hangDisk(pid: number, files: readonly string[] = []): Promise<SlowDisk> {
   const strace = await startOwnedProcess({
     name: "strace",

@@ -4,13 +4,13 @@ import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import type { Certificate } from "../../src/demo/openbao/certificates.ts";
 
-/** Between which times a certificate is valid, whose names it has, and who signs it (default: the authority itself). */
+/** Between which times a certificate is valid, whose names it has, and who signs it (default: the CA itself). */
 export type DatedRequest = {
   readonly name: string;
   readonly from: Date;
   readonly until: Date;
   readonly by?: Certificate;
-  /** Default: 127.0.0.1 and the name. An empty text makes it an authority below its signer. */
+  /** Default: 127.0.0.1 and the name. An empty text makes it a CA below its signer. */
   readonly names?: string;
 };
 
@@ -33,7 +33,7 @@ commonName = supplied
 const run = promisify(execFile);
 const NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
 
-/** Makes an authority in a directory, with the `openssl` program. */
+/** Makes a CA in a directory, with the `openssl` program. */
 export async function createDatedAuthority(directory: string): Promise<DatedAuthority> {
   await mkdir(directory, { recursive: true });
   const file = (name: string): string => join(directory, name);
@@ -74,7 +74,7 @@ export async function createDatedAuthority(directory: string): Promise<DatedAuth
   return { ...self, issue };
 }
 
-/** A listener shows the certificates between its own and the authority too. */
+/** A listener shows the certificates between its own and the CA too. */
 async function append(certFile: string, otherFile: string): Promise<void> {
   await writeFile(certFile, (await readFile(certFile, "utf8")) + (await readFile(otherFile, "utf8")));
 }

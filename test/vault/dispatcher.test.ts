@@ -36,7 +36,7 @@ describeWith(["openssl"], "TLS", () => {
     await directory[Symbol.asyncDispose]();
   });
 
-  it("trusts the configured authority", async () => {
+  it("trusts the configured CA", async () => {
     await using server = await startTlsServer(certificate);
     expect(await read(server.address, { caFile: authority.caFile })).toMatchObject({ statusCode: 200 });
   });
@@ -53,7 +53,7 @@ describeWith(["openssl"], "TLS", () => {
     });
   });
 
-  it("refuses a certificate of another authority, and one of no known authority", async () => {
+  it("refuses a certificate of another CA, and one of no known CA", async () => {
     await using server = await startTlsServer(certificate);
     const expected = {
       reason: "unreachable",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../src/app/system.ts";
 import { probeNode } from "../../src/diagnosis/probe-nodes.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { keepConnections } from "../../src/vault/keep-alive.ts";
+import { withKeepAlive } from "../../src/vault/keep-alive.ts";
 import { createVaultNode } from "../../src/vault/node.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { startRelay } from "../support/relay.ts";
@@ -14,7 +14,7 @@ async function start({ isImpatient = false } = {}) {
   const relay = held.use(await startRelay(vault.nodes[0]?.address ?? ""));
   const time = { now: 0 };
   const clock = { now: () => time.now };
-  const transport = keepConnections(
+  const transport = withKeepAlive(
     (idleMs) => createVaultTransport({ node: { name: "vault-0", address: relay.address }, tokens: {}, idleMs }),
     { clock, timers: isImpatient ? systemTimers : { after: () => () => undefined } },
   );

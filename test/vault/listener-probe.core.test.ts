@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createServer as createTlsServer, type TlsOptions, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { Certificate } from "../../src/demo/openbao/certificates.ts";
-import { followTlsFiles } from "../../src/lib/files/tls-files.ts";
+import { createReloadingTls } from "../../src/lib/files/tls-files.ts";
 import type { CallOptions, ListenerProbe } from "../../src/vault/call.ts";
 import { probeListener } from "../../src/vault/listener-probe.ts";
 import type { TransportOptions } from "../../src/vault/transport.ts";
@@ -60,7 +60,7 @@ const tlsListener = ({ certFile, keyFile }: Certificate, options: TlsOptions = {
   listen(createTlsServer({ cert: readFileSync(certFile), key: readFileSync(keyFile), ...options }), "secureConnection");
 
 async function probe(address: string, files: TlsFiles = {}, options: CallOptions = {}): Promise<ListenerProbe> {
-  const tls = { secureContext: followTlsFiles(files, { section: "tls" })(), serverName: files.serverName };
+  const tls = { secureContext: createReloadingTls(files, { section: "tls" })(), serverName: files.serverName };
   return await probeListener({ address, tls: address.startsWith("https:") ? tls : undefined }, options);
 }
 
@@ -88,7 +88,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     return shown;
   };
 
-  it("is a good certificate: our name, our authority, in time, and nothing is sent over the connection", async () => {
+  it("is a good certificate: our name, our CA, in time, and nothing is sent over the connection", async () => {
     const [from, until] = [day(-2), day(20)];
     const certificate = await ours.issue({ name: "good", from, until });
 
@@ -123,7 +123,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     expect(Math.round(((shown?.notBefore ?? 0) - Date.now()) / DAY_MS)).toBe(from);
   });
 
-  it("is not trusted when another authority signed it, which hides neither its name nor its end", async () => {
+  it("is not trusted when another CA signed it, which hides neither its name nor its expiry", async () => {
     const theirs = await createDatedAuthority(join(directory.path, "theirs"));
     const until = day(5);
     const certificate = await theirs.issue({ name: "vault-0.internal", from: day(-1), until });

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { errorText } from "../../src/vault/response-failure.ts";
-import { abortedBy, carryOut } from "../runbooks/drills/carry-out.ts";
+import { abortedBy, runDrill } from "../runbooks/drills/run-drill.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth } from "../support/real.ts";
@@ -52,7 +52,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
       const { lease_id } = (leases.pop() ?? {}) as { lease_id?: string };
       await cluster.call(node, "PUT", "sys/leases/revoke", { lease_id, sync: false });
     });
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { command: "runbook clients-failing prod mount=database", by: "alice" },
       { fix_unwatched: abortedBy("alice", "the cause is known") },

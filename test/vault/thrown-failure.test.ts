@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../src/lib/failure.ts";
-import { CutOff } from "../../src/lib/wire/send.ts";
+import { CallAbortedError } from "../../src/lib/wire/send.ts";
 import { connectionFailure } from "../../src/vault/connection-failure.ts";
 
 const CALL = { method: "GET", path: "sys/leader", nodeName: "vault-1", address: "https://v:8200" } as const;
@@ -82,14 +82,18 @@ describe("thrownFailure", () => {
     { name: "that was never sent", error: { code: "ECONNREFUSED" }, retryable: true },
     { name: "that never connected", error: { code: "UND_ERR_CONNECT_TIMEOUT" }, retryable: true },
     { name: "whose connection broke", error: { code: "ECONNRESET" }, retryable: false },
-    { name: "that was cut off", error: new CutOff("aborted"), retryable: false },
-    { name: "that took too long", error: new CutOff("timeout"), retryable: false },
+    { name: "that was cut off", error: new CallAbortedError("aborted"), retryable: false },
+    { name: "that took too long", error: new CallAbortedError("timeout"), retryable: false },
   ])("calls a change $name retryable: $retryable", ({ error, retryable }) => {
     expect(connectionFailure({ ...CALL, method: "POST" }, LIMITS, error).retryable).toBe(retryable);
   });
 
   it("does not warn about a read-only POST, which may be retried", () => {
-    const failure = connectionFailure({ ...CALL, method: "POST", isQuery: true }, LIMITS, new CutOff("timeout"));
+    const failure = connectionFailure(
+      { ...CALL, method: "POST", isQuery: true },
+      LIMITS,
+      new CallAbortedError("timeout"),
+    );
     expect(failure).toMatchObject({ reason: "timeout", retryable: true });
     expect(failure.message).toMatch(/^cannot read sys\/leader on vault-1: /u);
     expect(failure.message).not.toContain("may have taken effect");

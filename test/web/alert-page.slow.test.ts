@@ -6,7 +6,7 @@ import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { loadCatalog } from "../../src/runbook/catalog/load.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
-import { evaluateSketch, NOW } from "../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
 import { runbookOf } from "../slack/fake-bot.ts";
 import { WELL } from "../slack/status-views.ts";
 import { describeWith } from "../support/real.ts";

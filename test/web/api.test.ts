@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import express from "express";
 import { openServerApi } from "../../src/cli/remote/server-api.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import { readRequest, type Offer } from "../../src/runbook/request/read-request.ts";
+import { readRequest, type AvailableRunbooks } from "../../src/runbook/request/read-request.ts";
 import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { lostPeer } from "./runs.ts";
@@ -43,7 +43,7 @@ describe("the API, as a terminal calls it", () => {
 
   it("returns enough to read a loosely typed command, and no address", async () => {
     await using api = await startApi();
-    const offer = await api.get<Offer>("runbooks");
+    const offer = await api.get<AvailableRunbooks>("runbooks");
 
     expect(offer && readRequest(["stage-0", "peer", "lost"], offer)).toMatchObject({
       runbook: { id: "lost-peer" },

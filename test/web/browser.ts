@@ -24,7 +24,7 @@ export async function openPage(browser: Browser, address: string, options: Brows
 
 type Measured = { violations: Result[]; isTooWide: boolean; bytes: number };
 
-const MOST_BYTES = 100_000;
+const MAX_BYTES = 100_000;
 
 /** What makes a page hard to use: serious findings of axe, a width beyond the screen's, more than 100 kB unpacked. */
 export async function flawsOf(page: Page): Promise<readonly string[]> {
@@ -40,6 +40,6 @@ export async function flawsOf(page: Page): Promise<readonly string[]> {
       .filter(({ impact }) => impact === "serious" || impact === "critical")
       .map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
     ...(isTooWide ? ["it scrolls sideways"] : []),
-    ...(bytes > MOST_BYTES ? [`${bytes} bytes`] : []),
+    ...(bytes > MAX_BYTES ? [`${bytes} bytes`] : []),
   ].map((flaw) => `${new URL(page.url()).pathname}: ${flaw}`);
 }

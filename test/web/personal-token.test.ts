@@ -84,10 +84,10 @@ describe("personal tokens", () => {
 
   it("sign in only from our own form, and lead only to our own pages", async () => {
     const foreign = await signIn(tokens.bob, { Origin: "https://other.example" });
-    const away = await signIn(tokens.bob, {}, "//other.example");
+    const offSite = await signIn(tokens.bob, {}, "//other.example");
 
     expect([foreign.status, foreign.headers.getSetCookie()]).toEqual([403, []]);
-    expect(away.headers.get("Location")).toBe(`${fixture.app.address}/`);
+    expect(offSite.headers.get("Location")).toBe(`${fixture.app.address}/`);
   });
 
   it("are offered to a visitor, who can sign out again", async () => {

@@ -52,7 +52,7 @@ async function start(changes: Partial<WebOptions> & { runbook?: Runbook } = {}) 
 }
 
 /** What a reader sees: no tags, no style, no script, entities read, one space between words. */
-function seen(page: string): string {
+function visibleText(page: string): string {
   const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
   return page
     .replaceAll(/<(style|script|noscript|title)>[\s\S]*?<\/\1>/gu, "")
@@ -65,7 +65,7 @@ describe("the overview", () => {
   it("shows clusters now, open and finished runs with who is next, runbooks, and the way to the metrics", async () => {
     const { get } = await start({ runs: shownRuns(loaded(atGate), { ...loaded([...resolved]), head: "h" }) });
     const { status, html } = await get("/");
-    const text = seen(html);
+    const text = visibleText(html);
     expect(status).toBe(200);
     expect(text).toContain(`Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
@@ -88,7 +88,7 @@ describe("the overview", () => {
       });
     };
     const { get } = await start({ runs: { get: fail, list: fail, summaries: fail } });
-    const text = seen((await get("/")).html);
+    const text = visibleText((await get("/")).html);
     expect(text).toContain("The runs cannot be read: cannot list runs: the disk is full");
     expect(text).toContain(IS_SEALED);
   });
@@ -99,25 +99,25 @@ describe("the overview", () => {
     ];
     const broken = () => [{ id: "own", file: "own.yaml", alerts: [], findings }];
     const { get } = await start({ files: { broken, isLoaded: () => true } });
-    const text = seen((await get("/")).html);
+    const text = visibleText((await get("/")).html);
     expect(text).toContain("own broken own.yaml:7:1: it ends in the <b>middle (yaml-syntax)");
     expect(text).toContain("lost-peer for VaultQuorumAtRisk");
     const { status, html } = await get("/runbooks/own?cluster=prod");
     expect(status).toBe(503);
-    expect(seen(html)).toContain("the runbook own cannot be started until this is corrected: own.yaml:7:1:");
+    expect(visibleText(html)).toContain("the runbook own cannot be started until this is corrected: own.yaml:7:1:");
   });
 
   it("does not say that there are no runbooks before they were read", async () => {
     const files = { broken: () => [], isLoaded: () => false };
     const { get } = await start({ catalog: () => new Map(), files });
-    expect(seen((await get("/")).html)).toContain("Runbooks They are not loaded yet.");
-    expect(seen((await get("/runbooks/lost-peer")).html)).toContain("the runbooks are not read yet");
+    expect(visibleText((await get("/")).html)).toContain("Runbooks They are not loaded yet.");
+    expect(visibleText((await get("/runbooks/lost-peer")).html)).toContain("the runbooks are not read yet");
   });
 
   it("says of a cluster what cannot be said", async () => {
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
     const { get } = await start({ poll: async () => ({ ...SEALED, unknown, gaps: "Not checked." }) });
-    expect(seen((await get("/")).html)).toContain(`Not checked. ${unknown[0]}`);
+    expect(visibleText((await get("/")).html)).toContain(`Not checked. ${unknown[0]}`);
   });
 });
 
@@ -127,7 +127,7 @@ describe("a runbook's page", () => {
   it("says what it means, how the cluster is, how to begin, when it is done, whom to wake", async () => {
     const { get } = await start();
     const { status, html } = await get(path);
-    const text = seen(html);
+    const text = visibleText(html);
     expect(status).toBe(200);
     for (const part of [
       "A voter does not take part. raft counts it nobody hears of it Impact Nothing fails yet .",
@@ -143,7 +143,7 @@ describe("a runbook's page", () => {
   });
 
   it("describes the steps, with the inputs filled in", async () => {
-    const text = seen((await (await start()).get(path)).html);
+    const text = visibleText((await (await start()).get(path)).html);
     for (const part of [
       "1 Is vault-2 silent? Check: Read a node's health. → If reachable is true, the run ends here as stopped.",
       "2 gone Only if down of step 1 is true. A person does this, and confirms it.",
@@ -191,13 +191,13 @@ describe("a runbook's page", () => {
       also: "cluster=<cluster>",
     },
   ])("uses no input that it cannot, and says why, when $name", async ({ query, says, also }) => {
-    const text = seen((await (await start()).get(`/runbooks/lost-peer${query}`)).html);
+    const text = visibleText((await (await start()).get(`/runbooks/lost-peer${query}`)).html);
     expect(text).toContain(says);
     expect(text).toContain(also);
   });
 
   it("shows every cluster while none is chosen", async () => {
-    const text = seen((await (await start()).get("/runbooks/lost-peer")).html);
+    const text = visibleText((await (await start()).get("/runbooks/lost-peer")).html);
     expect(text).toContain("Cluster prod now");
     expect(text).toContain("Cluster staging now");
   });
@@ -206,7 +206,7 @@ describe("a runbook's page", () => {
     const token = `hvs.${"b".repeat(30)}`;
     const { html } = await (await start()).get(`/runbooks/lost-peer?cluster=prod&node=${token}`);
     expect(html).not.toContain(token);
-    expect(seen(html)).toContain(
+    expect(visibleText(html)).toContain(
       "looks like a Vault token, so it is not shown; if it is one, it is now in browser histories and logs: revoke it",
     );
   });
@@ -216,7 +216,7 @@ describe("a run's page", () => {
   it("shows a gate in words: the call, what holds, the cost, the proof, who is missing, what is typed, until when", async () => {
     const { get } = await start({ runs: shownRuns(loaded(atGate)) });
     const { html } = await get("/runs/R1");
-    const text = seen(html);
+    const text = visibleText(html);
     for (const part of [
       "waiting for 1 more approver, not Alice, after Bob",
       "vault.raft-remove-peer on cluster prod destructive",
@@ -245,7 +245,7 @@ describe("a run's page", () => {
   });
 
   it("shows the work of a human with its commands", async () => {
-    const text = seen((await (await start({ runs: shownRuns(loaded(manual)) })).get("/runs/R1")).html);
+    const text = visibleText((await (await start({ runs: shownRuns(loaded(manual)) })).get("/runs/R1")).html);
     expect(text).toContain("ping -c1 vault-2 Can vault-2 come back? Look at the machine. Look at its volume .");
     for (const command of [
       "confirm R1",
@@ -259,7 +259,7 @@ describe("a run's page", () => {
 
   it("shows every step, the timeline in order, and the head of the chain", async () => {
     const run = loaded(resolved);
-    const text = seen((await (await start({ runs: shownRuns(run) })).get("/runs/R1")).html);
+    const text = visibleText((await (await start({ runs: shownRuns(run) })).get("/runs/R1")).html);
     expect(text).toContain("Is vault-2 silent? done · 03:04:05 UTC , 2s vault-2 does not answer");
     expect(text).toContain("Is it gone? pending");
     const sentences = [
@@ -305,7 +305,7 @@ describe("a run's page", () => {
 
 describe("what a run's page must say at three in the morning", () => {
   const seenOf = async (events: readonly RunEvent[]): Promise<string> =>
-    seen((await (await start({ runs: shownRuns(loaded(events)) })).get("/runs/R1")).html);
+    visibleText((await (await start({ runs: shownRuns(loaded(events)) })).get("/runs/R1")).html);
 
   it("names the plan that a yes is bound to, and the whole command for it", async () => {
     const run = loaded(atGate);
@@ -346,7 +346,7 @@ describe("what a run's page must say at three in the morning", () => {
   it("indents what is in a block, and says in which round it is", async () => {
     const { html } = await (await start({ runs: shownRuns(loaded(nested)) })).get("/runs/R1");
     expect(html).toMatch(/class="pending in1"/u);
-    expect(seen(html)).toContain("look rolling, round 2");
+    expect(visibleText(html)).toContain("look rolling, round 2");
   });
 
   it("shows evidence with its digest and its text", async () => {

@@ -11,7 +11,7 @@ import { flowOf } from "../../src/runs/engine/flow.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
 import { shortProcedure } from "../../src/web/pages/short-procedure.ts";
 import type { Start } from "../../src/web/pages/start-form.ts";
-import { evaluateSketch, NOW } from "../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
 
 type Entry = Start["entry"];
 

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { startWholeApp } from "../../src/app/app.ts";
+import { startReadyApp } from "../../src/app/app.ts";
 import { createLogger } from "../../src/app/logger.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { startSlackStandIn } from "../../src/demo/slack/stand-in.ts";
@@ -77,7 +77,7 @@ export async function startSignInFixture(
   const env = { ...SECRETS, ...moreEnv, VAULT: cluster.rootToken };
   const lines: string[] = [];
   const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
-  const app = await startWholeApp({ settings: await settingsOf(configFile, env), env, logger });
+  const app = await startReadyApp({ settings: await settingsOf(configFile, env), env, logger });
   stack.defer(app.stop);
   await waitFor("readiness", async () => (await fetch(`${app.address}/-/ready`)).ok || undefined);
   const owned = stack.move();

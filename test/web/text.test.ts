@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { startCommands } from "../../src/web/prepare-start.ts";
-import { clockTag, distance, inline, prose, templateText, timeTag } from "../../src/web/pages/text.ts";
+import { clockTag, formatRelativeTime, inline, prose, templateText, timeTag } from "../../src/web/pages/text.ts";
 import { lostPeer, NIGHT } from "./runs.ts";
 
 describe("prose", () => {
@@ -105,7 +105,7 @@ describe("times", () => {
   });
 
   it("are near or far", () => {
-    expect(distance(NIGHT, NIGHT + 125_000)).toBe("2m 5s ago");
-    expect(distance(NIGHT + 60_000, NIGHT)).toBe("in 1m");
+    expect(formatRelativeTime(NIGHT, NIGHT + 125_000)).toBe("2m 5s ago");
+    expect(formatRelativeTime(NIGHT + 60_000, NIGHT)).toBe("in 1m");
   });
 });

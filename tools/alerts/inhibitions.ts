@@ -1,5 +1,5 @@
 import type { Problem } from "../../src/diagnosis/problem.ts";
-import { BY_HAND } from "./problem-alerts.ts";
+import { HANDWRITTEN_ALERTS } from "./problem-alerts.ts";
 
 /** Prettier checks the example too, and breaks a longer line. */
 const LINE_WIDTH = 120;
@@ -17,12 +17,12 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
       if (
         cause.alert === undefined ||
         cause.hasOwnRule === true ||
-        BY_HAND.has(cause.alert) ||
+        HANDWRITTEN_ALERTS.has(cause.alert) ||
         target?.alert === undefined
       )
         return [];
       // A generated alert resolves when its problem is explained, unless a missing fact keeps it firing.
-      if (!BY_HAND.has(target.alert) && target.needs.length === 0) return [];
+      if (!HANDWRITTEN_ALERTS.has(target.alert) && target.needs.length === 0) return [];
       const isOfNodes = hasNodeLabel(cause) && hasNodeLabel(target);
       return [
         { source: cause.alert, target: target.alert, equal: isOfNodes ? "vault_cluster, vault_node" : "vault_cluster" },

@@ -1,12 +1,12 @@
-import { isBehind } from "../../src/diagnosis/firing.ts";
-import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/on-purpose.ts";
+import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
+import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/intentional-seal.ts";
 import { fill, REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
 import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "../docs/markdown.ts";
 
 /** These alerts have hand-written rules, because they need more than the presence of a problem. */
-export const BY_HAND: ReadonlySet<string> = new Set([
+export const HANDWRITTEN_ALERTS: ReadonlySet<string> = new Set([
   "VaultAuditBlocked",
   "VaultBackupStale",
   "VaultKmsUnavailable",
@@ -17,17 +17,17 @@ export const BY_HAND: ReadonlySet<string> = new Set([
 ]);
 
 /** The runbook for a problem that has none of its own. */
-const ANY_PROBLEM = "diagnose";
+const FALLBACK_RUNBOOK = "diagnose";
 
 /** The minimum `for` of an alert, even when its problem settles sooner. */
-const SHORTEST_MS = 30_000;
+const MIN_FOR_MS = 30_000;
 
 const WITHHELD = "The usual next step is not safe now: `sealwatch status` says why.";
 
 /** Writes `alerts/problems.rules.yaml`: a rule for each problem whose alert is not written by hand. */
 export function problemAlerts(problems: readonly Problem[], takesNode: (runbook: string) => boolean): string {
   const rules = problems
-    .filter(({ alert, hasOwnRule }) => alert !== undefined && hasOwnRule !== true && !BY_HAND.has(alert))
+    .filter(({ alert, hasOwnRule }) => alert !== undefined && hasOwnRule !== true && !HANDWRITTEN_ALERTS.has(alert))
     .map((problem) => ruleOf(problem, takesNode));
   return `# ${generatedNote("src/diagnosis/problems").replaceAll(/^<!-- | -->$/gu, "")}
 # The words are those of sealwatch status, doctor, Slack and the runbooks. See seal.rules.yaml for what all files here have in common.
@@ -44,10 +44,10 @@ ${rules.join("\n")}
  * that needs no fact is always evaluated.
  */
 function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): string {
-  const { name, alert, severity, says, runbook = ANY_PROBLEM, settlesMs, needs } = problem;
+  const { name, alert, severity, says, runbook = FALLBACK_RUNBOOK, settlesMs, needs } = problem;
   const link = `{{ $externalLabels.sealwatch_url }}/runbooks/${runbook}?cluster={{ $labels.vault_cluster | urlquery }}`;
   const node = `{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}`;
-  const mount = says.includes("{mount}") && runbook !== ANY_PROBLEM ? "&mount={{ $labels.mount | urlquery }}" : "";
+  const mount = says.includes("{mount}") && runbook !== FALLBACK_RUNBOOK ? "&mount={{ $labels.mount | urlquery }}" : "";
   const labels = `vault_cluster, ${says.includes("{mount}") ? "mount" : "vault_node"}`;
   const isRecent = `
             and on (${labels}) max_over_time(sealwatch_problem{problem="${name}"}[1h])`;
@@ -57,7 +57,7 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
           or
           max by (${labels}) (ALERTS{alertname="${alert}", alertstate="firing"})
             and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="${name}"}) == 0${severity === "critical" && needs.length > 0 ? isRecent : ""}
-        for: ${formatDuration(Math.max(SHORTEST_MS, settlesMs)).replace(" ", "")}
+        for: ${formatDuration(Math.max(MIN_FOR_MS, settlesMs)).replace(" ", "")}
         labels:
           severity: ${severity}
           runbook: ${runbook}
@@ -90,7 +90,7 @@ export function withProblemTexts(file: string, problems: readonly Problem[]): st
 
 function ruleWithTexts(rule: string, problems: readonly Problem[]): string {
   const [, alertName = ""] = /^ +- alert: (\w+)/u.exec(rule) ?? [];
-  const own = problems.filter((problem) => problem.hasOwnRule !== true && isBehind(alertName, problem));
+  const own = problems.filter((problem) => problem.hasOwnRule !== true && isAlertOfProblem(alertName, problem));
   const labels = rule.includes("max by (vault_cluster, vault_node")
     ? ["vault_cluster", "vault_node"]
     : ["vault_cluster"];

@@ -47,13 +47,13 @@ export function withValuesTable(readme: string, values: readonly Value[]): strin
 }
 
 /** A longer default would push the descriptions out of sight. */
-const LONGEST_DEFAULT = 40;
+const MAX_DEFAULT_LENGTH = 40;
 
 function rowsOf(values: readonly Value[], prefix: string): readonly (readonly string[])[] {
   return values.flatMap(({ name, byDefault, help, inside }) => {
     if (help === undefined) return rowsOf(inside, `${prefix}${name}.`);
     const shown = JSON.stringify(byDefault);
-    return [[`\`${prefix}${name}\``, shown.length > LONGEST_DEFAULT ? "see values.yaml" : `\`${shown}\``, help]];
+    return [[`\`${prefix}${name}\``, shown.length > MAX_DEFAULT_LENGTH ? "see values.yaml" : `\`${shown}\``, help]];
   });
 }
 
@@ -130,7 +130,7 @@ const named = (...keys: string[]): Schema => ({
 
 const NODE = { ...named("name", "address"), allOf: [{ properties: { address: { pattern: "^https?://" } } }] };
 
-/** What the templates read of a cluster. */
+/** The keys of a cluster that the templates read. */
 const CLUSTER = {
   type: "object",
   required: ["name"],
@@ -160,7 +160,7 @@ function configSchema({ properties = {} }: ConfigSchema): Schema {
   };
 }
 
-/** Keeps only the ways to secrets; undefined if there are none. */
+/** Keeps only the paths to secrets; undefined if there are none. */
 function secretsIn(schema: ConfigSchema | boolean | undefined): Schema | undefined {
   if (typeof schema !== "object") return undefined;
   const variants = schema.anyOf ?? schema.oneOf ?? [];

@@ -4,7 +4,7 @@ import { auditState, requestDuration, requests } from "./latency.ts";
 import { leaseCount } from "./leases.ts";
 import { stat, table, timeline } from "./panels.ts";
 import { CLUSTER, highest, lowest, NODES } from "./queries.ts";
-import { activeFor, margin } from "./raft.ts";
+import { activeFor, failureTolerance } from "./raft.ts";
 
 const DAY = 86_400;
 
@@ -87,12 +87,12 @@ const certificate = stat({
   description: "Time until the first certificate in the chains of the chosen nodes expires. Negative: it has expired.",
   query: `min(sealwatch_node_certificate_chain_not_after_timestamp_seconds{${NODES}}) - time()`,
   unit: "s",
-  // What is soon depends on a certificate's life, which the alerts consider.
+  // What counts as soon depends on a certificate's lifetime, which the alerts consider.
   colors: ["red", [0, "text"]],
   empty: "needs a TLS connection",
 });
 
-const keyService = stat({
+const kms = stat({
   title: "KMS",
   description:
     "Whether the active node could use the KMS or HSM that unseals it. Vault checks every 10 minutes, so a new leader may not say yet.",
@@ -158,11 +158,11 @@ export const overview: Dashboard = {
   description: "Does the cluster serve, what is wrong with it, and is a run already under way?",
   range: "3h",
   rows: [
-    [serving, nodesOut, margin, auditState, backupState, collectors],
+    [serving, nodesOut, failureTolerance, auditState, backupState, collectors],
     [alerts, problems],
     [nodes, runs],
     [requests, requestDuration, leaseCount],
     [activeFor, versions, certificate, keyring],
-    [keyService, kmsKey, replication, license],
+    [kms, kmsKey, replication, license],
   ],
 };

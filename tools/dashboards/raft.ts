@@ -5,7 +5,7 @@ import { CLUSTER, highest, lowest, meanSeconds, NODES, perSecond } from "./queri
 const NO_RAFT = "needs raft and a leader";
 const NEEDS_RAFT = "Needs integrated storage, an active node and a token.";
 
-export const margin = stat({
+export const failureTolerance = stat({
   title: "Voters that may fail",
   description: "Healthy voters beyond the quorum. At 0 the next failure stops the cluster, as always with one node.",
   query: lowest("sealwatch_raft_margin"),
@@ -129,7 +129,7 @@ export const raft: Dashboard = {
   description: "How close is the cluster to losing its quorum, and which member is the cause?",
   range: "3h",
   rows: [
-    [margin, autopilot, activeFor, changes],
+    [failureTolerance, autopilot, activeFor, changes],
     [health, members],
     [voters, lag, contact],
     [commits, commitDuration, term],

@@ -11,7 +11,7 @@ const SHARED: ReadonlyMap<string, string> = new Map([
 
 /** Writes `docs/reference/cli.md`: every command that the help shows, with its arguments and options. */
 export function cliPage(program: Command): string {
-  const commands = below(program);
+  const commands = subcommandsOf(program);
   const links = commands.map(commandPath).map((path) => `[${path.slice(1).join(" ")}](#${path.join("-")})`);
   return `${generatedNote("src/cli")}
 
@@ -51,15 +51,15 @@ ${commands.map(section).join("\n\n")}
 }
 
 /** A command that only groups others has no section. */
-function below(parent: Command): readonly Command[] {
+function subcommandsOf(parent: Command): readonly Command[] {
   const visible = parent.createHelp().visibleCommands(parent);
   return parent.commands
     .filter((command) => visible.includes(command))
     .toSorted((left, right) => (left.name() < right.name() ? -1 : 1))
     .flatMap((command) =>
       command.commands.length > 0 && command.registeredArguments.length === 0
-        ? below(command)
-        : [command, ...below(command)],
+        ? subcommandsOf(command)
+        : [command, ...subcommandsOf(command)],
     );
 }
 

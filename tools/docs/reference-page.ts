@@ -13,7 +13,7 @@ import { MAX_LOOP_DEPTH } from "../../src/runbook/rules/control-flow.ts";
 import { MAX_INCLUDE_DEPTH, MAX_STEPS } from "../../src/runbook/rules/includes.ts";
 import {
   ForEachStep,
-  Answer,
+  AnswerSpec,
   GoalCheck,
   Input,
   Runbook,
@@ -90,7 +90,7 @@ const VALUE_TYPES: Readonly<Record<Input["type"], readonly [given: string, inExp
 };
 
 function valueSection(): string {
-  const isAnswer = (type: string): boolean => Answer.options.some(({ shape }) => shape.type.value === type);
+  const isAnswer = (type: string): boolean => AnswerSpec.options.some(({ shape }) => shape.type.value === type);
   const types = Object.entries(VALUE_TYPES).map(([type, row]) => [
     `\`${type}\``,
     ...row,

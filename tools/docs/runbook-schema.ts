@@ -50,7 +50,10 @@ export function runbookJsonSchema(names?: CallNames): Readonly<Record<string, un
     override: ({ zodSchema, jsonSchema }) => describe(zodSchema, jsonSchema, names),
   });
   const whole = { $schema, title: "sealwatch runbook", ...schema, $defs };
-  return renamed(whole, Object.keys($defs).filter((name) => name !== "sentence"));
+  return renamed(
+    whole,
+    Object.keys($defs).filter((name) => name !== "sentence"),
+  );
 }
 
 /** Every text has sentences, so their schema is written once. */
@@ -73,13 +76,13 @@ function describe(zodSchema: z.core.$ZodType, jsonSchema: JsonSchema, names: Cal
 }
 
 /** A call from the configuration, which the editor cannot know. */
-const OWN_CALL = "^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$";
+const CUSTOM_CALL = "^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$";
 
 function offer(jsonSchema: JsonSchema, key: string, known: { keys: () => Iterable<string> }): void {
   const property = jsonSchema.properties?.[key];
   if (typeof property !== "object") return;
   delete property.pattern;
-  property.anyOf = [{ enum: [...known.keys()].sort() }, { type: "string", pattern: OWN_CALL }];
+  property.anyOf = [{ enum: [...known.keys()].sort() }, { type: "string", pattern: CUSTOM_CALL }];
 }
 
 /** zod gives recursive schemas generated names. The only recursive one is the step, so call it that. */

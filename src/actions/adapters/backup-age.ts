@@ -8,7 +8,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { BackupAge, NewestBackup } from "../services.ts";
 
-type DatedDestination = {
+type MonitoredDestination = {
   readonly cluster: string;
   readonly destination: BackupDestination;
   /** How often a backup should be made. */
@@ -20,7 +20,7 @@ type DatedDestination = {
 };
 
 /** `close` aborts the listings in progress. */
-export type OpenBackupAge = BackupAge & { readonly close: () => void };
+export type ClosableBackupAge = BackupAge & { readonly close: () => void };
 
 /** A listing continues after its caller gave up, so that a retry can use the result, but at most for this long. */
 const LISTING_TIMEOUT_MS = 120_000;
@@ -35,7 +35,7 @@ const CLOCK_SKEW_MS = 300_000;
  * Finds a cluster's newest backup across its destinations, listing them on demand. A destination that cannot be listed
  * is skipped. If none can be listed it throws, because then it is unknown whether a backup exists.
  */
-export function createBackupAge(destinations: readonly DatedDestination[], clock: Clock): OpenBackupAge {
+export function createBackupAge(destinations: readonly MonitoredDestination[], clock: Clock): ClosableBackupAge {
   const stopping = new AbortController();
   const held = destinations.map((each) => ({ ...each, listing: cachedListing(each, clock, stopping.signal) }));
   return {
@@ -57,7 +57,7 @@ export function createBackupAge(destinations: readonly DatedDestination[], clock
 }
 
 function evaluateListing(
-  source: DatedDestination | undefined,
+  source: MonitoredDestination | undefined,
   listed: PromiseSettledResult<VerifiedListing>,
   now: Timestamp,
 ): NewestBackup {
@@ -90,7 +90,7 @@ function newestOf(destinations: readonly NewestBackup[]): NewestBackup {
 }
 
 /** Caches the listing for `refreshMs`; concurrent callers share one request. */
-function cachedListing({ destination, refreshMs, verifier }: DatedDestination, clock: Clock, stop: AbortSignal) {
+function cachedListing({ destination, refreshMs, verifier }: MonitoredDestination, clock: Clock, stop: AbortSignal) {
   let known: { readonly listing: BackupListing; readonly at: Timestamp } | undefined;
   let underWay: Promise<BackupListing> | undefined;
   const list = async (): Promise<BackupListing> => {

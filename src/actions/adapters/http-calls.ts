@@ -11,7 +11,7 @@ const MAX_BYTES = 1024 * 1024;
 /** Sends the HTTP requests of calls. */
 export function createHttpCalls(environment: SecretEnvironment): HttpCalls {
   const clientOf = (request: HttpRequest) => createServiceClient(request, { ...CALL_OPTIONS, environment });
-  const findLack = async (request: HttpRequest): Promise<string | undefined> =>
+  const findUnreadableFile = async (request: HttpRequest): Promise<string | undefined> =>
     await clientOf(request)
       .check()
       .then(
@@ -22,7 +22,7 @@ export function createHttpCalls(environment: SecretEnvironment): HttpCalls {
     (changes: boolean): HttpCalls["read"] =>
     async (request, { signal }) => {
       const { method, url, body, timeoutMs } = request;
-      const lack = await findLack(request);
+      const lack = await findUnreadableFile(request);
       if (lack !== undefined) throw failure(request, "refused", lack);
       const json = body !== undefined && {
         body: JSON.stringify(body),
@@ -31,14 +31,14 @@ export function createHttpCalls(environment: SecretEnvironment): HttpCalls {
       const { statusCode, text, hideSecrets } = await clientOf(request)
         .send({ method, url, ...json, timeoutMs, maxBytes: MAX_BYTES, signal })
         .catch((error: RequestFailure) => {
-          throw explained(request, error, changes);
+          throw explainFailure(request, error, changes);
         });
       return { status: statusCode, text: hideSecrets(text) };
     };
-  return { read: sendAs(false), change: sendAs(true), findLack };
+  return { read: sendAs(false), change: sendAs(true), findUnreadableFile };
 }
 
-export function explained(request: HttpRequest, error: RequestFailure, changes: boolean): FailureError {
+export function explainFailure(request: HttpRequest, error: RequestFailure, changes: boolean): FailureError {
   const { reason, why, message, isUnsent } = error;
   if (reason !== "aborted" && isUnsent) return failure(request, changes ? "refused" : "unreachable", message);
   const cause = reason === "aborted" ? "the step timed out or the run was aborted" : why;

@@ -2,7 +2,7 @@ import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { SecretSource } from "../../config/sections/values.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../../lib/files/read-secret.ts";
-import { followTlsFiles } from "../../lib/files/tls-files.ts";
+import { createReloadingTls } from "../../lib/files/tls-files.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -12,7 +12,7 @@ import type { ReadAccess, TokenOrigin } from "../services.ts";
 
 type Entry = Pick<ClusterConfig, "token" | "auth"> & Partial<Pick<ClusterConfig, "tls">>;
 
-type Examined = {
+type ReadAccessTarget = {
   readonly entry: Entry;
   /** The rules that the token must have. */
   readonly needed: readonly PolicyRule[];
@@ -22,7 +22,7 @@ type Examined = {
 /** Finds where a cluster's read token comes from, whether it is valid, and which rights it lacks. */
 export async function examineReadAccess(
   cluster: VaultCluster,
-  { entry, needed, environment }: Examined,
+  { entry, needed, environment }: ReadAccessTarget,
   options: CallOptions,
 ): Promise<ReadAccess> {
   const origin = originOf(entry);
@@ -52,7 +52,7 @@ function secretOf({ token, auth, tls }: Entry): SecretSource | undefined {
 async function whyUnreadable(entry: Entry, environment: SecretEnvironment): Promise<string | undefined> {
   const secret = secretOf(entry);
   try {
-    if (entry.auth?.method === "cert") followTlsFiles(entry.auth, { section: "auth" })();
+    if (entry.auth?.method === "cert") createReloadingTls(entry.auth, { section: "auth" })();
     else if (secret !== undefined) await (entry.auth === undefined ? readToken : readSecret)(secret, environment);
     return undefined;
   } catch (error) {

@@ -71,7 +71,7 @@ async function readFacts(context: ActionContext, active: VaultNode, device: stri
   ]);
   return [
     deviceFact(device, counted.devices.find(isCalled(device))),
-    anotherFact(device, counted),
+    otherDeviceFact(device, counted),
     ...(await readSharedFacts(context, device, counted.devices, counted.idle)),
     writesFact(writes),
     declaredFact(device, declared),
@@ -96,7 +96,10 @@ function deviceFact(device: string, found: AuditDevice | undefined): Preconditio
  * While a device blocks, another one must be seen writing. If only the blocked device were left, Vault would refuse
  * every request, including the one that repairs it.
  */
-function anotherFact(device: string, { devices, writing, idle, isBlocked, isOneFailing }: AuditWrites): Precondition {
+function otherDeviceFact(
+  device: string,
+  { devices, writing, idle, isBlocked, isOneFailing }: AuditWrites,
+): Precondition {
   const others = devices.filter((each) => !isCalled(device)(each)).map(({ path }) => path);
   const names = others.filter((path) => (isBlocked ? writing.includes(path) : !idle.includes(path))).sort();
   const fact = { name: "another", ok: names.length > 0, value: names };

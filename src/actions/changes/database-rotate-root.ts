@@ -10,7 +10,7 @@ import {
   readSharing,
   SHARING_POLICY,
   SHARING_WITHIN_MS,
-  type Sharing,
+  type UserSharing,
 } from "../shared/databases.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 
@@ -71,7 +71,7 @@ async function readFacts(
     readSharing(context, active, { ...name, ...found }),
     readPermittedPrecondition(context, active, [call], NAME),
   ]);
-  return [userFact(found.user, user), templateFact(found.usesStoredPassword), aloneFact(sharing), permitted];
+  return [userFact(found.user, user), templateFact(found.usesStoredPassword), unsharedUserFact(sharing), permitted];
 }
 
 function userFact(now: string, named: string): Precondition {
@@ -89,7 +89,7 @@ function templateFact(ok: boolean): Precondition {
   return { name: "template", ok, value: ok, text };
 }
 
-function aloneFact({ shared, alike, unread }: Sharing): Precondition {
+function unsharedUserFact({ shared, alike, unread }: UserSharing): Precondition {
   const text = [
     shared.length === 0
       ? "no other connection or static role of the mount was seen to use this user on this server"

@@ -4,7 +4,14 @@ import { defineAction, type ActionContext, type Precondition, type Probe } from 
 import type { ExecCommand } from "../services.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { identityPrecondition } from "../shared/preconditions.ts";
-import { argvText, describeEnd, toProgramFailure, describeExit, programFact, requireExec } from "../shared/programs.ts";
+import {
+  argvText,
+  describeSuccess,
+  toProgramFailure,
+  describeExit,
+  programFact,
+  requireExec,
+} from "../shared/programs.ts";
 
 const Input = z.strictObject({
   name: z.string().min(1).describe("The program's name under `exec` in the configuration."),
@@ -32,8 +39,8 @@ export const execRun = defineAction({
   policy: [],
   grants: [],
   explain: (input, context) => {
-    if (context === undefined) return unfilled(input);
-    const { command, argv, verify } = fillCommand(context, input);
+    if (context === undefined) return describeUnresolved(input);
+    const { command, argv, verify } = resolveCommand(context, input);
     return {
       call: argvText(argv),
       cost: command.description,
@@ -42,7 +49,7 @@ export const execRun = defineAction({
     };
   },
   preconditions: async (context, input) => {
-    const filled = fillCommand(context, input);
+    const filled = resolveCommand(context, input);
     const [identity, program] = await Promise.all([
       context.cluster.identity(nodeRead(context)),
       programFact(context, [filled.argv, filled.verify]),
@@ -50,18 +57,18 @@ export const execRun = defineAction({
     return [identityPrecondition(identity), commandFact(filled), program];
   },
   perform: async (context, input) => {
-    const { command, argv } = fillCommand(context, input);
+    const { command, argv } = resolveCommand(context, input);
     const end = await requireExec(context).run(command, argv, { signal: context.signal });
     if (end.exitCode !== 0 || end.timedOut) throw toProgramFailure(command.name, end);
     return { exit_code: end.exitCode, output: end.output, cut: end.cut };
   },
   probe: async (context, input) => {
-    const filled = fillCommand(context, input);
+    const filled = resolveCommand(context, input);
     return await orUnknown(context, async () => await runVerifyCommand(context, filled));
   },
   withoutProof: (context, input) =>
-    fillCommand(context, Input.parse(input)).verify === undefined ? "people-decide" : undefined,
-  describeResponse: describeEnd,
+    resolveCommand(context, Input.parse(input)).verify === undefined ? "people-decide" : undefined,
+  describeResponse: describeSuccess,
   verifyWithinMs: 60_000,
   performWithinMs: 600_000,
   probeTimeoutMs: 30_000,
@@ -69,7 +76,7 @@ export const execRun = defineAction({
 });
 
 /** Without the configuration, only the program's name is known. */
-function unfilled({ name, node }: ExecInput) {
+function describeUnresolved({ name, node }: ExecInput) {
   const about = node === undefined ? name : `${name} for ${node}`;
   return {
     call: `the program ${about}, with its configured arguments`,
@@ -79,7 +86,7 @@ function unfilled({ name, node }: ExecInput) {
 }
 
 /** The arguments are the fact's value, so the approval is void if they change. */
-function commandFact({ command, argv, verify }: FilledCommand): Precondition {
+function commandFact({ command, argv, verify }: ResolvedCommand): Precondition {
   const proof = verify === undefined ? "; nothing verifies its effect" : `; verified by: ${argvText(verify)}`;
   return {
     name: "command",
@@ -89,7 +96,7 @@ function commandFact({ command, argv, verify }: FilledCommand): Precondition {
   };
 }
 
-async function runVerifyCommand(context: ActionContext, { command, verify }: FilledCommand): Promise<Probe> {
+async function runVerifyCommand(context: ActionContext, { command, verify }: ResolvedCommand): Promise<Probe> {
   if (verify === undefined || command.verify === undefined)
     return { verdict: "unknown", evidence: `${command.name} has no \`verify\`: check whether it took effect` };
   const end = await requireExec(context).verify(command, verify, { signal: context.signal });
@@ -102,7 +109,7 @@ async function runVerifyCommand(context: ActionContext, { command, verify }: Fil
 
 type ExecInput = { readonly name: string; readonly node?: string | undefined };
 
-type FilledCommand = {
+type ResolvedCommand = {
   readonly command: ExecCommand;
   readonly argv: readonly string[];
   readonly verify: readonly string[] | undefined;
@@ -113,7 +120,7 @@ type FilledCommand = {
  * cluster, if a node is missing or not expected, or if a value would be read as an option; `not-found` for an unknown
  * node.
  */
-function fillCommand(context: ActionContext, input: ExecInput): FilledCommand {
+function resolveCommand(context: ActionContext, input: ExecInput): ResolvedCommand {
   const { cluster } = context;
   const command = findCommand(context, input.name);
   const node = input.node === undefined ? undefined : cluster.node(input.node);
@@ -126,7 +133,7 @@ function fillCommand(context: ActionContext, input: ExecInput): FilledCommand {
       `cannot run ${command.name} for ${node.name}: it takes no node; remove it from the step's \`with\``,
     );
   const values = { "{cluster}": cluster.name, "{node}": node?.name ?? "", "{address}": node?.address ?? "" };
-  const fill = (argv: readonly string[]) => argv.map((argument) => fillArgument(command.name, argument, values));
+  const fill = (argv: readonly string[]) => argv.map((argument) => resolveArgument(command.name, argument, values));
   return { command, argv: fill(command.argv), verify: command.verify && fill(command.verify.argv) };
 }
 
@@ -139,7 +146,7 @@ function findCommand(context: ActionContext, name: string): ExecCommand {
   throw refusedCall(`cannot run ${name} for ${cluster}: no such program is configured for it${known}`);
 }
 
-function fillArgument(command: string, argument: string, values: Readonly<Record<string, string>>): string {
+function resolveArgument(command: string, argument: string, values: Readonly<Record<string, string>>): string {
   const value = values[argument];
   if (value === undefined) return argument;
   if (!value.startsWith("-") && !/[\p{Cc}]/u.test(value)) return value;

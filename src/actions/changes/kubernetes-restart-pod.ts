@@ -59,7 +59,7 @@ export const kubernetesRestartPod = defineAction({
     const name = podNameOf(context, node);
     return await orUnknown(context, async () => evaluatePod(name, uid, await workloadOf(context).pod(name, context)));
   },
-  // The official charts give a pod 10 s to end, and Kubernetes' default is 30 s.
+  // The official charts give a pod 10 s to terminate, and Kubernetes' default is 30 s.
   verifyWithinMs: 120_000,
 });
 

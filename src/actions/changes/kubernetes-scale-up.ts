@@ -72,26 +72,26 @@ function replicasFact({ name, uid, replicas }: StatefulSet, wanted: number): Pre
   return { name: "replicas", ok: replicas < wanted, value: { uid, replicas }, text };
 }
 
-type Remembered = Pick<Topology, "ha"> & { readonly nonVoters: readonly number[] };
+type LastKnownTopology = Pick<Topology, "ha"> & { readonly nonVoters: readonly number[] };
 
-async function readNonVoters(context: ActionContext): Promise<Remembered> {
+async function readNonVoters(context: ActionContext): Promise<LastKnownTopology> {
   const { pods, statefulSet } = workloadOf(context).settings;
-  const { ha, seats } = await readTopology(context, []);
-  const nonVoters = seats.filter(({ voter }) => !voter);
+  const { ha, members } = await readTopology(context, []);
+  const nonVoters = members.filter(({ voter }) => !voter);
   return { ha, nonVoters: nonVoters.flatMap(({ name }) => ordinalOf(pods.get(name) ?? name, statefulSet) ?? []) };
 }
 
 /** No node can be queried while all are stopped, so each data claim is a voter unless it is remembered not to be. */
-function dataFact(ordinals: readonly number[], replicas: number, { ha, nonVoters }: Remembered): Precondition {
+function dataFact(ordinals: readonly number[], replicas: number, { ha, nonVoters }: LastKnownTopology): Precondition {
   const fact = { name: "quorum", value: [...ordinals] };
   if (ordinals.length === 0) return { ...fact, ok: true, text: "there is no data claim: every pod starts empty" };
   const used = ordinals.filter((ordinal) => ordinal < replicas).length;
-  const seats = ordinals.map((ordinal) => ({
+  const members = ordinals.map((ordinal) => ({
     name: String(ordinal),
     voter: !nonVoters.includes(ordinal),
     health: ordinal < replicas ? ("healthy" as const) : ("lost" as const),
   }));
-  const { needed, tolerance } = tally({ ha, seats });
+  const { needed, tolerance } = tally({ ha, members });
   const text = `${used} of ${replicas} pods have their data claim; of ${ordinals.length} claims, an election needs ${needed}`;
   return { ...fact, ok: tolerance >= 0, text };
 }

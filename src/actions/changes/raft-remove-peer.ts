@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { afterRemoval } from "../../diagnosis/topology.ts";
+import { tallyAfterRemoval } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";
@@ -12,7 +12,7 @@ import { describeRefusing, readNodeState, type NodeReading } from "../shared/nod
 import {
   identityPrecondition,
   readActive,
-  readActiveIfLed,
+  readActiveIfAny,
   readPermittedPrecondition,
   remedyPrecondition,
 } from "../shared/preconditions.ts";
@@ -89,7 +89,7 @@ async function readPreconditions(context: ActionContext, removal: Removal): Prom
 
 async function readRemovalFacts(context: ActionContext, removal: Removal): Promise<readonly Precondition[]> {
   const { node: name, running: mayRun = false } = removal;
-  const active = await readActiveIfLed(context);
+  const active = await readActiveIfAny(context);
   if (active === undefined) return [NO_LEADER];
   const [view, permitted, diagnosis] = await Promise.all([
     readRaftView(context, active),
@@ -169,7 +169,7 @@ function removalPreconditions(facts: RemovalFacts, mayRun: boolean): readonly Pr
     leaderFact(facts),
     memberFact(facts),
     notLeaderFact(facts),
-    ...(mayRun ? [othersFact(facts)] : [unhealthyFact(facts), unheardFact(facts), nodeDownFact(facts)]),
+    ...(mayRun ? [othersFact(facts)] : [unhealthyFact(facts), noRecentContactFact(facts), nodeDownFact(facts)]),
     quorumFact(facts),
     remainingFact(facts),
   ];
@@ -230,7 +230,7 @@ function unhealthyFact({ node, member }: RemovalFacts): Precondition {
   return { name: "unhealthy", ok: healthy !== true, value: healthy ?? null, text: description[`${healthy}`] };
 }
 
-function unheardFact({ node, member }: RemovalFacts): Precondition {
+function noRecentContactFact({ node, member }: RemovalFacts): Precondition {
   const heard = member?.heardLately ?? false;
   const text = heard
     ? `the leader heard of ${node} in the last 10 s, or was elected less than 10 s ago`
@@ -261,7 +261,7 @@ function nodeDownFact({ node, state, refusing }: RemovalFacts): Precondition {
 
 function quorumFact({ node, view, member }: RemovalFacts): Precondition {
   const before = view.topology;
-  const after = afterRemoval(before, member?.name);
+  const after = tallyAfterRemoval(before, member?.name);
   return {
     name: "quorum",
     ok: after.tolerance >= 0,

@@ -3,7 +3,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { quotaDeletion, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, orUnknown } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { describeQuota, QUOTA_POLICY, QuotaName, quotaValue, readQuota } from "../shared/quotas.ts";
@@ -42,7 +42,7 @@ const action = defineAction({
 });
 
 /** Vault also returns 204 if no quota has this name. */
-export const rateLimitQuotaClear = pastSlowAudit(action);
+export const rateLimitQuotaClear = tolerateSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, name: string): Promise<readonly Precondition[]> {
   const call: PolicyRule = { path: `sys/quotas/rate-limit/${name}`, capabilities: ["delete"] };

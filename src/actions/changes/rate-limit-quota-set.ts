@@ -3,7 +3,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { quotaUpdate, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { readQuotaConflicts, type QuotaConflicts } from "../shared/quota-precedence.ts";
@@ -73,7 +73,7 @@ const action = defineAction({
 });
 
 /** The quota stays until it is cleared. */
-export const rateLimitQuotaSet = pastSlowAudit(action);
+export const rateLimitQuotaSet = tolerateSlowAudit(action);
 
 function quotaOf({ path, rate, interval_seconds: intervalSeconds }: Input): RateLimitQuota {
   return { path, rate, intervalSeconds };

@@ -2,15 +2,15 @@ import { z } from "zod";
 import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
-import { ifThere, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
+import { ifFound, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
-import { followRevocation, REVOKE, revokeToken, TOKEN_REVOCATION } from "../shared/tokens.ts";
+import { watchRevocation, REVOKE, revokeToken, TOKEN_REVOCATION } from "../shared/tokens.ts";
 
 const NAME = "vault.revoke-accessor";
 
 /** Characters of an accessor that are shown: enough to recognise it, too few to use it. */
-const SHOWN = 6;
+const SHOWN_CHARACTERS = 6;
 
 const Input = z.strictObject({
   accessor: z
@@ -33,9 +33,9 @@ const action = defineAction({
   }),
   ...TOKEN_REVOCATION,
   explain: ({ accessor }) => ({
-    call: `PUT auth/token/renew-accessor for two seconds, then PUT auth/token/revoke-accessor on the active node, for ${shown(accessor)}`,
-    cost: `Whoever holds the token of ${shown(accessor)} is logged out, with all its child tokens (thousands take minutes), and all their leases are revoked.`,
-    proof: `A new lookup of ${shown(accessor)} finds no token.`,
+    call: `PUT auth/token/renew-accessor for two seconds, then PUT auth/token/revoke-accessor on the active node, for ${shortenAccessor(accessor)}`,
+    cost: `Whoever holds the token of ${shortenAccessor(accessor)} is logged out, with all its child tokens (thousands take minutes), and all their leases are revoked.`,
+    proof: `A new lookup of ${shortenAccessor(accessor)} finds no token.`,
   }),
   preconditions: async (context, input) =>
     await readActivePreconditions(context, async (active) => await readFacts(context, active, input)),
@@ -43,18 +43,18 @@ const action = defineAction({
     const active = await readActive(context);
     const found = await active.read(tokenByAccessor(accessor), nodeRead(context));
     if (isRoot(found) && !root)
-      throw refusedCall(`cannot revoke ${shown(accessor)}: it is a root token; say so with \`root: true\``);
+      throw refusedCall(`cannot revoke ${shortenAccessor(accessor)}: it is a root token; say so with \`root: true\``);
     await revokeToken(context, active, accessor);
     return { display_name: found.displayName, path: found.path };
   },
   probe: async (context, { accessor }, { at }) =>
     await orUnknown(context, async () => {
       const active = await readActive(context);
-      const found = await ifThere(active.read(tokenByAccessor(accessor), nodeRead(context)));
+      const found = await ifFound(active.read(tokenByAccessor(accessor), nodeRead(context)));
       if (found === undefined)
-        return { verdict: "done", evidence: `${active.name} finds no token for ${shown(accessor)}` };
-      const evidence = `${active.name} still finds the token for ${shown(accessor)}`;
-      return await followRevocation(context, active, { tokens: [found], evidence, at });
+        return { verdict: "done", evidence: `${active.name} finds no token for ${shortenAccessor(accessor)}` };
+      const evidence = `${active.name} still finds the token for ${shortenAccessor(accessor)}`;
+      return await watchRevocation(context, active, { tokens: [found], evidence, at });
     }),
   verifyWithinMs: 20_000,
 });
@@ -63,7 +63,7 @@ const action = defineAction({
  * Revokes a token with its child tokens and all their leases. Vault also reports success for an unknown accessor, so
  * only another lookup proves the effect.
  */
-export const revokeAccessor = pastSlowAudit(action);
+export const revokeAccessor = tolerateSlowAudit(action);
 
 async function readFacts(
   context: ActionContext,
@@ -71,11 +71,11 @@ async function readFacts(
   { accessor, root }: Input,
 ): Promise<readonly Precondition[]> {
   const [found, own, permitted] = await Promise.all([
-    ifThere(active.read(tokenByAccessor(accessor), nodeRead(context))),
+    ifFound(active.read(tokenByAccessor(accessor), nodeRead(context))),
     active.read(ownOrigin, nodeRead(context)),
     readPermittedPrecondition(context, active, [REVOKE], NAME),
   ]);
-  return [tokenFact(accessor, found), rootFact(found, root), ownFact(own.accessor === accessor), permitted];
+  return [tokenFact(accessor, found), rootFact(found, root), ownTokenFact(own.accessor === accessor), permitted];
 }
 
 function tokenFact(accessor: string, found: FoundToken | undefined): Precondition {
@@ -84,14 +84,14 @@ function tokenFact(accessor: string, found: FoundToken | undefined): Preconditio
     return {
       ...fact,
       value: null,
-      text: `no token has the accessor ${shown(accessor)}: it has expired, was revoked, or belongs to another namespace`,
+      text: `no token has the accessor ${shortenAccessor(accessor)}: it has expired, was revoked, or belongs to another namespace`,
     };
   const { displayName, path, type, orphan } = found;
   const policies = [...found.policies].sort();
   return {
     ...fact,
     value: { display_name: displayName, path, type, orphan, policies },
-    text: `${shown(accessor)} is "${displayName}", created at ${path}, with the policies ${policies.join(", ") || "none"}`,
+    text: `${shortenAccessor(accessor)} is "${displayName}", created at ${path}, with the policies ${policies.join(", ") || "none"}`,
   };
 }
 
@@ -105,7 +105,7 @@ function rootFact(found: FoundToken | undefined, allowed: boolean): Precondition
   return { name: "root", ok: !root || allowed, value: root, text };
 }
 
-function ownFact(own: boolean): Precondition {
+function ownTokenFact(own: boolean): Precondition {
   const text = own
     ? "it is the token with which sealwatch reads this cluster"
     : "it is not sealwatch's own token for reading";
@@ -116,6 +116,6 @@ function isRoot({ policies }: FoundToken): boolean {
   return policies.includes("root");
 }
 
-function shown(accessor: string): string {
-  return accessor.length <= SHOWN ? accessor : `${accessor.slice(0, SHOWN)}…`;
+function shortenAccessor(accessor: string): string {
+  return accessor.length <= SHOWN_CHARACTERS ? accessor : `${accessor.slice(0, SHOWN_CHARACTERS)}…`;
 }

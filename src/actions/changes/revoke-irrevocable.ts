@@ -22,7 +22,7 @@ const REVOKE: PolicyRule = { path: "sys/leases/revoke", capabilities: ["update"]
 
 const PERFORM_MS = 300_000;
 /** No further revocation starts after this time, so that the last response arrives within the call's limit. */
-const BEGIN_WITHIN_MS = 180_000;
+const START_WITHIN_MS = 180_000;
 
 /**
  * Revokes by id, because a revocation by prefix would take the healthy leases of the same role too. It never forces:
@@ -88,7 +88,7 @@ function describeMount({ name, irrevocable }: CountedMount): string {
 
 /** One at a time, to spare a backend that has just come back. A refusal does not stop the others; Vault's failure does. */
 async function revokeEach(context: ActionContext, active: VaultNode, leases: readonly IrrevocableLease[]) {
-  const until = context.clock.now() + BEGIN_WITHIN_MS;
+  const until = context.clock.now() + START_WITHIN_MS;
   const refusals: string[] = [];
   let revoked = 0;
   for (const { id } of leases) {

@@ -1,18 +1,18 @@
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
-import { MOST_REVOKED } from "../../lib/revocation-list.ts";
+import { MAX_REVOKED } from "../../lib/revocation-list.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import type { ListedToken, RevocationList } from "../services.ts";
 import { requireApproved } from "../shared/approved.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
-import { ifThere, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
+import { ifFound, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import {
   findRevocationList,
-  followRevocation,
+  watchRevocation,
   ListInput,
   REVOKE,
   revokeToken,
@@ -57,12 +57,12 @@ const action = defineAction({
     await orUnknown(context, async () => {
       const { items } = await requireList({ ...context, approved: facts }, name);
       const active = await readActive(context);
-      const living = await readLiving(context, active, items);
-      if (living.length === 0)
+      const liveTokens = await readLiveTokens(context, active, items);
+      if (liveTokens.length === 0)
         return { verdict: "done", evidence: `${active.name} finds none of the ${items.length} tokens of ${name}` };
-      const left = named(living.map(({ item }) => item));
-      const evidence = `${active.name} still finds ${living.length} of the ${items.length} tokens of ${name}: ${left}`;
-      return await followRevocation(context, active, { tokens: living.map(({ token }) => token), evidence, at });
+      const left = named(liveTokens.map(({ item }) => item));
+      const evidence = `${active.name} still finds ${liveTokens.length} of the ${items.length} tokens of ${name}: ${left}`;
+      return await watchRevocation(context, active, { tokens: liveTokens.map(({ token }) => token), evidence, at });
     }),
   verifyWithinMs: 60_000,
 });
@@ -72,18 +72,18 @@ const action = defineAction({
  * that has expired in the meantime is not a failure, and a failed call does not stop the others. Only another lookup of
  * each token proves the effect.
  */
-export const revokeList = pastSlowAudit(action);
+export const revokeList = tolerateSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, name: string): Promise<readonly Precondition[]> {
   const list = await findRevocationList(context, name);
-  if (list === undefined || list.items.length === 0 || list.items.length > MOST_REVOKED) return [listFact(name, list)];
-  const [living, own, permitted] = await Promise.all([
-    readLiving(context, active, list.items),
+  if (list === undefined || list.items.length === 0 || list.items.length > MAX_REVOKED) return [listFact(name, list)];
+  const [liveTokens, own, permitted] = await Promise.all([
+    readLiveTokens(context, active, list.items),
     active.read(ownOrigin, nodeRead(context)),
     readPermittedPrecondition(context, active, [REVOKE], NAME),
   ]);
   const ours = list.items.filter(({ accessor }) => accessor === own.accessor);
-  return [listFact(name, list), livingFact(list, living), rootFact(living), ownFact(ours), permitted];
+  return [listFact(name, list), liveTokensFact(list, liveTokens), rootFact(liveTokens), ownTokenFact(ours), permitted];
 }
 
 /** The digest is part of the value, so replacing the file voids the approval. */
@@ -91,31 +91,31 @@ function listFact(name: string, list: RevocationList | undefined): Precondition 
   if (list === undefined) return { name: "list", ok: false, value: null, text: `there is no list ${name}` };
   const { digest, items, cluster } = list;
   const value = { digest, cluster, tokens: items.length };
-  const fact = { name: "list", ok: items.length > 0 && items.length <= MOST_REVOKED, value };
+  const fact = { name: "list", ok: items.length > 0 && items.length <= MAX_REVOKED, value };
   if (items.length === 0) return { ...fact, text: `the list ${name} is empty` };
   const many =
-    items.length > MOST_REVOKED ? `, which is more than ${MOST_REVOKED}: make smaller lists, or revoke by prefix` : "";
+    items.length > MAX_REVOKED ? `, which is more than ${MAX_REVOKED}: make smaller lists, or revoke by prefix` : "";
   const text = `the list ${name} (${digest.slice(0, 15)}…) belongs to ${cluster} and has ${count(items.length, "token")}${many}: ${named(items)}`;
   return { ...fact, text };
 }
 
 /** Tokens expire on their own, so the value is only whether any is alive, not how many. */
-function livingFact({ items }: RevocationList, living: readonly Living[]): Precondition {
-  const ok = living.length > 0;
+function liveTokensFact({ items }: RevocationList, liveTokens: readonly LiveToken[]): Precondition {
+  const ok = liveTokens.length > 0;
   const text = ok
-    ? `${living.length} of ${items.length} are still valid`
+    ? `${liveTokens.length} of ${items.length} are still valid`
     : "none of them lives any more: there is nothing to revoke";
   return { name: "living", ok, value: ok ? "some" : "none", text };
 }
 
 /** Never blocks: a leaked root token is the first one to revoke. Approvers just have to know. */
-function rootFact(living: readonly Living[]): Precondition {
-  const roots = living.flatMap(({ item, token }) => (token.policies.includes("root") ? [item] : []));
+function rootFact(liveTokens: readonly LiveToken[]): Precondition {
+  const roots = liveTokens.flatMap(({ item, token }) => (token.policies.includes("root") ? [item] : []));
   const text = roots.length === 0 ? "none of them is a root token" : `ROOT TOKENS are among them: ${named(roots)}`;
   return { name: "root", ok: true, value: roots.map(({ id }) => id), text };
 }
 
-function ownFact(ours: readonly ListedToken[]): Precondition {
+function ownTokenFact(ours: readonly ListedToken[]): Precondition {
   const own = ours.length > 0;
   const text = own
     ? `the token with which sealwatch reads this cluster is among them: ${named(ours)}; make a list without it`
@@ -123,15 +123,15 @@ function ownFact(ours: readonly ListedToken[]): Precondition {
   return { name: "not-own", ok: !own, value: own, text };
 }
 
-type Living = { readonly item: ListedToken; readonly token: FoundToken };
+type LiveToken = { readonly item: ListedToken; readonly token: FoundToken };
 
-async function readLiving(
+async function readLiveTokens(
   context: ActionContext,
   active: VaultNode,
   items: readonly ListedToken[],
-): Promise<readonly Living[]> {
+): Promise<readonly LiveToken[]> {
   return await inBatches(context, items, async (item) => {
-    const token = await ifThere(active.read(tokenByAccessor(item.accessor), nodeRead(context)));
+    const token = await ifFound(active.read(tokenByAccessor(item.accessor), nodeRead(context)));
     return token === undefined ? [] : [{ item, token }];
   });
 }
@@ -161,7 +161,7 @@ async function inBatches<T>(
   items: readonly ListedToken[],
   task: (item: ListedToken) => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
-  const size = isAuditSlow === true ? MOST_REVOKED / 2 : 1;
+  const size = isAuditSlow === true ? MAX_REVOKED / 2 : 1;
   const results: T[] = [];
   for (let from = 0; from < items.length; from += size)
     results.push(...(await Promise.all(items.slice(from, from + size).map(task))).flat());
@@ -169,10 +169,10 @@ async function inBatches<T>(
 }
 
 /** With these reasons, the server has certainly revoked nothing. */
-const CLEAR: readonly FailureReason[] = ["denied", "rate-limited", "refused", "sealed", "standby"];
+const NO_EFFECT_REASONS: readonly FailureReason[] = ["denied", "rate-limited", "refused", "sealed", "standby"];
 
 function isUnclear({ reason }: FailureError): boolean {
-  return !CLEAR.includes(reason);
+  return !NO_EFFECT_REASONS.includes(reason);
 }
 
 /** The approved list was checked just before the call, but its file may have been deleted or replaced since. */

@@ -8,7 +8,7 @@ import { ownOrigin } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requireApproved } from "../shared/approved.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import {
   canonicalPrefix,
@@ -31,9 +31,9 @@ const NAME = "vault.revoke-prefix";
 /**
  * Counting for the gate stops here: a higher number changes no decision, and long lists are expensive for the server.
  */
-const MANY = 5000;
+const MANY_LEASES = 5000;
 /** The probe needs an exact count to see it fall. One list holds about this many leases. */
-const COUNTED = 50_000;
+const MAX_COUNTED = 50_000;
 const SHOWN_IRREVOCABLE = 3;
 /**
  * The probe looks up at most this many leases one by one. If more remain and their number does not fall, it cannot
@@ -96,7 +96,7 @@ const action = defineAction({
  * Vault revokes the leases in the background. Their number changes all the time, so approvers approve the prefix and a
  * class (none, some, many); the number is only shown.
  */
-export const revokePrefix = pastSlowAudit(action);
+export const revokePrefix = tolerateSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, prefix: string): Promise<readonly Precondition[]> {
   const scope = await readPrefixScope(context, active, prefix);
@@ -107,7 +107,7 @@ async function readFacts(context: ActionContext, active: VaultNode, prefix: stri
     capabilities: ["update", "sudo"],
   };
   const [below, own, permitted] = await Promise.all([
-    readLeasesBelow(context, active, { ...scope.location, atMost: MANY }),
+    readLeasesBelow(context, active, { ...scope.location, atMost: MANY_LEASES }),
     active.read(ownOrigin, nodeRead(context)),
     readPermittedPrecondition(context, active, [call], NAME),
   ]);
@@ -133,7 +133,7 @@ function scopeFact(prefix: string, scope: PrefixScope): Precondition {
 }
 
 function leasesFact(prefix: string, below: LeasesBelow): Precondition {
-  const value = below.count === 0 && !below.more ? "none" : below.count >= MANY || below.more ? "many" : "some";
+  const value = below.count === 0 && !below.more ? "none" : below.count >= MANY_LEASES || below.more ? "many" : "some";
   const samples = below.samples.length === 0 ? "" : `, for instance ${below.samples.join(", ")}`;
   const text =
     value === "none" ? `there is no lease below ${prefix}` : `${describeCount(below)} below ${prefix}${samples}`;
@@ -157,7 +157,7 @@ async function probeLeases(context: ActionContext, prefix: string, since: Timest
   const { location, why } = await readPrefixScope(context, active, prefix);
   // A list in the wrong namespace is empty too.
   if (why !== undefined) return { verdict: "unknown", evidence: `cannot count the leases below ${prefix}: ${why}` };
-  const at = { ...location, atMost: COUNTED, samples: MAX_LOOKUPS };
+  const at = { ...location, atMost: MAX_COUNTED, samples: MAX_LOOKUPS };
   const first = await readLeasesBelow(context, active, at);
   if (isNone(first)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
   const irrevocable = await readIrrevocable(context, active, location);
@@ -202,7 +202,7 @@ async function readIrrevocable(
  * Margin for comparing clocks (half a second, plus the round trip). A lease created this soon after `since` counts as
  * older.
  */
-const DOUBT_MS = 2000;
+const CLOCK_MARGIN_MS = 2000;
 
 const Time = z.coerce.date().transform((time) => time.getTime());
 
@@ -218,7 +218,7 @@ async function readLeasesSince(
   active: VaultNode,
   { namespace, ids, since }: LeaseLocation & { readonly ids: readonly string[]; readonly since: Timestamp },
 ): Promise<LeasesSince> {
-  const after = since + (await readClockAhead(context, active)) + DOUBT_MS;
+  const after = since + (await readClockAhead(context, active)) + CLOCK_MARGIN_MS;
   let older = 0;
   let newer = 0;
   for (const id of ids) {

@@ -4,7 +4,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { keyringRotation, sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
-import { pastSlowAudit } from "../shared/audit.ts";
+import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import {
   CEREMONY_POLICY,
@@ -58,7 +58,7 @@ const action = defineAction({
  * rotation, and the probe compares two numbers instead of clocks: each rotation raises the term by one. If another
  * operator or Vault itself rotates in the meantime, the term changes and the approval is void.
  */
-export const rotateKeyring = pastSlowAudit(action);
+export const rotateKeyring = tolerateSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, term: number): Promise<readonly Precondition[]> {
   const [keys, ceremony, permitted] = await Promise.all([

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Seat, Topology } from "../../diagnosis/topology.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
 import { canElect, describeVoters } from "../../diagnosis/topology.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
@@ -118,8 +118,8 @@ function nodesFact(readings: readonly NodeReading[]): Precondition {
 }
 
 /**
- * Nodes beyond reach stay unsealed. With raft the cluster stops anyway if they are fewer than a quorum. Without raft each
- * could serve alone, but may as well be stopped already, so that is said and does not block the seal.
+ * Unreachable nodes stay unsealed. With raft the cluster stops anyway if they are fewer than a quorum. Without raft
+ * each could serve alone, but may as well be stopped already, so that is reported and does not block the seal.
  */
 function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
   const { ha, entry, voters, needed } = topology;
@@ -148,11 +148,11 @@ function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
   return { ...fact, ok: !canElect(topology, beyond), text: describeWithRaft(topology, beyond, onlyLeaders) };
 }
 
-function beyondReach({ seats, entry }: Topology): string[] {
-  const isBeyond = ({ name, state }: Seat): boolean =>
+function beyondReach({ members, entry }: Topology): string[] {
+  const isBeyond = ({ name, state }: TopologyMember): boolean =>
     state === "unreachable" ||
     (state === "unsealed" && entry !== undefined && entry.kind !== "balancer" && entry.name !== name);
-  return seats
+  return members
     .filter(isBeyond)
     .map(({ name }) => name)
     .toSorted();

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Topology } from "../../diagnosis/topology.ts";
-import { describeVoters, whileAway } from "../../diagnosis/topology.ts";
+import { describeVoters, tallyWithNodeDown } from "../../diagnosis/topology.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -70,16 +70,16 @@ async function readFacts(
   const { name } = target;
   const { state } = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
   return [
-    openFact(name, state),
+    unsealedFact(name, state),
     ...addressFacts(view.topology, name),
     acceptsFact({ name, takesIt: product !== "vault" || active.name === name }),
-    leftFact(view, name),
+    remainingNodesFact(view, name),
     unsealFact(seal),
     permitted,
   ];
 }
 
-function openFact(name: string, state: NodeReading["state"]): Precondition {
+function unsealedFact(name: string, state: NodeReading["state"]): Precondition {
   const ok = state === "unsealed";
   const text = ok ? `${name} is unsealed` : `${name} is ${state}: there is nothing to seal, or it cannot be asked`;
   return { name: "open", ok, value: state, text };
@@ -99,9 +99,9 @@ function acceptsFact({ name, takesIt }: { readonly name: string; readonly takesI
 }
 
 /** Tells approvers whether the cluster keeps serving without this node. Never blocks. */
-function leftFact({ topology }: RaftView, node: string): Precondition {
+function remainingNodesFact({ topology }: RaftView, node: string): Precondition {
   const { voters, healthy } = topology;
-  const { healthy: left, needed, tolerance } = whileAway(topology, node);
+  const { healthy: left, needed, tolerance } = tallyWithNodeDown(topology, node);
   const serves = tolerance >= 0;
   const description = serves
     ? "the others keep serving every secret: sealing one node does not seal the cluster"

@@ -63,7 +63,7 @@ export const snapshotSave = defineAction({
       const { bytes, sha256, index } = await target.save(cluster.name, name, withProgress(context, body), options);
       return { name, bytes, sha256, index, from: active.name };
     } catch (error) {
-      await leave(body);
+      await cancelBody(body);
       throw error;
     }
   },
@@ -75,7 +75,7 @@ export const snapshotSave = defineAction({
 
 async function readFacts(context: ActionContext, active: VaultNode, input: Input): Promise<readonly Precondition[]> {
   const [free, permitted] = await Promise.all([
-    readFreeFact(context, input),
+    readNameUnusedFact(context, input),
     readPermittedPrecondition(context, active, [CALL], NAME),
   ]);
   return [targetFact(context, input), free, permitted];
@@ -91,7 +91,7 @@ function targetFact({ cluster, services }: ActionContext, { destination }: Input
   return { name: "target", ok: where !== undefined, value: where ?? null, text };
 }
 
-async function readFreeFact(
+async function readNameUnusedFact(
   { cluster, services, signal }: ActionContext,
   { name, destination }: Input,
 ): Promise<Precondition> {
@@ -131,7 +131,7 @@ async function* withProgress(
  * If the target fails before it reads the body, the server keeps sending. Starting to read and then breaking off closes
  * the request.
  */
-async function leave(body: AsyncIterable<Uint8Array>): Promise<void> {
+async function cancelBody(body: AsyncIterable<Uint8Array>): Promise<void> {
   try {
     for await (const _ of body) break;
   } catch {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
-import type { Seat, Topology } from "../../diagnosis/topology.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
 import { describeVoters } from "../../diagnosis/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
@@ -25,7 +25,7 @@ const NAME = "vault.step-down";
  * Margin for comparing clocks: `server_time_utc` has whole seconds, plus the round trip. A node that steps down stands
  * for election again only after 10 s, well beyond this margin.
  */
-const CLOCK_DOUBT_MS = 2000;
+const CLOCK_MARGIN_MS = 2000;
 
 /**
  * Vault also returns 204 if there is nothing to hand over, and the node may lead again after 10 s. So the proof is the
@@ -77,10 +77,10 @@ async function readFacts(context: ActionContext, active: VaultNode, node: string
     readPermittedPrecondition(context, active, [CALL], NAME),
     remedyPrecondition(context, "step-down", node),
   ]);
-  return [leadsFact(active, node), ...followers, permitted, diagnosis];
+  return [isLeaderFact(active, node), ...followers, permitted, diagnosis];
 }
 
-function leadsFact({ name }: VaultNode, node: string): Precondition {
+function isLeaderFact({ name }: VaultNode, node: string): Precondition {
   const leads = name === node;
   const text = leads
     ? `${node} is the leader`
@@ -97,9 +97,9 @@ async function probeLeader(context: ActionContext, node: string, at: number): Pr
   if (leader.name !== node) return { verdict: "done", evidence: `${leader.name} is the leader, not ${node}` };
   if (sinceMs === undefined)
     return { verdict: "unknown", evidence: `${node} is the leader, but does not report since when` };
-  if (sinceMs > at + CLOCK_DOUBT_MS)
+  if (sinceMs > at + CLOCK_MARGIN_MS)
     return { verdict: "done", evidence: `${node} became leader again after the call, so it did step down` };
-  if (sinceMs < at - CLOCK_DOUBT_MS)
+  if (sinceMs < at - CLOCK_MARGIN_MS)
     return { verdict: "not-done", evidence: `${node} has been the leader since before the call` };
   return {
     verdict: "unknown",
@@ -120,17 +120,17 @@ function leadsElsewhere(node: string, active: VaultNode): Error {
 async function followerPreconditions(context: ActionContext, active: VaultNode): Promise<readonly Precondition[]> {
   const { topology, members } = await readRaftView(context, active);
   const leaders = new Set([active.name, ...members.filter(({ leader }) => leader).map(({ name }) => name)]);
-  const followers = topology.seats.filter(
+  const followers = topology.members.filter(
     ({ name, voter, health }) => voter && health === "healthy" && !leaders.has(name),
   );
   const facts = [followersFact(followers), toleranceFact(topology)];
   // Nodes that share their storage have nothing to catch up on.
   return topology.ha === "lock"
     ? facts
-    : [...facts, caughtUpFact(followers, await readBehind(context, active, followers))];
+    : [...facts, caughtUpFact(followers, await readLaggingFollowers(context, active, followers))];
 }
 
-function followersFact(followers: readonly Seat[]): Precondition {
+function followersFact(followers: readonly TopologyMember[]): Precondition {
   const names = followers.map(({ name }) => name).sort();
   const text =
     names.length === 0
@@ -150,7 +150,7 @@ function toleranceFact(topology: Topology): Precondition {
   };
 }
 
-function caughtUpFact(followers: readonly Seat[], behind: readonly string[]): Precondition {
+function caughtUpFact(followers: readonly TopologyMember[], behind: readonly string[]): Precondition {
   const ok = followers.length > 0 && behind.length === 0;
   const text = ok
     ? `every healthy follower is at most ${FOLLOWER_LAG.runbook} entries behind the leader`
@@ -161,10 +161,10 @@ function caughtUpFact(followers: readonly Seat[], behind: readonly string[]): Pr
 }
 
 /** Reads the leader's index first, so that the followers have had the chance to apply it. */
-async function readBehind(
+async function readLaggingFollowers(
   context: ActionContext,
   active: VaultNode,
-  followers: readonly Seat[],
+  followers: readonly TopologyMember[],
 ): Promise<readonly string[]> {
   const { raftCommittedIndex: committed = 0 } = await active.leader(nodeRead(context));
   const results = await Promise.all(

@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { sysAudit } from "../../vault/endpoints/audit.ts";
 import { defineCheck } from "../action.ts";
-import { counted, listed, naming } from "../sentence.ts";
+import { formatCount, formatList, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 /** Limits the lists in the output; no real cluster has this many devices. */
-const MOST = 20;
+const MAX_DEVICES = 20;
 
 /** If the only audit device fails, every request fails. The devices' options may hold secrets and are left out. */
 export const auditDevices = defineCheck({
@@ -28,16 +28,16 @@ export const auditDevices = defineCheck({
   sentence: (result) =>
     result.count === 0
       ? "No audit device is enabled."
-      : `${counted(result.count, "audit device")}: ${listed(result.types)}.${naming("Executable file mode", result.executable)}`,
+      : `${formatCount(result.count, "audit device")}: ${formatList(result.types)}.${labeledList("Executable file mode", result.executable)}`,
   policy: [{ path: "sys/audit", capabilities: ["read", "sudo"] }],
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));
     const devices = await active.read(sysAudit, nodeRead(context));
     return {
       count: devices.length,
-      types: [...new Set(devices.map(({ type }) => type))].sort().slice(0, MOST),
-      devices: devices.slice(0, MOST).map(({ path, type }) => ({ path, type })),
-      executable: devices.flatMap(({ path, isExecutable }) => (isExecutable ? [path] : [])).slice(0, MOST),
+      types: [...new Set(devices.map(({ type }) => type))].sort().slice(0, MAX_DEVICES),
+      devices: devices.slice(0, MAX_DEVICES).map(({ path, type }) => ({ path, type })),
+      executable: devices.flatMap(({ path, isExecutable }) => (isExecutable ? [path] : [])).slice(0, MAX_DEVICES),
     };
   },
 });

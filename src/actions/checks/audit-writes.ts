@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites } from "../shared/audit.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -23,7 +23,7 @@ export const auditWrites = defineCheck({
   sentence: (result) =>
     result.writing.length + result.idle.length === 0
       ? "The metrics do not show which audit devices write."
-      : `Audit devices that write: ${listed(result.writing)}.${naming("Idle", result.idle)}`,
+      : `Audit devices that write: ${formatList(result.writing)}.${labeledList("Idle", result.idle)}`,
   policy: AUDIT_WRITES_POLICY,
   readWithinMs: AUDIT_WRITES_MS,
   read: async (context) => {

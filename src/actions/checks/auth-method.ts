@@ -75,9 +75,9 @@ const ROLE_LISTS = new Map([
 type MethodTypes = ReadonlyMap<string, string>;
 
 /** `types` are the methods of the deepest namespace that the given path names. */
-type Found = { readonly namespace: string; readonly name: string; readonly types: MethodTypes };
+type MethodLookup = { readonly namespace: string; readonly name: string; readonly types: MethodTypes };
 
-async function findMethod(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<Found> {
+async function findMethod(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<MethodLookup> {
   const { namespace, prefix } = location;
   const types = await readMethods(context, active, namespace);
   const name = prefix.replace(/^auth\//u, "").slice(0, -1);
@@ -92,12 +92,12 @@ async function readMethods(context: ActionContext, active: VaultNode, namespace:
   return new Map(methods.map(({ path, type = "" }) => [path.replace(/^auth\//u, ""), type]));
 }
 
-const MOST_NAMESPACES = 20;
+const MAX_NAMESPACES = 20;
 
-/** Only a hint for a person who left the namespace out, so what cannot be read is passed over. */
+/** Only a hint for a person who left the namespace out, so what cannot be read is skipped. */
 async function readElsewhere(context: ActionContext, active: VaultNode, parent: string): Promise<string[]> {
   const children = (await unlessFailed(context, async () => await readChildNamespaces(context, active, parent))) ?? [];
-  const found = children.slice(0, MOST_NAMESPACES).map(async (child) => {
+  const found = children.slice(0, MAX_NAMESPACES).map(async (child) => {
     const types = await unlessFailed(context, async () => await readMethods(context, active, child));
     const paths = [...(types?.keys() ?? [])];
     return paths.filter((path) => path !== "token/").map((path) => `${child}auth/${path}`);

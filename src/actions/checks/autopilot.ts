@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { memberNames } from "../shared/raft.ts";
 
@@ -27,7 +27,7 @@ export const autopilot = defineCheck({
     unhealthy_names: Names.describe("The members that autopilot does not call healthy, voters or not."),
   }),
   sentence: (result) =>
-    `Autopilot: ${result.healthy_names.length} of ${counted(result.servers, "server")} healthy, failure tolerance ${result.failure_tolerance}.${naming("Unhealthy", result.unhealthy_names)}`,
+    `Autopilot: ${result.healthy_names.length} of ${formatCount(result.servers, "server")} healthy, failure tolerance ${result.failure_tolerance}.${labeledList("Unhealthy", result.unhealthy_names)}`,
   policy: [{ path: "sys/storage/raft/autopilot/state", capabilities: ["read"] }],
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));

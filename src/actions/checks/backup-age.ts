@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { whyStale } from "../../diagnosis/problems/stale-backup.ts";
 import { defineCheck } from "../action.ts";
-import { inTime } from "../sentence.ts";
+import { formatSeconds } from "../sentence.ts";
 import { type NewestBackup, requiredService } from "../services.ts";
 
 /** Uses the latest listing of all the cluster's backup destinations. Does not call Vault. */
@@ -25,7 +25,7 @@ export const backupAge = defineCheck({
   }),
   sentence: (result) =>
     result.known
-      ? `The newest backup is ${inTime(result.age_seconds)} old (${result.destination}${result.reported ? ", as reported" : ""}).`
+      ? `The newest backup is ${formatSeconds(result.age_seconds)} old (${result.destination}${result.reported ? ", as reported" : ""}).`
       : "No backup is known.",
   policy: [],
   read: async ({ cluster, clock, services, signal }, { destination }) => {

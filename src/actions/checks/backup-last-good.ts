@@ -6,12 +6,12 @@ import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 
 /** Limits each list in the output, so that a message with both fits into Slack. */
-const MOST = 5;
+const MAX_LISTED = 5;
 
 /**
- * Finds the newest snapshot that verifies to its end, over all of the cluster's destinations, and says what a restore
- * of it needs and loses. Needs neither Vault nor a token. Checksums cannot prove that its keys still exist. What is not
- * known is empty or 0.
+ * Finds the newest snapshot that passes full verification, over all of the cluster's destinations, and says what a
+ * restore of it needs and loses. Needs neither Vault nor a token. Checksums cannot prove that its keys still exist.
+ * Unknown values are empty or 0.
  */
 export const backupLastGood = defineCheck({
   name: "backup.last-good",
@@ -96,5 +96,7 @@ function timeOf(at: Timestamp | undefined): string {
 }
 
 function shortened(items: readonly string[]): string[] {
-  return items.length <= MOST ? [...items] : [...items.slice(0, MOST - 1), `and ${items.length - MOST + 1} more`];
+  return items.length <= MAX_LISTED
+    ? [...items]
+    : [...items.slice(0, MAX_LISTED - 1), `and ${items.length - MAX_LISTED + 1} more`];
 }

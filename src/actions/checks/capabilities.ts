@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { ownCapabilities } from "../../vault/endpoints/tokens.ts";
 import { defineCheck, readTextList } from "../action.ts";
-import { listed } from "../sentence.ts";
+import { formatList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
-const MOST = 20;
+const MAX_PATHS = 20;
 
 export const capabilities = defineCheck({
   name: "vault.capabilities",
@@ -33,10 +33,10 @@ export const capabilities = defineCheck({
   sentence: (result, { capability }) =>
     result.permitted
       ? `The token has ${capability} on every path.`
-      : `The token lacks ${capability} on ${listed(result.missing_paths)}.`,
+      : `The token lacks ${capability} on ${formatList(result.missing_paths)}.`,
   policy: [{ path: "sys/capabilities-self", capabilities: ["update"] }],
   read: async (context, { paths: text, capability }) => {
-    const paths = readTextList({ check: "vault.capabilities", input: "paths", text, most: MOST });
+    const paths = readTextList({ check: "vault.capabilities", input: "paths", text, most: MAX_PATHS });
     const active = await context.cluster.activeNode(nodeRead(context));
     const held = await active.read(ownCapabilities(paths), nodeRead(context));
     const heldOn = (path: string): readonly string[] => (Object.hasOwn(held, path) ? (held[path] ?? []) : []);

@@ -1,16 +1,16 @@
 import { z } from "zod";
-import { endOf, flawOf } from "../../diagnosis/certificates.ts";
+import { formatNotAfter, flawOf } from "../../diagnosis/certificates.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { ListenerCertificate } from "../../vault/call.ts";
 import { defineCheck } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
-import { observeNode, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { formatCount, labeledList } from "../sentence.ts";
+import { observeNode, leaderNamedBy, type ObservedNode } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
 const DAY_MS = 86_400_000;
 
-const Shown = z.object({
+const CertificateView = z.object({
   name: z.string().describe("Its name in the configuration."),
   address: z.string().describe("The host and port that were asked."),
   state: z
@@ -26,7 +26,7 @@ const Shown = z.object({
   issuer: z.string().describe("The name of the CA that signed it."),
   words: z.string().describe("The node, its verdict and the expiry date, as a sentence."),
 });
-type Shown = z.infer<typeof Shown>;
+type CertificateView = z.infer<typeof CertificateView>;
 
 /**
  * Reads the certificate in the handshake, so it also sees one that has expired or that sealwatch does not trust.
@@ -46,7 +46,7 @@ export const certificates = defineCheck({
       ),
   }),
   output: z.object({
-    nodes: z.array(Shown).describe("One entry for each node that showed a certificate."),
+    nodes: z.array(CertificateView).describe("One entry for each node that showed a certificate."),
     due_names: Names.describe(
       "Nodes whose verdict is not `good`, in the order in which to renew: first those that clients refuse already, and in each group the leader last.",
     ),
@@ -55,7 +55,7 @@ export const certificates = defineCheck({
     unseen_names: Names.describe("Other nodes that showed no certificate: stopped, timed out or unreachable."),
   }),
   sentence: (result) =>
-    `Read ${counted(result.nodes.length, "TLS certificate")}.${naming("To renew", result.due_names)}${naming("No TLS", result.plain_names)}${naming("Not checked", result.unseen_names)}`,
+    `Read ${formatCount(result.nodes.length, "TLS certificate")}.${labeledList("To renew", result.due_names)}${labeledList("No TLS", result.plain_names)}${labeledList("Not checked", result.unseen_names)}`,
   policy: [],
   read: async (context, { days }) => {
     const seen = await Promise.all(
@@ -64,13 +64,13 @@ export const certificates = defineCheck({
       ),
     );
     const now = context.clock.now();
-    const leaders = seen.map((each) => namedBy(each, seen));
-    const nodes = seen.flatMap((each) => toShown(each, { leaders, now, days }));
+    const leaders = seen.map((each) => leaderNamedBy(each, seen));
+    const nodes = seen.flatMap((each) => toCertificateViews(each, { leaders, now, days }));
     const without = seen.filter(({ listener }) => listener?.certificate === undefined).map(({ node }) => node);
     const plain = without.filter(({ address }) => new URL(address).protocol === "http:");
     return {
       nodes,
-      due_names: namesOf(nodes.filter(({ verdict }) => verdict !== "good").toSorted(byTurn)),
+      due_names: namesOf(nodes.filter(({ verdict }) => verdict !== "good").toSorted(byRenewalOrder)),
       sealed_names: namesOf(nodes.filter(({ state }) => state === "sealed")),
       plain_names: namesOf(plain),
       unseen_names: namesOf(without.filter((node) => !plain.includes(node))),
@@ -80,7 +80,10 @@ export const certificates = defineCheck({
 
 type EvaluationContext = { readonly leaders: readonly string[]; readonly now: Timestamp; readonly days: number };
 
-function toShown({ node, listener, health, state }: SeenNode, evaluationContext: EvaluationContext): readonly Shown[] {
+function toCertificateViews(
+  { node, listener, health, state }: ObservedNode,
+  evaluationContext: EvaluationContext,
+): readonly CertificateView[] {
   const certificate = listener?.certificate;
   if (certificate === undefined) return [];
   const { hostname, port } = new URL(node.address);
@@ -93,7 +96,7 @@ function toShown({ node, listener, health, state }: SeenNode, evaluationContext:
       state: health === undefined ? "unknown" : health.sealed ? "sealed" : "unsealed",
       leads,
       verdict,
-      ends: endOf(certificate),
+      ends: formatNotAfter(certificate),
       chain_ends_first: certificate.chainNotAfter < certificate.notAfter,
       names: [...certificate.names],
       issuer: certificate.issuer,
@@ -102,14 +105,18 @@ function toShown({ node, listener, health, state }: SeenNode, evaluationContext:
   ];
 }
 
-function verdictOf(certificate: ListenerCertificate, { now, days }: EvaluationContext): Shown["verdict"] {
+function verdictOf(certificate: ListenerCertificate, { now, days }: EvaluationContext): CertificateView["verdict"] {
   return flawOf(certificate, now) ?? (certificate.chainNotAfter - now < days * DAY_MS ? "ends-soon" : "good");
 }
 
-function describeCertificate(certificate: ListenerCertificate, verdict: Shown["verdict"], now: Timestamp): string {
-  const end = `${endOf(certificate)} UTC`;
+function describeCertificate(
+  certificate: ListenerCertificate,
+  verdict: CertificateView["verdict"],
+  now: Timestamp,
+): string {
+  const end = `${formatNotAfter(certificate)} UTC`;
   const left = formatDuration(Math.abs(certificate.chainNotAfter - now));
-  const labels: Record<Shown["verdict"], string> = {
+  const labels: Record<CertificateView["verdict"], string> = {
     good: `valid until ${end}`,
     "ends-soon": `expires in ${left}, on ${end}`,
     ended: `expired ${left} ago, on ${end}`,
@@ -121,8 +128,8 @@ function describeCertificate(certificate: ListenerCertificate, verdict: Shown["v
 }
 
 /** A mistake costs least on a standby, and nothing on a node that clients refuse already. */
-function byTurn(left: Shown, right: Shown): number {
-  const turnOf = ({ verdict, leads }: Shown): number => (verdict === "ends-soon" ? 2 : 0) + Number(leads);
+function byRenewalOrder(left: CertificateView, right: CertificateView): number {
+  const turnOf = ({ verdict, leads }: CertificateView): number => (verdict === "ends-soon" ? 2 : 0) + Number(leads);
   return turnOf(left) - turnOf(right);
 }
 

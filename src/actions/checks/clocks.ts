@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
-import { naming } from "../sentence.ts";
+import { labeledList } from "../sentence.ts";
 import { HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
@@ -40,7 +40,7 @@ export const clocks = defineCheck({
   sentence: (result) =>
     result.nodes.length < 2
       ? "Too few nodes answer to compare clocks."
-      : `Clock skew across ${result.nodes.length} nodes: ${result.spread_seconds} s.${naming("Off", result.odd_names)}`,
+      : `Clock skew across ${result.nodes.length} nodes: ${result.spread_seconds} s.${labeledList("Off", result.odd_names)}`,
   policy: [],
   read: async (context) => {
     const read = await Promise.all(
@@ -58,7 +58,7 @@ export const clocks = defineCheck({
       .filter(({ aheadMs }) => !Number.isNaN(aheadMs))
       .map(({ name, aheadMs }) => ({ name, ahead_seconds: Math.trunc(aheadMs / 1000) }));
     const sorted = nodes.map(({ ahead_seconds: ahead }) => ahead).toSorted((left, right) => left - right);
-    const middle = middleOf(sorted);
+    const middle = medianOf(sorted);
     const spread = (sorted.at(-1) ?? 0) - (sorted[0] ?? 0);
     return {
       nodes,
@@ -73,7 +73,7 @@ export const clocks = defineCheck({
 });
 
 /** The median; of two middle values, the one closer to our clock. */
-function middleOf(sorted: readonly number[]): number {
+function medianOf(sorted: readonly number[]): number {
   const half = (sorted.length - 1) / 2;
   const [left = 0, right = 0] = [sorted[Math.floor(half)], sorted[Math.ceil(half)]];
   return Math.abs(left) <= Math.abs(right) ? left : right;

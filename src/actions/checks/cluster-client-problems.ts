@@ -8,7 +8,7 @@ import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
 
 /** Failures that clients meet while the nodes may be healthy. Of several, the first is worked on. */
-const OF_CLIENTS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =>
+const CLIENT_PROBLEMS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =>
   traits?.clientRank === undefined ? [] : [{ name, rank: traits.clientRank }],
 )
   .toSorted((left, right) => left.rank - right.rank)
@@ -37,7 +37,7 @@ export const clusterClientProblems = defineCheck({
     });
     const evaluation = await diagnose(cluster, { signal });
     const wanted = asPrefix(typed);
-    const found = OF_CLIENTS.flatMap((name) =>
+    const found = CLIENT_PROBLEMS.flatMap((name) =>
       [...evaluation.problems, ...evaluation.consequences].filter(
         (each) => each.name === name && (isOfUnknownMount(each) || concerns(locationOf(each, evaluation), wanted)),
       ),
@@ -57,7 +57,9 @@ export const clusterClientProblems = defineCheck({
         ...details,
       };
     }
-    const doubt = evaluation.unknown.find(({ name, reason }) => OF_CLIENTS.includes(name) && reason !== "not-reported");
+    const doubt = evaluation.unknown.find(
+      ({ name, reason }) => CLIENT_PROBLEMS.includes(name) && reason !== "not-reported",
+    );
     const says =
       doubt === undefined
         ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`

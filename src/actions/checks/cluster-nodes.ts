@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { WITHOUT_DATA } from "../../diagnosis/node-state.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
-import { RECOVERIES, votersThatAre } from "../../diagnosis/topology.ts";
+import { RECOVERIES, votersInState } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Product } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { ApiAddresses, listApiAddresses } from "../shared/api-addresses.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { describeRefusing, readNodeStates, type NodeReading } from "../shared/nodes.ts";
@@ -66,12 +66,12 @@ export const clusterNodes = defineCheck({
   }),
   sentence: (result) =>
     [
-      `${result.unsealed} of ${counted(result.expected, "node")} unsealed.`,
-      naming("Sealed", result.sealed_nodes),
-      naming("Unreachable", result.unreachable_nodes),
-      naming("Not initialized", result.uninitialized_nodes),
-      naming("Removed", result.removed_nodes),
-      naming("Unknown", result.unknown_nodes),
+      `${result.unsealed} of ${formatCount(result.expected, "node")} unsealed.`,
+      labeledList("Sealed", result.sealed_nodes),
+      labeledList("Unreachable", result.unreachable_nodes),
+      labeledList("Not initialized", result.uninitialized_nodes),
+      labeledList("Removed", result.removed_nodes),
+      labeledList("Unknown", result.unknown_nodes),
     ].join(""),
   policy: RAFT_VIEW_POLICY.map((rule) => ({ ...rule, isOptional: true as const })),
   read: async (context) => {
@@ -101,8 +101,8 @@ export const clusterNodes = defineCheck({
 });
 
 function describeQuorum(topology: Topology) {
-  const { storage = "", ha, voters, needed, tolerance, recovery, entry, seats } = topology;
-  const open = seats.filter(({ voter, state, health }) => voter && (state === "unsealed" || health === "healthy"));
+  const { storage = "", ha, voters, needed, tolerance, recovery, entry, members } = topology;
+  const open = members.filter(({ voter, state, health }) => voter && (state === "unsealed" || health === "healthy"));
   return {
     quorum: needed,
     // A new leader calls every member unhealthy until it hears from it.
@@ -113,12 +113,12 @@ function describeQuorum(topology: Topology) {
     voters,
     voters_assumed: topology.isAssumed,
     unsealed_voters: open.length,
-    sealed_voter_names: [...votersThatAre(topology, "sealed")],
-    lost_voter_names: votersThatAre(topology, "unreachable", "stopped", ...WITHOUT_DATA).filter((name) =>
-      open.every((seat) => seat.name !== name),
+    sealed_voter_names: [...votersInState(topology, "sealed")],
+    lost_voter_names: votersInState(topology, "unreachable", "stopped", ...WITHOUT_DATA).filter((name) =>
+      open.every((member) => member.name !== name),
     ),
     non_member_names: [...topology.nonMembers],
-    waiting_names: [...votersThatAre(topology, "waiting")],
+    waiting_names: [...votersInState(topology, "waiting")],
     recovery,
     balancer: entry?.kind === "balancer" ? entry.name : "",
     hidden: entry?.hidesNodes === true,

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { readLeaderReports, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, leaderNamedBy, type ObservedNode } from "../shared/nodes.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 
 const Names = z.array(z.string());
@@ -43,7 +43,7 @@ export const clusterPorts = defineCheck({
     unknown_names: Names.describe("Configured nodes whose cluster address no node reported."),
   }),
   sentence: (result) =>
-    `Cluster ports that accept connections from sealwatch: ${listed(result.reached_names)}.${naming("No connection", result.unreached_names)}${naming("Address unknown", result.unknown_names)}`,
+    `Cluster ports that accept connections from sealwatch: ${formatList(result.reached_names)}.${labeledList("No connection", result.unreached_names)}${labeledList("Address unknown", result.unknown_names)}`,
   policy: MEMBERS_POLICY,
   read: async (context) => {
     const { services, signal, cluster } = context;
@@ -76,7 +76,7 @@ export const clusterPorts = defineCheck({
   },
 });
 
-async function readAddresses(context: ActionContext, reports: readonly SeenNode[]): Promise<readonly Port[]> {
+async function readAddresses(context: ActionContext, reports: readonly ObservedNode[]): Promise<readonly Port[]> {
   const listed = await readMembersOfStandbys(
     context,
     reports.map(({ view }) => view),
@@ -85,7 +85,7 @@ async function readAddresses(context: ActionContext, reports: readonly SeenNode[
   const members = (listed ?? []).map(({ id, node, address }) => ({ name: node ?? id, address }));
   const named = reports.flatMap((report) => {
     const address = report.leader?.leaderClusterAddress.replace(/^https?:\/\//u, "") ?? "";
-    return address === "" ? [] : [{ name: namedBy(report, reports), address }];
+    return address === "" ? [] : [{ name: leaderNamedBy(report, reports), address }];
   });
   const byName = new Map([...named, ...members].map(({ name, address }) => [name, address] as const));
   return [...byName].map(([name, address]) => ({ name, address }));

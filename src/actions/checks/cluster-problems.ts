@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { isBehind } from "../../diagnosis/firing.ts";
+import { isAlertOfProblem } from "../../diagnosis/firing.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
-import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
+import { SEALED_ON_PURPOSE, upgradeSentence } from "../../diagnosis/intentional-seal.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { describeForbiddenRemedies, onThisStorage, problemSentence } from "../../diagnosis/status-view.ts";
@@ -92,7 +92,9 @@ export const clusterProblems = defineCheck({
 function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Evaluation, alert: string) {
   const behind = PROBLEMS.filter(
     (problem) =>
-      isBehind(alert, problem) && problem.name !== ON_PURPOSE && unchecked.every(({ name }) => name !== problem.name),
+      isAlertOfProblem(alert, problem) &&
+      problem.name !== SEALED_ON_PURPOSE &&
+      unchecked.every(({ name }) => name !== problem.name),
   );
   const isIn = (list: readonly { readonly name: string }[]): boolean =>
     list.some(({ name }) => behind.some((problem) => problem.name === name));
@@ -104,7 +106,7 @@ function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Evaluat
 
 function aboutOperations({ problems, operations, at }: Evaluation, node: string | undefined) {
   const seals = problems.filter(
-    (found) => found.name === ON_PURPOSE && (node === undefined || (found.node ?? node) === node),
+    (found) => found.name === SEALED_ON_PURPOSE && (node === undefined || (found.node ?? node) === node),
   );
   return {
     on_purpose: seals.map(({ says, helps }) => `${says} ${helps}`).join("\n"),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { naming } from "../sentence.ts";
+import { labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   CONNECTION_INPUT,
@@ -37,7 +37,7 @@ export const databaseConnectionCheck = defineCheck({
   }),
   sentence: (result, { connection, mount }) =>
     result.found
-      ? `The connection ${connection} uses ${result.plugin}.${naming("Its user is shared with", result.shared)}`
+      ? `The connection ${connection} uses ${result.plugin}.${labeledList("Its user is shared with", result.shared)}`
       : `There is no connection ${connection} in ${mount}.`,
   policy: SHARING_POLICY,
   readWithinMs: SHARING_WITHIN_MS,

@@ -3,7 +3,7 @@ import type { HostReading } from "../../diagnosis/hosts.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { sysHostInfo } from "../../vault/endpoints/server.ts";
 import { defineCheck } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { openHosts } from "../shared/host.ts";
 
 const Disk = z.object({
@@ -27,7 +27,7 @@ const Input = z.strictObject({
 });
 type Input = z.infer<typeof Input>;
 
-/** A node with a full disk is often too ill to say so. That is a result, with its reason, and never counts as room. */
+/** A node with a full disk often cannot report it. That is a result, with its reason, and never counts as free space. */
 export const disks = defineCheck({
   name: "vault.disks",
   summary: "Read how full one disk of every node is",
@@ -38,7 +38,7 @@ export const disks = defineCheck({
     untold_names: z.array(z.string()).describe("Nodes that gave no figure, `failing` ones too."),
   }),
   sentence: (result) =>
-    `Read the disks of ${result.nodes.length - result.untold_names.length} of ${counted(result.nodes.length, "node")}.${naming("Full", result.full_names)}${naming("Unknown", result.untold_names)}`,
+    `Read the disks of ${result.nodes.length - result.untold_names.length} of ${formatCount(result.nodes.length, "node")}.${labeledList("Full", result.full_names)}${labeledList("Unknown", result.untold_names)}`,
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context, input) => {
     const read = await openHosts(context);

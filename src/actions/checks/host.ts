@@ -3,12 +3,12 @@ import { FailureError } from "../../lib/failure.ts";
 import { sysHostInfo } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
-import { naming } from "../sentence.ts";
+import { labeledList } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
 import { hostBetween, openHosts, type Host } from "../shared/host.ts";
 
 const Names = z.array(z.string());
-const BETWEEN_MS = 2000;
+const SAMPLE_INTERVAL_MS = 2000;
 
 /**
  * The percentages at which a resource is reported. `iowait` is time in which a processor had nothing to do but wait for
@@ -66,7 +66,7 @@ export const host = defineCheck({
   sentence: (result) =>
     result.words.length === 0
       ? "No node reports its host's load."
-      : `${result.words.join("; ")}.${naming("Unknown", result.untold_names)}`,
+      : `${result.words.join("; ")}.${labeledList("Unknown", result.untold_names)}`,
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context) => {
     const { nodes } = context.cluster;
@@ -74,20 +74,20 @@ export const host = defineCheck({
     const before = await read();
     const denied = before.find(({ failure }) => failure?.reason === "denied")?.failure;
     if (denied !== undefined && before.every(({ info }) => info === undefined)) throw new FailureError(denied);
-    await pause(context, BETWEEN_MS);
+    await pause(context, SAMPLE_INTERVAL_MS);
     const loads = (await read()).flatMap(({ node: { name }, info }, at): readonly Load[] => {
       const first = before[at]?.info;
       const load = first && info && hostBetween(first, info);
       return load === undefined ? [] : [{ ...load, name }];
     });
-    return { ...evaluateHosts(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
+    return { ...evaluateHosts(loads.map(toHostUsage), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
   },
 });
 
 type Load = Host & { readonly name: string };
-type Numbers = ReturnType<typeof toNumbers>;
+type HostUsage = ReturnType<typeof toHostUsage>;
 
-function toNumbers({ name, busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk }: Load) {
+function toHostUsage({ name, busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk }: Load) {
   return {
     name,
     disk_percent: round(fullestDisk?.usedPercent ?? 0),
@@ -98,8 +98,8 @@ function toNumbers({ name, busyPercent, ioWaitPercent, availableMemoryPercent, f
   };
 }
 
-function evaluateHosts(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
-  const namesOf = (wanted: (each: Numbers) => boolean): string[] => numbers.filter(wanted).map(({ name }) => name);
+function evaluateHosts(numbers: readonly HostUsage[], nodes: readonly VaultNode[]) {
+  const namesOf = (wanted: (each: HostUsage) => boolean): string[] => numbers.filter(wanted).map(({ name }) => name);
   const full = namesOf(({ disk_percent: disk }) => disk >= LIMITS.disk);
   const memory = namesOf(({ memory_percent: used }) => used >= LIMITS.memory);
   const busy = namesOf(({ cpu_percent: cpu }) => cpu >= LIMITS.cpu);
@@ -127,13 +127,13 @@ function unknownOf(loads: readonly Load[]) {
   };
 }
 
-function aloneOf(numbers: readonly Numbers[]): string {
-  const [first, ...others] = numbers.filter((each) => worst(each) >= NEAR);
-  return first !== undefined && others.length === 0 && numbers.length > 1 && worst(first) >= 1 ? first.name : "";
+function aloneOf(numbers: readonly HostUsage[]): string {
+  const [first, ...others] = numbers.filter((each) => highestUsage(each) >= NEAR);
+  return first !== undefined && others.length === 0 && numbers.length > 1 && highestUsage(first) >= 1 ? first.name : "";
 }
 
 /** The highest use of any resource, as a share of its limit: 1 is at the limit. */
-function worst(each: Numbers): number {
+function highestUsage(each: HostUsage): number {
   return Math.max(
     each.disk_percent / LIMITS.disk,
     each.memory_percent / LIMITS.memory,

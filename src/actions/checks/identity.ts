@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { readNodeStates } from "../shared/nodes.ts";
 
@@ -28,8 +28,8 @@ export const identity = defineCheck({
   }),
   sentence: (result) =>
     result.agrees
-      ? `${counted(result.said, "node reports", "nodes report")} the expected cluster ID.`
-      : `The cluster ID is not confirmed.${naming("Another ID on", result.stranger_names)}`,
+      ? `${formatCount(result.said, "node reports", "nodes report")} the expected cluster ID.`
+      : `The cluster ID is not confirmed.${labeledList("Another ID on", result.stranger_names)}`,
   policy: [],
   read: async (context) => {
     const [known, readings] = await Promise.all([readKnown(context), readNodeStates(context)]);

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { findRevocationList, ListInput } from "../shared/tokens.ts";
 
 const MAX_NAMES = 50;
@@ -19,7 +19,7 @@ export const investigationList = defineCheck({
     made_seconds: z.int().describe("How long ago the list was made."),
   }),
   sentence: (result, { list }) =>
-    result.found ? `The list ${list} has ${counted(result.count, "token")}.` : `There is no list ${list}.`,
+    result.found ? `The list ${list} has ${formatCount(result.count, "token")}.` : `There is no list ${list}.`,
   policy: [],
   read: async (context, { list: name }) => {
     const found = await findRevocationList(context, name);

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   describeErrors,
@@ -37,7 +37,7 @@ export const irrevocableLeases = defineCheck({
   sentence: (result) =>
     result.leases + result.elsewhere === 0
       ? "No irrevocable leases."
-      : `${counted(result.leases, "irrevocable lease")} on ${result.mount}, ${result.elsewhere} on other mounts.`,
+      : `${formatCount(result.leases, "irrevocable lease")} on ${result.mount}, ${result.elsewhere} on other mounts.`,
   policy: IRREVOCABLE_POLICY,
   read: async (context, { mount: wanted }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

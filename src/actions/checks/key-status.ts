@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import { defineCheck } from "../action.ts";
-import { inTime } from "../sentence.ts";
+import { formatSeconds } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 /** Reads from the active node by default, because a standby counts only its own encryptions. */
@@ -23,7 +23,7 @@ export const keyStatus = defineCheck({
       .describe("Vault's estimate of how often it has encrypted with this key; -1 if it reports none."),
   }),
   sentence: (result) =>
-    `Encryption key term ${result.term}${result.installed_seconds === 0 ? "" : `, installed ${inTime(result.age_seconds)} ago`}.`,
+    `Encryption key term ${result.term}${result.installed_seconds === 0 ? "" : `, installed ${formatSeconds(result.age_seconds)} ago`}.`,
   policy: [{ path: "sys/key-status", capabilities: ["read"] }],
   read: async (context, { node: name }) => {
     const { cluster } = context;

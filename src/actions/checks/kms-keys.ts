@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { KeyReport } from "../../kms/report.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import { KEY_CONDITIONS, OWN_VIEW } from "../../lib/key-condition.ts";
+import { KEY_CONDITIONS, OWN_IDENTITY_NOTE } from "../../lib/key-condition.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 
@@ -32,7 +32,7 @@ export const kmsKeys = defineCheck({
   sentence: (result) =>
     result.configured ? asSentence(result.says) : "Not checked: no KMS key is configured under `kmsKeys`.",
   policy: [],
-  // Longer than the key services get, so that one that hangs is `unreachable` and does not fail the step.
+  // Longer than the KMS timeout, so that a hanging KMS is `unreachable` and does not fail the step.
   readWithinMs: 30_000,
   read: async ({ cluster, services, signal }) => {
     const reports = (await services.keyServices?.request(cluster.name, { signal })) ?? [];
@@ -50,7 +50,7 @@ export const kmsKeys = defineCheck({
       key_id: worst.id,
       deletion_time: worst.deletionAt === undefined ? "" : formatIsoTime(worst.deletionAt),
       round_trip: worst.roundTrip,
-      says: [...sorted.map(({ says }) => says), OWN_VIEW].join(" "),
+      says: [...sorted.map(({ says }) => says), OWN_IDENTITY_NOTE].join(" "),
       command: worst.command ?? "",
     };
   },

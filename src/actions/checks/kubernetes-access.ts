@@ -4,7 +4,7 @@ import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 
-/** An emergency must not wait for an API server that is away. */
+/** An emergency must not wait for an API server that is unavailable. */
 const TIMEOUT_MS = 4000;
 
 /** Never fails, so that one runbook serves clusters with and without Kubernetes. */

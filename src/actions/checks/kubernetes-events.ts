@@ -3,8 +3,8 @@ import type { ObjectEvent } from "../../kubernetes/workload.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { counted } from "../sentence.ts";
-import { redactLines, shorten, Since } from "../shared/kubernetes/foreign-text.ts";
+import { formatCount } from "../sentence.ts";
+import { redactLines, shorten, Since } from "../shared/kubernetes/untrusted-text.ts";
 import { dataClaimNameOf, KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 const KINDS = new Set(["Pod", "PersistentVolumeClaim", "StatefulSet"]);
@@ -24,7 +24,7 @@ export const kubernetesEvents = defineCheck({
     reasons: z.array(z.string()).describe("Their reasons, each once, such as `BackOff` or `FailedMount`."),
     lines: z.array(z.string()).describe("The newest ones as text, oldest first, with secrets redacted."),
   }),
-  sentence: (result) => [`${counted(result.count, "matching Kubernetes event")}.`, ...result.lines].join("\n"),
+  sentence: (result) => [`${formatCount(result.count, "matching Kubernetes event")}.`, ...result.lines].join("\n"),
   policy: [],
   kubernetes: [PERMISSIONS.listEvents],
   ...KUBERNETES_LIMITS,

@@ -2,8 +2,8 @@ import { z } from "zod";
 import { parseDuration } from "../../lib/duration.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { counted } from "../sentence.ts";
-import { redactLines, shorten, Since } from "../shared/kubernetes/foreign-text.ts";
+import { formatCount } from "../sentence.ts";
+import { redactLines, shorten, Since } from "../shared/kubernetes/untrusted-text.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 export const kubernetesLogs = defineCheck({
@@ -29,7 +29,7 @@ export const kubernetesLogs = defineCheck({
   sentence: (result, { node }) =>
     result.found
       ? [
-          `${result.cut ? "At least " : ""}${counted(result.count, "matching line")} in the log of ${node}.`,
+          `${result.cut ? "At least " : ""}${formatCount(result.count, "matching line")} in the log of ${node}.`,
           ...result.lines,
         ].join("\n")
       : `Kubernetes has no such log of ${node}.`,

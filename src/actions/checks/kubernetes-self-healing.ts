@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Manager } from "../../kubernetes/workload.ts";
 import { PERMISSIONS, type SelfHealer } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { healerName, READ_HEALERS, readHealers } from "../shared/kubernetes/self-healing.ts";
 import { KUBERNETES_LIMITS, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -27,7 +27,7 @@ export const kubernetesSelfHealing = defineCheck({
     ),
   }),
   sentence: (result) =>
-    `Configured controllers that would revert the StatefulSet: ${listed(result.active)}.${naming("Stopped", result.stopped)}${naming("Seen, but not configured", result.unconfigured)}`,
+    `Configured controllers that would revert the StatefulSet: ${formatList(result.active)}.${labeledList("Stopped", result.stopped)}${labeledList("Seen, but not configured", result.unconfigured)}`,
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet, READ_HEALERS],
   ...KUBERNETES_LIMITS,

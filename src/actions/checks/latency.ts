@@ -2,7 +2,7 @@ import { z } from "zod";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import type { Host } from "../shared/host.ts";
-import { SLOW, whole } from "../shared/latency/causes.ts";
+import { SLOW, formatNumber } from "../shared/latency/causes.ts";
 import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
 import { averageMs, medianMs, metricsBetween, type LatencyFacts, type LeaderMetrics } from "../shared/latency/facts.ts";
 import { measureLatency } from "../shared/latency/measure.ts";
@@ -139,8 +139,8 @@ export const latency = defineCheck({
  * The suggested quota is a tenth of the mount's traffic, but at least ten requests per second: sealwatch may share the
  * client's address, and must still be able to clear the quota.
  */
-const LEFT = 0.1;
-const MIN_LEFT = 10;
+const QUOTA_SHARE = 0.1;
+const MIN_QUOTA_RATE = 10;
 
 function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
   return {
@@ -148,7 +148,7 @@ function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
     ...diagnosisOutput(diagnosis),
     fast_follower: fastFollower(facts),
     ...workOf(facts),
-    ...ownOf(facts),
+    ...ownRequestsOf(facts),
     ...clientsOf(facts),
     ...machineOf(facts),
     numbers: numbersOf(facts),
@@ -213,7 +213,7 @@ function workOf({ worked, seconds }: LatencyFacts) {
   };
 }
 
-function ownOf({ own: { health, read } }: LatencyFacts) {
+function ownRequestsOf({ own: { health, read } }: LatencyFacts) {
   return { health_ms: medianMs(health) ?? 0, read_ms: medianMs(read) ?? 0, unanswered: read.unanswered };
 }
 
@@ -227,7 +227,7 @@ function clientsOf({ crowd }: LatencyFacts) {
     client_percent: Math.round((busiest?.share ?? 0) * 100),
     client_mount: busiest?.mount ?? "",
     mount_per_second: round(perSecond),
-    mount_limit: Math.max(MIN_LEFT, Math.round(perSecond * LEFT)),
+    mount_limit: Math.max(MIN_QUOTA_RATE, Math.round(perSecond * QUOTA_SHARE)),
   };
 }
 
@@ -248,24 +248,26 @@ function numbersOf(facts: LatencyFacts): string {
   const work =
     typeof worked === "string"
       ? `sys/metrics ${worked === "unanswered" ? "timed out" : "unavailable"}`
-      : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; ${describeStorage(worked)}${worked.disk.count === 0 ? "" : `, leader disk ${whole(averageMs(worked.disk))} ms`}; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations queued`;
-  const served = crowd === undefined ? "" : `; ${whole(crowd.atOnce)} in flight`;
+      : `${formatNumber(worked.requests.count)} requests, ${formatNumber(averageMs(worked.requests))} ms each; ${describeStorage(worked)}${worked.disk.count === 0 ? "" : `, leader disk ${formatNumber(averageMs(worked.disk))} ms`}; ${formatNumber(worked.leases.count)} leases, ${formatNumber(worked.leases.queue)} revocations queued`;
+  const served = crowd === undefined ? "" : `; ${formatNumber(crowd.atOnce)} in flight`;
   const machine = host === undefined ? "" : `; ${loadOf(host)}${diskOf(host)}`;
   return `${health}; ${work}${served}${machine}`;
 }
 
 function loadOf({ busyPercent: busy, ioWaitPercent: waiting, availableMemoryPercent: available }: Host): string {
   const cpu =
-    busy === undefined || waiting === undefined ? "CPU unknown" : `CPU ${whole(busy)} %, iowait ${whole(waiting)} %`;
-  return `${cpu}, ${available === undefined ? "memory unknown" : `${whole(available)} % of memory available`}`;
+    busy === undefined || waiting === undefined
+      ? "CPU unknown"
+      : `CPU ${formatNumber(busy)} %, iowait ${formatNumber(waiting)} %`;
+  return `${cpu}, ${available === undefined ? "memory unknown" : `${formatNumber(available)} % of memory available`}`;
 }
 
 function diskOf({ fullestDisk }: Host): string {
-  return fullestDisk === undefined ? "" : `, ${fullestDisk.path} ${whole(fullestDisk.usedPercent)} % full`;
+  return fullestDisk === undefined ? "" : `, ${fullestDisk.path} ${formatNumber(fullestDisk.usedPercent)} % full`;
 }
 
 function ms(value: number | undefined): string {
-  return value === undefined ? "timed out" : `${whole(value)} ms`;
+  return value === undefined ? "timed out" : `${formatNumber(value)} ms`;
 }
 
 function round(value: number): number {

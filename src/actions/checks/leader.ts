@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { claimsLead } from "../../lib/leadership.ts";
+import { claimsLeadership } from "../../lib/leadership.ts";
 import { defineCheck } from "../action.ts";
-import { readLeaderReports, isForeign, leadersOf, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, isFromOtherCluster, leadersOf, type ObservedNode } from "../shared/nodes.ts";
 
 /**
  * A node counts as leader only if it says so itself and belongs to our cluster. Fails with `wrong-cluster` if our nodes
@@ -43,18 +43,18 @@ export const leader = defineCheck({
     const claims = leadersOf(reports);
     const [active] = claims;
     if (active?.view.membership === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
-    const strangers = reports.filter(isForeign);
+    const strangers = reports.filter(isFromOtherCluster);
     const responding = reports.filter((report) => report.leader !== undefined || claims.includes(report));
-    const stranger = strangers.find(claimsLead);
+    const stranger = strangers.find(claimsLeadership);
     if (active === undefined && stranger !== undefined && responding.length > 0)
-      throw strangerLeads(context.cluster.name, stranger);
+      throw otherClusterLeaderError(context.cluster.name, stranger);
     const named = reports.map((report) => report.leader?.leaderAddress ?? "").find((address) => address !== "");
     const counts = {
       active_nodes: claims.length,
       answered: responding.length,
       stranger_names: strangers.map(({ node }) => node.name),
     };
-    if (active === undefined && stranger !== undefined) return { ...nameStranger(stranger), ...counts };
+    if (active === undefined && stranger !== undefined) return { ...describeOtherClusterNode(stranger), ...counts };
     return {
       known: active !== undefined,
       node: active?.node.name ?? "",
@@ -69,11 +69,11 @@ export const leader = defineCheck({
  * `vault.identity` has the details. NO CALL OR COMMAND MAY GO TO SUCH A NODE, so neither value is usable as a name or
  * an address.
  */
-function nameStranger({ node: { name } }: SeenNode) {
+function describeOtherClusterNode({ node: { name } }: ObservedNode) {
   return { known: true, node: `${name} (of another cluster)`, address: `none: ${name} is of another cluster` };
 }
 
-function strangerLeads(cluster: string, { node: { name }, health }: SeenNode): FailureError {
+function otherClusterLeaderError(cluster: string, { node: { name }, health }: ObservedNode): FailureError {
   return new FailureError({
     reason: "wrong-cluster",
     retryable: true,

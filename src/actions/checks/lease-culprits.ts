@@ -134,7 +134,7 @@ function isSignificant({ level, leases }: LargePrefix, { total, counted, unseen,
   return size >= Math.max(total ?? 0, counted) * NOTABLE_SHARE;
 }
 
-const STOPS: Readonly<Partial<Record<StopReason, string>>> = {
+const STOP_REASON_LABELS: Readonly<Partial<Record<StopReason, string>>> = {
   lists: "There are too many prefixes to list.",
   time: `The search stopped after ${MAX_MS / 1000} s.`,
   slow: "The search stopped because Vault lists slowly.",
@@ -147,7 +147,7 @@ function describeGap({ total, unseen = 0, skipped }: Search, stopReason: StopRea
     failure === undefined ? [] : [describeClosed(namespace, failure)],
   );
   const more = closed.length > SHOWN ? [`${closed.length - SHOWN} more namespaces were not searched.`] : [];
-  return [amount, STOPS[stopReason] ?? [], closed.slice(0, SHOWN), more].flat().join(" ");
+  return [amount, STOP_REASON_LABELS[stopReason] ?? [], closed.slice(0, SHOWN), more].flat().join(" ");
 }
 
 function describeClosed(namespace: string, failure: Failure): string {

@@ -16,7 +16,7 @@ import {
 import { fromRootNamespace } from "../shared/namespaces.ts";
 
 /** About as many leases as one list holds. */
-const COUNTED = 50_000;
+const MAX_COUNTED = 50_000;
 
 /**
  * Inspects a prefix before it is limited or revoked: whether it is a role rather than a whole mount, how many leases it
@@ -72,7 +72,7 @@ export const leasePrefix = defineCheck({
     const prefix = canonicalPrefix(given);
     const location = { prefix, path: fromRootNamespace(context, prefix.slice(0, -1)) };
     if (scope.mount === undefined) return { ...NOTHING, ...location, why: scope.why };
-    const below = await readLeasesBelow(context, active, { ...scope.location, atMost: COUNTED });
+    const below = await readLeasesBelow(context, active, { ...scope.location, atMost: MAX_COUNTED });
     return {
       prefix,
       // A quota on auth/userpass/login does not limit auth/userpass/login/alice.

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { leaseById, type Lease } from "../../vault/endpoints/leases.ts";
 import { defineCheck } from "../action.ts";
-import { ifThere, nodeRead } from "../shared/calls.ts";
+import { ifFound, nodeRead } from "../shared/calls.ts";
 
 export const lease = defineCheck({
   name: "vault.lease",
@@ -26,7 +26,7 @@ export const lease = defineCheck({
   policy: [{ path: "sys/leases/lookup", capabilities: ["update"] }],
   read: async (context, { lease_id: id }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const found = await ifThere(active.read(leaseById(id), nodeRead(context)));
+    const found = await ifFound(active.read(leaseById(id), nodeRead(context)));
     return found === undefined ? UNKNOWN : describe(found);
   },
 });

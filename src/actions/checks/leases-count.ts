@@ -2,7 +2,7 @@ import { z } from "zod";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { readLeaseTotal } from "../shared/leases.ts";
 
@@ -41,7 +41,7 @@ export const leasesCount = defineCheck({
     more: z.boolean().describe("More than these 20 mounts have irrevocable leases."),
   }),
   sentence: (result) =>
-    `${result.total_known ? counted(result.total, "lease") : "Lease count unknown"}, ${result.irrevocable} irrevocable.`,
+    `${result.total_known ? formatCount(result.total, "lease") : "Lease count unknown"}, ${result.irrevocable} irrevocable.`,
   policy: [
     { path: "sys/auth", capabilities: ["read"] },
     { path: "sys/leases/count", capabilities: ["read"] },

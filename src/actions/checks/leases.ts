@@ -3,7 +3,7 @@ import { LIST_LEASES_POLICY, type LeaseLocation } from "../../diagnosis/leases/l
 import { NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { listLeases, type LeaseList } from "../shared/leases.ts";
 import { enterNamespace } from "../shared/namespaces.ts";
@@ -34,11 +34,11 @@ export const leases = defineCheck({
     more: z.boolean().describe("The list was truncated at 5 MB, which is about 50 000 leases."),
   }),
   sentence: (result, { prefix }) =>
-    `${result.more ? "At least " : ""}${counted(result.leases, "lease")} and ${counted(result.prefixes, "prefix", "prefixes")} directly below ${prefix}.`,
+    `${result.more ? "At least " : ""}${formatCount(result.leases, "lease")} and ${formatCount(result.prefixes, "prefix", "prefixes")} directly below ${prefix}.`,
   policy: [...LIST_LEASES_POLICY, ...NAMESPACES_POLICY],
   read: async (context, { prefix }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const { names, more } = await listWhereItIs(context, active, { namespace: "", prefix });
+    const { names, more } = await listInOwningNamespace(context, active, { namespace: "", prefix });
     const prefixes = names.filter((name) => name.endsWith("/"));
     const ids = names.filter((name) => !name.endsWith("/"));
     return {
@@ -52,8 +52,12 @@ export const leases = defineCheck({
 });
 
 /** A prefix without leases may begin with a namespace. */
-async function listWhereItIs(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<LeaseList> {
+async function listInOwningNamespace(
+  context: ActionContext,
+  active: VaultNode,
+  location: LeaseLocation,
+): Promise<LeaseList> {
   const list = await listLeases(context, active, location);
   const inner = list.names.length > 0 ? "none" : await enterNamespace(context, active, location);
-  return typeof inner === "object" ? await listWhereItIs(context, active, inner) : list;
+  return typeof inner === "object" ? await listInOwningNamespace(context, active, inner) : list;
 }

@@ -11,9 +11,9 @@ import type { Mount } from "../../vault/endpoints/mounts.ts";
 import { pkiPolicy } from "../../vault/endpoints/pki.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked } from "../shared/all-mounts.ts";
-import { ifThere, nodeRead, refusedCall, unlessFailed } from "../shared/calls.ts";
+import { ifFound, nodeRead, refusedCall, unlessFailed } from "../shared/calls.ts";
 import { asPrefix, findMount, MountInput } from "../shared/clients/find-mount.ts";
 
 const Output = z.object({
@@ -35,7 +35,7 @@ type Status = Partial<z.infer<typeof Output>>;
 type MountQuery = { readonly context: ActionContext; readonly active: VaultNode; readonly mount: Mount };
 
 const NOTHING = { type: "", accessor: "", cause: "", finding: "", backend: "", connection: "" } as const;
-const MOST_CONNECTIONS = 3;
+const MAX_CONNECTIONS = 3;
 
 export const mountStatus = defineCheck({
   name: "vault.mount-status",
@@ -103,13 +103,13 @@ async function databaseStatus({ context, active, mount: { path } }: MountQuery):
     const mount = path.slice(0, -1);
     const names = await active.read(databaseNames(mount, "config"), nodeRead(context));
     const servers = await Promise.all(
-      names.slice(0, MOST_CONNECTIONS).map(async (connection) => {
+      names.slice(0, MAX_CONNECTIONS).map(async (connection) => {
         const { server } = await active.read(databaseConnection({ mount, connection }), nodeRead(context));
         // Anything but a host and a port may be a part of a password.
         return /^[a-z\d.-]+:\d+$/u.test(server) ? `${connection} (${server})` : connection;
       }),
     );
-    const backend = shortList([...servers, ...names.slice(MOST_CONNECTIONS)], MOST_CONNECTIONS);
+    const backend = shortList([...servers, ...names.slice(MAX_CONNECTIONS)], MAX_CONNECTIONS);
     return { backend, connection: names.length === 1 ? (names[0] ?? "") : "" };
   });
 }
@@ -117,7 +117,7 @@ async function databaseStatus({ context, active, mount: { path } }: MountQuery):
 async function backendStatus({ context, active, mount: { path } }: MountQuery): Promise<Status> {
   return await orUnchecked(context, `${path}config`, async () => {
     const { hosts = [], trustedUntil = Infinity } =
-      (await ifThere(active.read(authBackend(path), nodeRead(context)))) ?? {};
+      (await ifFound(active.read(authBackend(path), nodeRead(context)))) ?? {};
     const backend = hosts.join(", ");
     if (trustedUntil > context.clock.now()) return { backend };
     const finding = `The CA certificate in ${path}config expired on ${formatMinute(trustedUntil)} UTC.`;
@@ -127,9 +127,9 @@ async function backendStatus({ context, active, mount: { path } }: MountQuery): 
 
 async function lockoutStatus({ context, active, mount }: MountQuery): Promise<Status> {
   return await orUnchecked(context, sysLockedUsers.path, async () => {
-    const locked = await ifThere(active.read(sysLockedUsers, nodeRead(context)));
+    const locked = await ifFound(active.read(sysLockedUsers, nodeRead(context)));
     const users = locked?.find(({ accessor }) => accessor === mount.accessor)?.users ?? 0;
-    const finding = `${mount.path} has locked out ${counted(users, "user")} after failed logins.`;
+    const finding = `${mount.path} has locked out ${formatCount(users, "user")} after failed logins.`;
     return users === 0 ? {} : { cause: "lockout", finding };
   });
 }

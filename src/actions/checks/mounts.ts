@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { isCoreMount } from "../../diagnosis/clients/probe-mount.ts";
 import { defineCheck } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } from "../shared/all-mounts.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -31,7 +31,7 @@ export const mounts = defineCheck({
     const [failed, unknown] = [paths("none"), paths(undefined)];
     const loaded = all.length - failed.length - unknown.length;
     const unchecked = [...unread, ...unknown];
-    const fine = loaded === 0 ? "sealwatch cannot read the mounts." : `${counted(loaded, "mount")} loaded.`;
+    const fine = loaded === 0 ? "sealwatch cannot read the mounts." : `${formatCount(loaded, "mount")} loaded.`;
     const found = failed.length > 0 ? `${failed.join(", ")} did not load.` : fine;
     return { loaded, failed, unchecked, summary: `${found}${notChecked(unchecked)}` };
   },

@@ -5,7 +5,7 @@ import { defineCheck, readTextList } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { memberNames, RAFT_VIEW_POLICY } from "../shared/raft.ts";
 
-const MOST = 100;
+const MAX_MEMBERS = 100;
 
 /**
  * Looks for a raft member that was not there before, and reports its progress: non-voter, voter, healthy, caught up. It
@@ -45,7 +45,7 @@ export const newMember = defineCheck({
       : "No new node has joined.",
   policy: RAFT_VIEW_POLICY,
   read: async (context, { known: text }) => {
-    const known = readTextList({ check: "vault.new-member", input: "known", text, most: MOST });
+    const known = readTextList({ check: "vault.new-member", input: "known", text, most: MAX_MEMBERS });
     const active = await context.cluster.activeNode(nodeRead(context));
     const [{ servers }, autopilot] = await Promise.all([
       active.raftConfiguration(nodeRead(context)),

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { shortList } from "../../lib/short-list.ts";
 import { sysInFlightReq } from "../../vault/endpoints/server.ts";
 import { defineCheck } from "../action.ts";
-import { counted, inTime } from "../sentence.ts";
+import { formatCount, formatSeconds } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, readAllMounts, type MountInNamespace } from "../shared/all-mounts.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { asPrefix, mountOf, OptionalMount } from "../shared/clients/find-mount.ts";
@@ -34,7 +34,7 @@ export const oldestRequests = defineCheck({
     if (!permitted) return "Requests were not read: the token may not read sys/in-flight-req.";
     if (stuck === 0) return "No request hangs.";
     const where = candidates.length === 0 ? mount : `one of ${shortList(candidates)}`;
-    return `${counted(stuck, "request")} of ${counted(callers, "client")} at ${where}, the oldest waiting for ${oldest}.`;
+    return `${formatCount(stuck, "request")} of ${formatCount(callers, "client")} at ${where}, the oldest waiting for ${oldest}.`;
   },
   policy: [{ path: sysInFlightReq.path, capabilities: ["read"], isOptional: true }, ...ALL_MOUNTS_POLICY],
   readWithinMs: ALL_MOUNTS_WITHIN_MS,
@@ -60,7 +60,7 @@ export const oldestRequests = defineCheck({
       candidates: oldest?.candidates ?? [],
       stuck: alike.length,
       callers: new Set(alike.map(({ clientId }) => clientId)).size,
-      oldest: oldest === undefined ? "" : inTime(oldest.seconds),
+      oldest: oldest === undefined ? "" : formatSeconds(oldest.seconds),
     };
   },
 });

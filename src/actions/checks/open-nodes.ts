@@ -3,12 +3,12 @@ import type { NodeState } from "../../diagnosis/node-state.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { unlessFailed } from "../shared/calls.ts";
 import { workloadOf } from "../shared/kubernetes/workload.ts";
 
 /**
- * Time limit per node. It is short so that a hanging node does not delay the news that another one is open: polled
+ * Time limit per node. It is short so that a hanging node does not delay the news that another one is unsealed: polled
  * every second, an unsealed node is noticed within four.
  */
 const TIMEOUT_MS = 1500;
@@ -47,7 +47,7 @@ export const openNodes = defineCheck({
       ),
   }),
   sentence: (result) =>
-    `${result.shut} of ${counted(result.expected, "node")} sealed or not initialized.${naming("Unsealed", result.open_nodes)}${naming("Unreachable", result.silent_nodes)}${result.scaled_up ? " The StatefulSet is scaled up." : ""}`,
+    `${result.shut} of ${formatCount(result.expected, "node")} sealed or not initialized.${labeledList("Unsealed", result.open_nodes)}${labeledList("Unreachable", result.silent_nodes)}${result.scaled_up ? " The StatefulSet is scaled up." : ""}`,
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async (context, { scaled_to_zero: isScaledToZero }) => {
@@ -76,7 +76,7 @@ async function readSealState({ signal }: ActionContext, node: VaultNode): Promis
   return { name: node.name, is: said.sealed || !said.initialized ? "sealed" : "unsealed" };
 }
 
-/** An API server that is away must not hide what the nodes say. */
+/** An unavailable API server must not hide what the nodes report. */
 async function readReplicas(context: ActionContext): Promise<number | undefined> {
   const options = { signal: context.signal, timeoutMs: TIMEOUT_MS };
   return (await unlessFailed(context, async () => await workloadOf(context).statefulSet(options)))?.replicas;

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { rateLimitQuota, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import { defineCheck } from "../action.ts";
-import { counted, inTime } from "../sentence.ts";
-import { ifThere, nodeRead } from "../shared/calls.ts";
+import { formatCount, formatSeconds } from "../sentence.ts";
+import { ifFound, nodeRead } from "../shared/calls.ts";
 import { QuotaName } from "../shared/quotas.ts";
 
 export const quota = defineCheck({
@@ -17,12 +17,12 @@ export const quota = defineCheck({
   }),
   sentence: (result, { name }) =>
     result.exists
-      ? `The rate limit quota ${name} allows ${counted(result.rate, "request")} per ${inTime(result.interval_seconds)} on ${result.path || "all paths"}.`
+      ? `The rate limit quota ${name} allows ${formatCount(result.rate, "request")} per ${formatSeconds(result.interval_seconds)} on ${result.path || "all paths"}.`
       : `There is no rate limit quota ${name}.`,
   policy: [{ path: "sys/quotas/rate-limit/*", capabilities: ["read"] }],
   read: async (context, { name }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const found = await ifThere(active.read(rateLimitQuota(name), nodeRead(context)));
+    const found = await ifFound(active.read(rateLimitQuota(name), nodeRead(context)));
     return found === undefined ? UNKNOWN : describe(found);
   },
 });

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { memberNames } from "../shared/raft.ts";
 
@@ -25,7 +25,8 @@ export const raftConfiguration = defineCheck({
     ids: Names.describe("The raft ids of all members, in raft's order."),
     addresses: Names.describe("The host and cluster port of each member, in the order of `ids`."),
   }),
-  sentence: (result) => `Raft voters: ${listed(result.voter_names)}.${naming("Non-voters", result.non_voter_names)}`,
+  sentence: (result) =>
+    `Raft voters: ${formatList(result.voter_names)}.${labeledList("Non-voters", result.non_voter_names)}`,
   policy: [{ path: "sys/storage/raft/configuration", capabilities: ["read"] }],
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));

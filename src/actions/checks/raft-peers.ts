@@ -1,9 +1,9 @@
 import { z } from "zod";
-import type { Seat } from "../../diagnosis/topology.ts";
-import { afterRemoval } from "../../diagnosis/topology.ts";
+import type { TopologyMember } from "../../diagnosis/topology.ts";
+import { tallyAfterRemoval } from "../../diagnosis/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted, naming } from "../sentence.ts";
+import { formatCount, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers, type RaftMember, type RaftView } from "../shared/raft.ts";
 
@@ -66,7 +66,7 @@ export const raftPeers = defineCheck({
     healthy_after_removal: z.int().describe("What `healthy_voters` would be without `node`."),
   }),
   sentence: (result) =>
-    `${result.healthy_voters} of ${counted(result.voters, result.raft ? "voter" : "node")} healthy, ${result.quorum} needed.${naming("Not healthy", result.unhealthy_names)}${naming("Not a member", result.missing_names)}`,
+    `${result.healthy_voters} of ${formatCount(result.voters, result.raft ? "voter" : "node")} healthy, ${result.quorum} needed.${labeledList("Not healthy", result.unhealthy_names)}${labeledList("Not a member", result.missing_names)}`,
   policy: RAFT_VIEW_POLICY,
   read: async (context, { node: name }) => {
     const node = name === undefined ? undefined : context.cluster.node(name);
@@ -85,7 +85,7 @@ function withNode(context: ActionContext, node: VaultNode | undefined): ActionCo
 
 function describeCluster(view: RaftView) {
   const { topology } = view;
-  const voters = topology.seats.filter(({ voter }) => voter);
+  const voters = topology.members.filter(({ voter }) => voter);
   const known = view.readings
     .map(({ node }) => node)
     .filter((node) => topology.ha === "raft" && !view.unmatched.includes(node));
@@ -120,12 +120,13 @@ const NO_PEER = {
 
 function describePeer(view: RaftView, node: VaultNode | undefined) {
   const peer = node === undefined ? undefined : view.memberOf(node);
-  const seat = view.topology.ha === "raft" ? undefined : view.topology.seats.find(({ name }) => name === node?.name);
-  const after = afterRemoval(view.topology, (peer ?? seat)?.name);
+  const member =
+    view.topology.ha === "raft" ? undefined : view.topology.members.find(({ name }) => name === node?.name);
+  const after = tallyAfterRemoval(view.topology, (peer ?? member)?.name);
   return {
     ...NO_PEER,
     ...(peer && describeMember(peer)),
-    ...(seat && describeSeat(seat, view)),
+    ...(member && describeNodeWithoutRaft(member, view)),
     voters_after_removal: after.voters,
     quorum_after_removal: after.needed,
     healthy_after_removal: after.healthy,
@@ -135,7 +136,7 @@ function describePeer(view: RaftView, node: VaultNode | undefined) {
 const NO_RAFT = "no raft here";
 
 /** Without raft there is no list to be removed from: every node belongs to the cluster, and has no id. */
-function describeSeat({ name, state, health }: Seat, { active }: RaftView): typeof NO_PEER {
+function describeNodeWithoutRaft({ name, state, health }: TopologyMember, { active }: RaftView): typeof NO_PEER {
   return {
     peer_known: true,
     peer_id: NO_RAFT,

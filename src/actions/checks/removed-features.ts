@@ -5,7 +5,7 @@ import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } fr
 import { nodeRead } from "../shared/calls.ts";
 import { readNodeStates } from "../shared/nodes.ts";
 
-/** What OpenBao 2.7 has only as external plugins. `openldap` is the older name of the LDAP secrets engine. */
+/** Features that OpenBao 2.7 has only as external plugins. `openldap` is the older name of the LDAP secrets engine. */
 const SEALS: ReadonlySet<string> = new Set(["alicloudkms", "awskms", "azurekeyvault", "gcpckms", "ocikms", "pkcs11"]);
 const PLUGINS: ReadonlySet<string> = new Set(["kerberos", "ldap", "openldap", "radius"]);
 
@@ -35,7 +35,7 @@ export const removedFeatures = defineCheck({
       const summary = "Does not apply: this upgrade does not cross OpenBao 2.7.";
       return { applies: false, found: false, seal: "", storage: "", mounts: [], unchecked: [], summary };
     }
-    const used = await readUsed(context);
+    const used = await readUsedFeatures(context);
     const advice = adviceFor(used);
     const summary = `${advice || "Found nothing in use that OpenBao 2.7 removed."}${notChecked(used.unchecked)}`;
     return { applies: true, found: advice !== "", ...used, summary };
@@ -53,14 +53,14 @@ async function crossesRemoval(context: ActionContext, target: string): Promise<b
   return (await readNodeStates(context)).some(({ health }) => !hasRemoval(health?.version ?? ""));
 }
 
-type Used = {
+type UsedFeatures = {
   readonly seal: string;
   readonly storage: string;
   readonly mounts: string[];
   readonly unchecked: string[];
 };
 
-async function readUsed(context: ActionContext): Promise<Used> {
+async function readUsedFeatures(context: ActionContext): Promise<UsedFeatures> {
   const active = await context.cluster.activeNode(nodeRead(context));
   const { type, recoverySeal, storageType } = await active.sealStatus(nodeRead(context));
   const { mounts, unread } = await readAllMounts(context, active);
@@ -76,7 +76,7 @@ async function readUsed(context: ActionContext): Promise<Used> {
   };
 }
 
-function adviceFor({ seal, storage, mounts }: Used): string {
+function adviceFor({ seal, storage, mounts }: UsedFeatures): string {
   const sentences = [
     seal !== "" && `OpenBao 2.7 does not start with the ${seal} seal unless its KMS plugin is configured.`,
     mounts.length > 0 && `OpenBao 2.7 needs an external plugin for ${mounts.join(", ")}, or requests there fail.`,

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 import { replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { defineCheck } from "../action.ts";
-import { naming } from "../sentence.ts";
+import { labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 /** The responses are parsed as HashiCorp documents them: no test has run against a real Vault Enterprise. Needs no token. */
@@ -34,7 +34,7 @@ export const replication = defineCheck({
     if (!result.enterprise) return "Replication does not apply: this is not Vault Enterprise.";
     if (result.mode === "disabled") return "Replication is disabled.";
     const link = `${result.connected ? "connected" : "not connected"}, lag ${result.lag_known ? `${result.lag_seconds} s` : "unknown"}`;
-    return `Replication ${result.mode}: ${result.healthy ? "healthy" : "not healthy"} (${result.state}, WAL index ${result.wal}, ${link}).${naming("Disconnected", result.missing_names)}${result.corrupted ? " Its Merkle tree is corrupt." : ""}`;
+    return `Replication ${result.mode}: ${result.healthy ? "healthy" : "not healthy"} (${result.state}, WAL index ${result.wal}, ${link}).${labeledList("Disconnected", result.missing_names)}${result.corrupted ? " Its Merkle tree is corrupt." : ""}`;
   },
   policy: [],
   read: async (context, { kind }) => {

@@ -1,12 +1,12 @@
 import { z } from "zod";
 import type { NodeState } from "../../diagnosis/node-state.ts";
-import { claimOf, type NodeStatus } from "../../diagnosis/observation.ts";
+import { reportedClusterId, type NodeStatus } from "../../diagnosis/observation.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { observeNode } from "../shared/nodes.ts";
 
-const Wanted = z.strictObject({
+const TargetRequirements = z.strictObject({
   node: z.string().describe("The configured name of the node to ask."),
   product: z.string().optional().describe("The snapshot's product. Only `vault` and `openbao` are compared."),
   version: z.string().optional().describe("The version that wrote the snapshot; empty if it is not known."),
@@ -26,7 +26,7 @@ const UNREACHABLE = { state: "silent", cluster_id: "", index: 0, threshold: 0, p
 export const restoreTarget = defineCheck({
   name: "vault.restore-target",
   summary: "Follow the node that a snapshot is restored into",
-  input: Wanted,
+  input: TargetRequirements,
   output: z.object({
     state: z.string().describe("`silent`, `empty`, `sealed`, `removed`, `active`, or `unsealed` if it does not lead."),
     cluster_id: z.string().describe("The id that it reports; empty unless it is unsealed."),
@@ -50,7 +50,7 @@ export const restoreTarget = defineCheck({
     return {
       ...whole,
       state: OUTPUT_STATES[status.state] ?? status.state,
-      cluster_id: claimOf(seen) ?? "",
+      cluster_id: reportedClusterId(seen) ?? "",
       index: status.leader?.raftAppliedIndex ?? 0,
       threshold: status.seal?.threshold ?? 0,
       progress: status.seal?.progress ?? 0,
@@ -59,21 +59,21 @@ export const restoreTarget = defineCheck({
   },
 });
 
-type Wanted = z.infer<typeof Wanted>;
+type TargetRequirements = z.infer<typeof TargetRequirements>;
 
-function otherProduct({ health }: NodeStatus, { product }: Wanted): string | undefined {
+function otherProduct({ health }: NodeStatus, { product }: TargetRequirements): string | undefined {
   if (health === undefined || (product !== "vault" && product !== "openbao")) return undefined;
   const own = health.hasVaultOnlyKeys ? "vault" : "openbao";
   return own === product ? undefined : `it runs ${own}, and the snapshot needs ${product}`;
 }
 
-function olderVersion({ version: own }: NodeStatus, { version = "" }: Wanted): string | undefined {
+function olderVersion({ version: own }: NodeStatus, { version = "" }: TargetRequirements): string | undefined {
   const [running, needed] = [parseVersion(own), parseVersion(version)];
   if (running === undefined || needed === undefined || compareVersions(running, needed) >= 0) return undefined;
   return `it runs ${own}, and the snapshot needs ${version} or newer`;
 }
 
-function otherSeal({ seal: own }: NodeStatus, { seal = "" }: Wanted): string | undefined {
+function otherSeal({ seal: own }: NodeStatus, { seal = "" }: TargetRequirements): string | undefined {
   if (own === undefined || seal === "") return undefined;
   // Older servers say `shamir` with every auto-unseal.
   const isUnnamed = own.recoverySeal && own.type === "shamir";

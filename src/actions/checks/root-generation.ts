@@ -8,8 +8,8 @@ import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 
 /**
- * Follows the making of a root token. A ceremony that was finished and one that was cancelled look the same afterwards.
- * Only the status is read, and it holds no share, OTP or token.
+ * Tracks the generation of a root token. A ceremony that was finished and one that was cancelled look the same
+ * afterwards. Only the status is read, and it holds no share, OTP or token.
  */
 export const rootGeneration = defineCheck({
   name: "vault.root-generation",

@@ -6,7 +6,7 @@ import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { completeView, readNodeStates, type NodeReading } from "../shared/nodes.ts";
-import { readActiveIfLed } from "../shared/preconditions.ts";
+import { readActiveIfAny } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
 const STAGES = ["old", "waiting", "prepared", "new", "sealed-old", "sealed-new", "away"] as const;
@@ -73,15 +73,15 @@ export const sealMigration = defineCheck({
   policy: RAFT_VIEW_POLICY,
   read: async (context, { to, node }) => {
     const address = node === undefined ? "" : context.cluster.node(node).address;
-    const active = await readActiveIfLed(context);
+    const active = await readActiveIfAny(context);
     const raft = active && (await readRaftView(context, active));
     const readings = raft?.readings ?? (await readNodeStates(context));
     const reported = await Promise.all(readings.map(async (reading) => await readSeal(context, reading)));
     const hindrances =
       raft === undefined
         ? ["there is no leader", ...reported.flatMap(absence)]
-        : await readHindrances(context, raft, reported);
-    const isNew = (seal: SysSealStatus): boolean => unsealsItself(seal) === (to === "auto-unseal");
+        : await readBlockers(context, raft, reported);
+    const isNew = (seal: SysSealStatus): boolean => usesAutoUnseal(seal) === (to === "auto-unseal");
     const seals = reported.flatMap(({ seal }) => seal ?? []);
     const migrated = seals.some((seal) => isNew(seal) && !seal.migration);
     const nodes = reported.map((each) => ({ ...each, stage: stageOf(each, isNew, migrated) }));
@@ -124,7 +124,7 @@ async function readSeal(context: ActionContext, reading: NodeReading): Promise<R
 }
 
 /** Older servers report the type `shamir` with auto-unseal too. */
-function unsealsItself({ recoverySeal, type }: SysSealStatus): boolean {
+function usesAutoUnseal({ recoverySeal, type }: SysSealStatus): boolean {
   return recoverySeal || type !== "shamir";
 }
 
@@ -172,7 +172,7 @@ function absence({ name, reading, isUnsealed, hasFailed }: ReportedSeal): readon
   return isUnsealed ? [] : [`${name} is ${reading.state}`];
 }
 
-async function readHindrances(
+async function readBlockers(
   context: ActionContext,
   raft: RaftView,
   reported: readonly ReportedSeal[],
@@ -182,14 +182,14 @@ async function readHindrances(
   const { raftCommittedIndex: committed = 0 } = await raft.active.leader(nodeRead(context));
   const ofNodes = await Promise.all(
     reported.map(async (each) =>
-      each.isUnsealed ? await readMemberHindrance(context, raft, each.reading.node, committed) : absence(each),
+      each.isUnsealed ? await readMemberBlocker(context, raft, each.reading.node, committed) : absence(each),
     ),
   );
   const strangers = raft.members.filter(({ state }) => state === undefined);
   return [...ofNodes.flat(), ...strangers.map(({ name }) => `raft's member ${name} is not configured in sealwatch`)];
 }
 
-async function readMemberHindrance(
+async function readMemberBlocker(
   context: ActionContext,
   { members }: RaftView,
   node: VaultNode,

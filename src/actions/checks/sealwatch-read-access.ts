@@ -11,7 +11,7 @@ const STATES = ["good", "unconfigured", "unreadable", "refused", "too-small", "r
 const WEEK_S = 7 * 86_400;
 
 /** As in SealwatchTokenEndsSoon: an agent renews a token before the last twelfth of its life. */
-const LAST_PART = 12;
+const RENEWAL_DIVISOR = 12;
 
 /** Says why sealwatch cannot read a cluster, or soon will not. A refusal is a result. The output holds no secret. */
 export const readAccess = defineCheck({
@@ -88,6 +88,6 @@ function evaluateAccess({ origin, finding }: ReadAccess): (typeof STATES)[number
   if (lacks.length > 0) return "too-small";
   // sealwatch renews or replaces a token that it logged in for.
   if (origin.kind !== "token" || life?.expiresAtSeconds === undefined) return "good";
-  if (life.ttlSeconds < life.creationTtlSeconds / LAST_PART) return "ending";
+  if (life.ttlSeconds < life.creationTtlSeconds / RENEWAL_DIVISOR) return "ending";
   return life.ttlSeconds < WEEK_S ? "short-lived" : "good";
 }

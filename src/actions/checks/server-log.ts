@@ -3,13 +3,13 @@ import { toFailure } from "../../lib/failure.ts";
 import { sysMonitor } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted } from "../sentence.ts";
+import { formatCount } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS } from "../shared/all-mounts.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { asPrefix, findMount, OptionalMount } from "../shared/clients/find-mount.ts";
 import { causeIn, groupLog, LOG_CAUSES } from "../shared/clients/log-groups.ts";
 
-const MOST_GROUPS = 5;
+const MAX_GROUPS = 5;
 
 /** Often the only place that says why a plugin refuses a valid client. */
 export const serverLog = defineCheck({
@@ -28,11 +28,11 @@ export const serverLog = defineCheck({
     cause: z.enum([...LOG_CAUSES, ""]).describe("What its words point to; empty without `error`."),
     groups: z
       .array(z.string())
-      .describe(`Up to ${MOST_GROUPS} failures of the node with their counts, the mount's first.`),
+      .describe(`Up to ${MAX_GROUPS} failures of the node with their counts, the mount's first.`),
   }),
   sentence: ({ permitted, groups }, { seconds }) => {
     if (!permitted) return "The log was not read: the token may not read sys/monitor.";
-    return groups.length === 0 ? `No failure was logged in ${counted(seconds, "second")}.` : groups.join("\n");
+    return groups.length === 0 ? `No failure was logged in ${formatCount(seconds, "second")}.` : groups.join("\n");
   },
   policy: [{ path: sysMonitor.path, capabilities: ["read"], isOptional: true }, ...ALL_MOUNTS_POLICY],
   readWithinMs: ALL_MOUNTS_WITHIN_MS,
@@ -49,7 +49,7 @@ export const serverLog = defineCheck({
       error: first?.text ?? "",
       count: first?.count ?? 0,
       cause: first === undefined ? "" : causeIn(first.text),
-      groups: groups.slice(0, MOST_GROUPS).map(({ count, text }) => `${count} × ${text}`),
+      groups: groups.slice(0, MAX_GROUPS).map(({ count, text }) => `${count} × ${text}`),
     } as const;
   },
 });

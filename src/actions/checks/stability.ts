@@ -3,16 +3,16 @@ import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { counted, inTime } from "../sentence.ts";
+import { formatCount, formatSeconds } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
-import { readLeaderReports, isForeign, leadersOf, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, isFromOtherCluster, leadersOf, leaderNamedBy, type ObservedNode } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
 const Time = z.coerce.date().transform((time) => time.getTime());
 
 /** Three polls take five seconds, or seven if a node hangs and each poll takes two. */
 const POLL_COUNT = 3;
-const EVERY_MS = 2500;
+const POLL_INTERVAL_MS = 2500;
 const SHORTEST_MS = 500;
 
 /**
@@ -48,9 +48,9 @@ export const stability = defineCheck({
     words: Names.describe("What each node reported at the last poll, one line of text per node."),
   }),
   sentence: (result) => {
-    const since = result.leads_seconds > 0 ? `, for ${inTime(result.leads_seconds)} now` : "";
+    const since = result.leads_seconds > 0 ? `, for ${formatSeconds(result.leads_seconds)} now` : "";
     const changed =
-      result.changes > 0 ? ` Leadership changed ${counted(result.changes, "time")} during the check.` : "";
+      result.changes > 0 ? ` Leadership changed ${formatCount(result.changes, "time")} during the check.` : "";
     return `${result.known ? `${result.leader} is the active node${since}.` : "No active node answers."}${changed}`;
   },
   policy: [],
@@ -58,30 +58,32 @@ export const stability = defineCheck({
     const observations = [await poll(context)];
     while (observations.length < POLL_COUNT) observations.push(await pollAgain(context, observations.at(-1)));
     const last = observations.at(-1)?.reports ?? [];
-    const leads = observations.map(({ reports }) => leadOf(reports));
-    const leader = leads.at(-1)?.name ?? "";
+    const leaderships = observations.map(({ reports }) => leadershipOf(reports));
+    const leader = leaderships.at(-1)?.name ?? "";
     const responding = last.filter((report) => report.leader !== undefined);
     return {
-      ...evaluateLeadership(leads),
+      ...evaluateLeadership(leaderships),
       known: leader !== "",
       leader,
-      leads_seconds: leadsSeconds(last, leader),
+      leads_seconds: secondsAsLeader(last, leader),
       most_active: Math.max(...observations.map(({ reports }) => claims(reports).length)),
       answering_names: responding.map(({ node }) => node.name),
-      disagreeing_names: responding.filter((report) => namedBy(report, last) !== leader).map(({ node }) => node.name),
+      disagreeing_names: responding
+        .filter((report) => leaderNamedBy(report, last) !== leader)
+        .map(({ node }) => node.name),
       ...evaluateIndexes(responding),
       words: last.map((report) => describeReport(report, last)),
     };
   },
 });
 
-type LeaderObservation = { readonly at: number; readonly reports: readonly SeenNode[] };
+type LeaderObservation = { readonly at: number; readonly reports: readonly ObservedNode[] };
 
 /**
  * The leader at one poll, and its active time; both are empty without a leader. `alone` is false then, and if two nodes
  * claim to be active.
  */
-type Lead = { readonly name: string; readonly since: string; readonly alone: boolean };
+type Leadership = { readonly name: string; readonly since: string; readonly alone: boolean };
 
 async function poll(context: ActionContext): Promise<LeaderObservation> {
   const at = context.clock.now();
@@ -89,12 +91,12 @@ async function poll(context: ActionContext): Promise<LeaderObservation> {
   const [first] = leadersOf(reports);
   if (first?.view.membership === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
   if (first?.refusals.some(({ path, reason }) => path === "sys/leader" && reason === "rate-limited") === true)
-    throw behindLimit(context.cluster.name, first.node.name);
+    throw rateLimitedError(context.cluster.name, first.node.name);
   return { at, reports };
 }
 
 /** Only `sys/leader` has the active time. Without it, a stable leader looks the same as one that comes and goes. */
-function behindLimit(cluster: string, leader: string): FailureError {
+function rateLimitedError(cluster: string, leader: string): FailureError {
   return new FailureError({
     reason: "rate-limited",
     retryable: true,
@@ -106,45 +108,45 @@ function behindLimit(cluster: string, leader: string): FailureError {
 
 async function pollAgain(context: ActionContext, before: LeaderObservation | undefined): Promise<LeaderObservation> {
   const passed = before === undefined ? 0 : context.clock.now() - before.at;
-  await pause(context, Math.max(SHORTEST_MS, EVERY_MS - passed));
+  await pause(context, Math.max(SHORTEST_MS, POLL_INTERVAL_MS - passed));
   return await poll(context);
 }
 
-function claims(reports: readonly SeenNode[]): readonly Omit<Lead, "alone">[] {
+function claims(reports: readonly ObservedNode[]): readonly Omit<Leadership, "alone">[] {
   return leadersOf(reports).map(({ node, leader }) => ({
     name: node.name,
     since: (leader?.forwards === true ? leader.seenActiveTime : leader?.activeTime) ?? "",
   }));
 }
 
-function leadOf(reports: readonly SeenNode[]): Lead {
+function leadershipOf(reports: readonly ObservedNode[]): Leadership {
   const [latest = { name: "", since: "" }, ...others] = claims(reports);
   return { ...latest, alone: latest.name !== "" && others.length === 0 };
 }
 
-function evaluateLeadership(leads: readonly Lead[]) {
-  const changes = leads.filter((lead, at) => {
-    const before = leads[at - 1];
+function evaluateLeadership(leaderships: readonly Leadership[]) {
+  const changes = leaderships.filter((lead, at) => {
+    const before = leaderships[at - 1];
     return before !== undefined && (before.name !== lead.name || before.since !== lead.since);
   }).length;
   return {
-    stable: changes === 0 && leads.every(({ alone }) => alone),
-    looks: leads.length,
-    leaderless_looks: leads.filter(({ name }) => name === "").length,
+    stable: changes === 0 && leaderships.every(({ alone }) => alone),
+    looks: leaderships.length,
+    leaderless_looks: leaderships.filter(({ name }) => name === "").length,
     changes,
-    leader_names: [...new Set(leads.flatMap(({ name }) => (name === "" ? [] : [name])))],
+    leader_names: [...new Set(leaderships.flatMap(({ name }) => (name === "" ? [] : [name])))],
   };
 }
 
 /** Both times come from the leader's clock, so ours does not matter. The leader reports whole seconds. */
-function leadsSeconds(reports: readonly SeenNode[], leader: string): number {
+function secondsAsLeader(reports: readonly ObservedNode[], leader: string): number {
   const report = reports.find(({ node }) => node.name === leader);
   const since = report?.leader?.activeTime ?? report?.leader?.seenActiveTime;
   if (report?.health === undefined || since === undefined) return 0;
   return Math.max(0, Math.floor(report.health.serverTimeSeconds - Time.parse(since) / 1000));
 }
 
-function evaluateIndexes(responding: readonly SeenNode[]) {
+function evaluateIndexes(responding: readonly ObservedNode[]) {
   const known = responding.flatMap(({ node, leader: said }) =>
     said?.raftAppliedIndex === undefined ? [] : [{ name: node.name, index: said.raftAppliedIndex }],
   );
@@ -158,11 +160,11 @@ function evaluateIndexes(responding: readonly SeenNode[]) {
   };
 }
 
-function describeReport(report: SeenNode, reports: readonly SeenNode[]): string {
+function describeReport(report: ObservedNode, reports: readonly ObservedNode[]): string {
   const { node, leader: said, health } = report;
-  if (isForeign(report)) return `${node.name} is of another cluster (${health?.clusterId}) and does not count`;
+  if (isFromOtherCluster(report)) return `${node.name} is of another cluster (${health?.clusterId}) and does not count`;
   if (said === undefined) return `${node.name} does not report a leader (sealed or unreachable)`;
-  const named = namedBy(report, reports);
+  const named = leaderNamedBy(report, reports);
   if (!said.haEnabled)
     return `${node.name} ${said.isSelf ? "leads" : "does not lead"}, alone: no high availability, no raft here`;
   const names = said.isSelf

@@ -4,14 +4,14 @@ import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { reachesLeader } from "../../diagnosis/heartbeats.ts";
 import type { Evaluation } from "../../diagnosis/evaluate.ts";
-import { hearsLeader } from "../../diagnosis/lead.ts";
+import { hearsLeader } from "../../diagnosis/leader-status.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { readLeaderReports, describeRefusing, joinWithAnd, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { inSentences } from "../shared/preconditions.ts";
@@ -56,7 +56,7 @@ export const survivors = defineCheck({
       .describe("What `raft/peers.json` must say on every survivor. A blank, `<…>`, makes it invalid JSON on purpose."),
   }),
   sentence: (result) =>
-    `Reachable with data: ${listed(result.survivor_names)}.${naming("Unavailable", result.lost_names)}${naming("Highest raft index on", result.newest_names)}`,
+    `Reachable with data: ${formatList(result.survivor_names)}.${labeledList("Unavailable", result.lost_names)}${labeledList("Highest raft index on", result.newest_names)}`,
   policy: mergePolicy([...MEMBERS_POLICY, ...DIAGNOSIS_POLICY]),
   read: async (context) => {
     const { cluster, clock, services, signal } = context;
@@ -113,7 +113,7 @@ async function throwIfNotLost(
   const why =
     (objections.length === 0 ? undefined : inSentences(objections)) ??
     describeRefusing(readings) ??
-    (await describeLed(context, readings)) ??
+    (await describeActiveLeader(context, readings)) ??
     describeNoResponse(readings, evaluation?.topology.nonMembers ?? []) ??
     objectToPeersJson(evaluation?.topology ?? (await readTopology(context, readings)));
   if (why === undefined) return;
@@ -128,7 +128,10 @@ async function stillHears(context: ActionContext, { state, view, node }: NodeRea
   return state === "unsealed" && hearsLeader(view) && (await reachesLeader(node, nodeRead(context)));
 }
 
-async function describeLed(context: ActionContext, readings: readonly NodeReading[]): Promise<string | undefined> {
+async function describeActiveLeader(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+): Promise<string | undefined> {
   const hears = await Promise.all(readings.map(async (reading) => await stillHears(context, reading)));
   const hearing = readings.filter((_, index) => hears[index] === true).map(({ node }) => node.name);
   if (hearing.length === 0) return undefined;

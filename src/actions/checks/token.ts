@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import { defineCheck } from "../action.ts";
-import { listed } from "../sentence.ts";
-import { ifThere, nodeRead } from "../shared/calls.ts";
+import { formatList } from "../sentence.ts";
+import { ifFound, nodeRead } from "../shared/calls.ts";
 
 const MAX_POLICIES = 20;
 
@@ -26,12 +26,12 @@ export const token = defineCheck({
   }),
   sentence: (result) =>
     result.exists
-      ? `The token of ${result.display_name} is valid. Policies: ${listed(result.policies)}.`
+      ? `The token of ${result.display_name} is valid. Policies: ${formatList(result.policies)}.`
       : "No token has this accessor.",
   policy: [{ path: "auth/token/lookup-accessor", capabilities: ["update"] }],
   read: async (context, { accessor }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const found = await ifThere(active.read(tokenByAccessor(accessor), nodeRead(context)));
+    const found = await ifFound(active.read(tokenByAccessor(accessor), nodeRead(context)));
     return found === undefined ? UNKNOWN : describe(found);
   },
 });

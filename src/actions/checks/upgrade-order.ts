@@ -7,10 +7,10 @@ import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { listed } from "../sentence.ts";
+import { formatList } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
-import { readActiveIfLed } from "../shared/preconditions.ts";
+import { readActiveIfAny } from "../shared/preconditions.ts";
 import { orWithoutRaft, RAFT_VIEW_POLICY, readRaftView, type RaftMember, type RaftView } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 
@@ -71,7 +71,7 @@ export const upgradeOrder = defineCheck({
     at_seconds: z.int().describe("When this was read: Unix time in seconds."),
   }),
   sentence: (result, { target }) =>
-    `At ${target}: ${listed(result.done_names)}. ${result.settled ? "All nodes are healthy." : `Not ready: ${result.waits_for}.`}`,
+    `At ${target}: ${formatList(result.done_names)}. ${result.settled ? "All nodes are healthy." : `Not ready: ${result.waits_for}.`}`,
   policy: RAFT_VIEW_POLICY,
   read: async (context, { target: text, node }) => {
     const target = parseVersion(text);
@@ -116,12 +116,12 @@ function waitsFor(view: UpgradeView): string {
     return `no raft here: ${view.raft.active.name} ${ALONE}`;
   const unconfigured = (view.raft?.members ?? []).filter(({ state }) => entry !== undefined && state === undefined);
   const sentences = [
-    ...view.nodes.map(ha === "raft" ? holdUp : holdUpWithoutRaft).filter((text) => text !== ""),
+    ...view.nodes.map(ha === "raft" ? describeBlocker : describeBlockerWithoutRaft).filter((text) => text !== ""),
     ...unconfigured.map(({ name }) => `${name} cannot be asked`),
   ];
   if (view.raft !== undefined) return sentences.join(", ");
-  const away = view.nodes.filter(({ reading }) => reading.state !== "unsealed");
-  return ["there is no leader", ...away.map(({ name, reading }) => `${name} is ${reading.state}`)].join(", ");
+  const unavailable = view.nodes.filter(({ reading }) => reading.state !== "unsealed");
+  return ["there is no leader", ...unavailable.map(({ name, reading }) => `${name} is ${reading.state}`)].join(", ");
 }
 
 /**
@@ -198,7 +198,7 @@ type UpgradeView = {
  * (read token).
  */
 async function readUpgradeView(context: ActionContext, target: Version): Promise<UpgradeView> {
-  const active = await readActiveIfLed(context);
+  const active = await readActiveIfAny(context);
   if (active === undefined) {
     const readings = await readNodeStates(context);
     const nodes = readings.map((reading) => toNode(reading, { target, raft: undefined, lags: new Map() }));
@@ -222,13 +222,13 @@ async function readUpgradeView(context: ActionContext, target: Version): Promise
   };
 }
 
-function holdUpWithoutRaft({ name, reading: { state, health } }: UpgradeNode): string {
+function describeBlockerWithoutRaft({ name, reading: { state, health } }: UpgradeNode): string {
   if (state !== "unsealed") return `${name} is ${state}`;
   return health?.haConnectionHealthy === false ? `${name} has no contact with the leader` : "";
 }
 
 /** Why a node holds up the upgrade; empty if it does not. */
-function holdUp({ name, reading: { state }, member, lag }: UpgradeNode): string {
+function describeBlocker({ name, reading: { state }, member, lag }: UpgradeNode): string {
   if (state !== "unsealed") return `${name} is ${state}`;
   if (member === undefined) return `${name} is no member of raft`;
   if (!member.healthy)

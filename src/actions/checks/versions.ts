@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
-import { listed, naming } from "../sentence.ts";
+import { formatList, labeledList } from "../sentence.ts";
 import { readNodeStates } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
@@ -49,7 +49,7 @@ export const versions = defineCheck({
     crossed: Names.describe("Those of `releases` up to the target that some node is not known to have reached."),
   }),
   sentence: (result) =>
-    `Versions: ${listed(result.nodes.map(({ name, version }) => `${name} ${version}`))}.${naming("Unknown", result.unknown_names)}`,
+    `Versions: ${formatList(result.nodes.map(({ name, version }) => `${name} ${version}`))}.${labeledList("Unknown", result.unknown_names)}`,
   policy: [],
   read: async (context, { target: text, releases = "" }) => {
     const readings = await readNodeStates(context);

@@ -5,13 +5,13 @@ import type { Json } from "../../lib/json.ts";
 import { RESPONSE_PREFIX, fillJson } from "../../lib/placeholders.ts";
 import type { ActionContext } from "../action.ts";
 import { requiredService, type HttpCalls, type HttpRequest } from "../services.ts";
-import type { Reply } from "./outputs.ts";
-import { fillUrl, type Filled } from "./values.ts";
+import type { CallResponse } from "./outputs.ts";
+import { fillUrl, type FilledCall } from "./values.ts";
 
-type Declared = NonNullable<Call["http"]>;
+type HttpDeclaration = NonNullable<Call["http"]>;
 
 /** Fields of Vault's response stay placeholders: this request is the one that people see. */
-export function fillHttp(filled: Filled, part: HttpRequest["part"], declared: Declared): HttpRequest {
+export function fillHttp(filled: FilledCall, part: HttpRequest["part"], declared: HttpDeclaration): HttpRequest {
   const { method, url, headers, token, basicAuth, caFile, certFile, keyFile, proxy, body } = declared;
   const { call, values } = filled;
   return {
@@ -35,7 +35,7 @@ export function httpText({ method, url, body }: HttpRequest): string {
   return `${method} ${url}${body === undefined ? "" : ` ${JSON.stringify(body)}`}`;
 }
 
-/** What an approval is bound to, with the login and the proxy if there are any. A secret is named by its source. */
+/** The request that an approval is bound to, with the login and the proxy if there are any. A secret is named by its source. */
 export function httpFact({ method, url, headers, body = null, token, basicAuth, certFile, proxy }: HttpRequest): Json {
   return JSON.parse(JSON.stringify({ method, url, headers, body, token, basicAuth, certFile, proxy })) as Json;
 }
@@ -48,7 +48,7 @@ export function requireHttp({ services }: ActionContext, call: Call): HttpCalls 
   });
 }
 
-export function isExpected({ expect }: Pick<Declared, "expect">, status: number): boolean {
+export function isExpected({ expect }: Pick<HttpDeclaration, "expect">, status: number): boolean {
   return expect?.includes(status) ?? (status >= 200 && status < 300);
 }
 
@@ -69,9 +69,9 @@ export function unexpectedStatus(call: Call, { method, url }: HttpRequest, statu
  */
 export async function deliver(
   context: ActionContext,
-  filled: Filled,
+  filled: FilledCall,
   declared: NonNullable<Call["deliver"]>,
-  response: Reply,
+  response: CallResponse,
 ): Promise<number> {
   const { call, values } = filled;
   const shown = fillHttp(filled, "deliver", declared);

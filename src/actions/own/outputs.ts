@@ -8,9 +8,9 @@ import { compilePattern, MAX_MATCHED } from "../../runbook/pattern.ts";
 import type { Values } from "../action.ts";
 
 /** The response of Vault, a service or a program. It may hold secrets: only `pick` reads it. */
-export type Reply = { readonly text: string; readonly json: unknown };
+export type CallResponse = { readonly text: string; readonly json: unknown };
 
-export function replyOf(text: string): Reply {
+export function parseResponse(text: string): CallResponse {
   try {
     return { text, json: JSON.parse(text.replace(/^\uFEFF/u, "")) };
   } catch {
@@ -38,13 +38,13 @@ export function declaredOutputs({ outputs }: Call): Record<string, z.ZodType> {
 }
 
 /** The field or the first match; undefined if the response has none. */
-export function pick({ json, pattern }: Pick<CallOutput, "json" | "pattern">, reply: Reply): unknown {
+export function pick({ json, pattern }: Pick<CallOutput, "json" | "pattern">, reply: CallResponse): unknown {
   if (json !== undefined) return valueAt(reply.json, json.split(".")) ?? undefined;
   return matchesOf(pattern ?? "", reply)[0];
 }
 
 /** The text is redacted first: a match may be a part of a secret, which redaction would not recognise. */
-function matchesOf(pattern: string, { text }: Reply): readonly string[] {
+function matchesOf(pattern: string, { text }: CallResponse): readonly string[] {
   const compiled = compilePattern(pattern, "part");
   if (typeof compiled === "string") throw new Error(`${compiled}: the configuration was not checked`);
   return redact(text)
@@ -53,12 +53,12 @@ function matchesOf(pattern: string, { text }: Reply): readonly string[] {
 }
 
 /** Throws `invalid-answer`, whose message never quotes the response. */
-export function readOutputs(call: Call, reply: Reply): Values {
+export function readOutputs(call: Call, reply: CallResponse): Values {
   const entries = Object.entries(call.outputs).flatMap(([name, output]) => {
     const { type, pattern, json, optional } = output;
     const found = type === "list" && pattern !== undefined ? matchesOf(pattern, reply) : pick(output, reply);
     if (found === undefined && optional) return [];
-    const parsed = parseUntrusted(TYPES[type], converted(found, type));
+    const parsed = parseUntrusted(TYPES[type], convertValue(found, type));
     if (parsed.success) return [[name, parsed.data] as const];
     const source = json === undefined ? "match of its pattern" : `field ${json}`;
     const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${source}`;
@@ -74,15 +74,15 @@ export function readOutputs(call: Call, reply: Reply): Values {
   return Object.fromEntries(entries);
 }
 
-function converted(value: unknown, type: CallOutput["type"]): unknown {
+function convertValue(value: unknown, type: CallOutput["type"]): unknown {
   if (type === "list") return Array.isArray(value) ? value.map(shownValue) : undefined;
   if (type === "string") return shownValue(value);
   if (typeof value !== "string") return value;
-  return replyOf(value.trim()).json;
+  return parseResponse(value.trim()).json;
 }
 
 /** Whether `shownValue` or a pattern gave all of a value. */
-export function isWhole(shown: string): boolean {
+export function isComplete(shown: string): boolean {
   return shown.length <= MAX_TEXT && !shown.includes("<redacted");
 }
 

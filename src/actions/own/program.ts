@@ -1,18 +1,18 @@
 import type { ActionContext } from "../action.ts";
-import type { ExecCommand, ProcessEnd } from "../services.ts";
+import type { ExecCommand, ProcessResult } from "../services.ts";
 import { requireExec } from "../shared/programs.ts";
-import { replyOf, type Reply } from "./outputs.ts";
-import { fillArgv, type Filled } from "./values.ts";
+import { parseResponse, type CallResponse } from "./outputs.ts";
+import { fillArgv, type FilledCall } from "./values.ts";
 
-type Declared = { readonly argv: readonly string[]; readonly directory: string };
+type ProgramDeclaration = { readonly argv: readonly string[]; readonly directory: string };
 
 /** Runs a call's program like one under `exec`. Only one that `changes` something goes through the run's guard. */
 export async function runProgram(
   context: ActionContext,
-  filled: Filled,
-  { argv, directory }: Declared,
+  filled: FilledCall,
+  { argv, directory }: ProgramDeclaration,
   { changes, timeoutMs }: { readonly changes: boolean; readonly timeoutMs: number },
-): Promise<ProcessEnd> {
+): Promise<ProcessResult> {
   const { name, description, clusters } = filled.call;
   const verify = changes ? undefined : { argv, notDone: [], timeoutMs };
   const command: ExecCommand = { name, description, clusters, argv, directory, timeoutMs, verify };
@@ -21,6 +21,6 @@ export async function runProgram(
 }
 
 /** JSON is read from standard output alone, so that a warning does not spoil it. A pattern sees both streams. */
-export function programReply({ output, stdout = output }: ProcessEnd): Reply {
-  return { text: output, json: replyOf(stdout).json };
+export function toProgramResponse({ output, stdout = output }: ProcessResult): CallResponse {
+  return { text: output, json: parseResponse(stdout).json };
 }

@@ -4,16 +4,16 @@ import { FailureError } from "../../lib/failure.ts";
 import type { ActionContext, Precondition, Probe, ProbedAttempt } from "../action.ts";
 import { argvText, describeExit } from "../shared/programs.ts";
 import { fillHttp, httpText, isExpected, requireHttp } from "./http-request.ts";
-import { isWhole, pick, replyOf, shownValue, type Reply } from "./outputs.ts";
-import { programReply, runProgram } from "./program.ts";
-import { fillArgv, fillPlain, type Filled } from "./values.ts";
+import { isComplete, pick, parseResponse, shownValue, type CallResponse } from "./outputs.ts";
+import { toProgramResponse, runProgram } from "./program.ts";
+import { fillArgv, fillPlain, type FilledCall } from "./values.ts";
 import { fillRequest, readVault, requestText } from "./vault-request.ts";
 
 /** Time limit for reading a proof once. */
 export const PROOF_MS = 10_000;
 
-/** What must be seen after the call, as a sentence without its full stop. */
-export function proofText(filled: Filled, proof: CallProof): string {
+/** The expected state after the call, as a sentence without its full stop. */
+export function proofText(filled: FilledCall, proof: CallProof): string {
   const { json, pattern, equals, changes, gone, lacks, program } = proof;
   const source = sourceText(filled, proof);
   if (gone) return `${source} finds nothing`;
@@ -28,21 +28,25 @@ function subjectOf({ json }: CallProof): string {
   return json ?? "result";
 }
 
-function sourceText(filled: Filled, { request, http, program }: CallProof): string {
+function sourceText(filled: FilledCall, { request, http, program }: CallProof): string {
   if (request !== undefined) return requestText(fillRequest(filled, request));
   if (http !== undefined) return httpText(fillHttp(filled, "proof", { ...http, method: "GET" }));
   return argvText(fillArgv(filled, program?.argv ?? []));
 }
 
 /** `holds` is null if the proof could not be read. With `changes`, it only says that `value` was read. */
-const State = z.object({ holds: z.boolean().nullable(), value: z.string().nullable() });
-type Seen = z.infer<typeof State> & { readonly evidence: string };
+const ProofState = z.object({ holds: z.boolean().nullable(), value: z.string().nullable() });
+type ProofObservation = z.infer<typeof ProofState> & { readonly evidence: string };
 
 /**
  * Reads the proof BEFORE the call. The plan keeps the result, so that after a crash an old state is not taken for the
  * call's effect.
  */
-export async function readProofFact(context: ActionContext, filled: Filled, proof: CallProof): Promise<Precondition> {
+export async function readProofFact(
+  context: ActionContext,
+  filled: FilledCall,
+  proof: CallProof,
+): Promise<Precondition> {
   const { holds, value, evidence } = await observeProof(context, filled, proof);
   const fact = { name: "proof", value: { holds, value: proof.changes ? value : null } };
   if (holds === null)
@@ -53,11 +57,11 @@ export async function readProofFact(context: ActionContext, filled: Filled, proo
 
 export async function probeProof(
   context: ActionContext,
-  filled: Filled,
+  filled: FilledCall,
   proof: CallProof,
   { facts = [], isAnswered = false }: ProbedAttempt,
 ): Promise<Probe> {
-  const before = State.safeParse(facts.find(({ name }) => name === "proof")?.value).data;
+  const before = ProofState.safeParse(facts.find(({ name }) => name === "proof")?.value).data;
   const { holds, value, evidence } = await observeProof(context, filled, proof);
   if (holds === null) return { verdict: "unknown", evidence };
   if (proof.changes) return evaluateChange(before, { holds, value, evidence });
@@ -67,7 +71,7 @@ export async function probeProof(
   return { verdict: "unknown", evidence: `${evidence}, but ${doubt}` };
 }
 
-function evaluateChange(before: z.infer<typeof State> | undefined, { value, evidence }: Seen): Probe {
+function evaluateChange(before: z.infer<typeof ProofState> | undefined, { value, evidence }: ProofObservation): Probe {
   if (before === undefined || before.holds === null)
     return { verdict: "unknown", evidence: `${evidence}, but it was not read before the call` };
   if (value === before.value) return { verdict: "not-done", evidence: `${evidence}, as before the call` };
@@ -76,7 +80,7 @@ function evaluateChange(before: z.infer<typeof State> | undefined, { value, evid
 }
 
 /** Throws only on abort. */
-async function observeProof(context: ActionContext, filled: Filled, proof: CallProof): Promise<Seen> {
+async function observeProof(context: ActionContext, filled: FilledCall, proof: CallProof): Promise<ProofObservation> {
   const source = sourceText(filled, proof);
   try {
     const { reply, said } = await read(context, filled, proof);
@@ -93,14 +97,14 @@ async function observeProof(context: ActionContext, filled: Filled, proof: CallP
 }
 
 /** Vault returns 404 for an empty list. */
-function evaluateKeys(source: string, key: string, reply: Reply | "nothing"): Seen {
+function evaluateKeys(source: string, key: string, reply: CallResponse | "nothing"): ProofObservation {
   const keys = reply === "nothing" ? [] : pick({ json: "data.keys" }, reply);
   if (!Array.isArray(keys)) return { holds: null, value: null, evidence: `${source} gives no list as data.keys` };
   const holds = !keys.includes(key);
   return { holds, value: null, evidence: `${source} ${holds ? "does not list" : "lists"} ${JSON.stringify(key)}` };
 }
 
-function evaluateValue(filled: Filled, proof: CallProof, reply: Reply): Seen {
+function evaluateValue(filled: FilledCall, proof: CallProof, reply: CallResponse): ProofObservation {
   const [source, subject] = [sourceText(filled, proof), subjectOf(proof)];
   const value = shownValue(pick(proof, reply));
   const isCompared = proof.changes || proof.equals !== undefined;
@@ -110,7 +114,7 @@ function evaluateValue(filled: Filled, proof: CallProof, reply: Reply): Seen {
     const lack = proof.json === undefined ? `no line that matches ${proof.pattern}` : `no single value as ${subject}`;
     return { holds: isUnclear ? null : false, value: null, evidence: `${source} gives ${lack}` };
   }
-  if (isCompared && !isWhole(value))
+  if (isCompared && !isComplete(value))
     return {
       holds: null,
       value: null,
@@ -120,9 +124,13 @@ function evaluateValue(filled: Filled, proof: CallProof, reply: Reply): Seen {
   return { holds, value, evidence: `${source} gives ${JSON.stringify(value)} as its ${subject}` };
 }
 
-type Reading = { readonly reply: Reply | "nothing" | "unclear"; readonly said: string };
+type Reading = { readonly reply: CallResponse | "nothing" | "unclear"; readonly said: string };
 
-async function read(context: ActionContext, filled: Filled, { request, http, program }: CallProof): Promise<Reading> {
+async function read(
+  context: ActionContext,
+  filled: FilledCall,
+  { request, http, program }: CallProof,
+): Promise<Reading> {
   if (request !== undefined) {
     const reply = await readVault(context, fillRequest(filled, request), PROOF_MS);
     return reply === undefined ? { reply: "nothing", said: "finds nothing" } : { reply, said: "succeeds" };
@@ -131,13 +139,13 @@ async function read(context: ActionContext, filled: Filled, { request, http, pro
     const httpRequest = { ...fillHttp(filled, "proof", { ...http, method: "GET" }), timeoutMs: PROOF_MS };
     const { status, text } = await requireHttp(context, filled.call).read(httpRequest, { signal: context.signal });
     const said = `is answered with ${status}`;
-    if (isExpected({}, status)) return { reply: replyOf(text), said };
+    if (isExpected({}, status)) return { reply: parseResponse(text), said };
     return { reply: status === 404 || status === 410 ? "nothing" : "unclear", said };
   }
   if (program === undefined) return { reply: "unclear", said: "names nothing to read" };
   const end = await runProgram(context, filled, program, { changes: false, timeoutMs: PROOF_MS });
   const said = describeExit(end);
   if (end.timedOut) return { reply: "unclear", said };
-  if (end.exitCode === 0) return { reply: programReply(end), said };
+  if (end.exitCode === 0) return { reply: toProgramResponse(end), said };
   return { reply: program.notDone.includes(end.exitCode) ? "nothing" : "unclear", said };
 }

@@ -6,7 +6,7 @@ import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { ActionContext, Values } from "../action.ts";
 import { refusedCall } from "../shared/calls.ts";
 
-/** What a step may give under `with`. A call that mentions `{node}` or `{address}` also needs `node`. */
+/** The schema of a step's `with`. A call that mentions `{node}` or `{address}` also needs `node`. */
 export function inputSchema(call: Call): z.ZodObject {
   const { request, http, program, deliver, proof } = call;
   const mentioned = placeholdersIn(JSON.stringify([request, http, program, deliver, proof]));
@@ -30,10 +30,10 @@ function fieldSchema(spec: Call["inputs"][string]): z.ZodType {
 }
 
 /** A call with the value of each of its placeholders. */
-export type Filled = { readonly call: Call; readonly values: Values };
+export type FilledCall = { readonly call: Call; readonly values: Values };
 
 /** Throws `refused` if the call is not configured for the cluster, and `not-found` for an unknown node. */
-export function fillCall(call: Call, { cluster }: Pick<ActionContext, "cluster">, input: Values): Filled {
+export function fillCall(call: Call, { cluster }: Pick<ActionContext, "cluster">, input: Values): FilledCall {
   if (call.clusters?.includes(cluster.name) === false)
     throw refusedCall(
       `cannot use ${call.name} on ${cluster.name}: it is configured only for ${call.clusters.join(", ")}; add the cluster to its \`clusters\``,
@@ -49,12 +49,12 @@ export function fillCall(call: Call, { cluster }: Pick<ActionContext, "cluster">
   return { call, values: { ...Object.fromEntries(declared), ...targetValues } };
 }
 
-export function fillPlain({ values }: Filled, text: string): string {
+export function fillPlain({ values }: FilledCall, text: string): string {
   return fillText(text, (name) => asText(values[name] ?? ""));
 }
 
 /** Throws `refused` for a value that could lead to another path, whatever its input's pattern allows. */
-export function fillPath({ call, values }: Filled, path: string): string {
+export function fillPath({ call, values }: FilledCall, path: string): string {
   return fillText(path, (name) => {
     const value = asText(values[name] ?? "");
     if (isPlainSegment(value)) return value;
@@ -65,14 +65,14 @@ export function fillPath({ call, values }: Filled, path: string): string {
   });
 }
 
-export function fillUrl(filled: Filled, url: string): string {
+export function fillUrl(filled: FilledCall, url: string): string {
   const [path = "", ...query] = url.split("?");
   const escaped = (name: string): string => encodeURIComponent(asText(filled.values[name] ?? "").toWellFormed());
   return [fillPath(filled, path), ...query.map((part) => fillText(part, escaped))].join("?");
 }
 
 /** Throws `refused` for a value that a program could take for an option, or for a way out of a directory. */
-export function fillArgv({ call, values }: Filled, argv: readonly string[]): readonly string[] {
+export function fillArgv({ call, values }: FilledCall, argv: readonly string[]): readonly string[] {
   const argumentOf = (name: string): string => {
     const value = asText(values[name] ?? "");
     if (!/^-|^$|\p{Cc}|(?:^|\/)\.\.(?:\/|$)/u.test(value)) return value;

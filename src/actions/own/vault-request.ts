@@ -8,20 +8,20 @@ import { asText, choicesIn, enumsIn, fillJson, policyPath } from "../../lib/plac
 import type { Capability, PolicyRule } from "../../lib/vault-policy.ts";
 import type { ActionContext, MintedPolicies, Values } from "../action.ts";
 import { readActive } from "../shared/preconditions.ts";
-import { shownValue, type Reply } from "./outputs.ts";
-import { fillPath, fillPlain, type Filled } from "./values.ts";
+import { shownValue, type CallResponse } from "./outputs.ts";
+import { fillPath, fillPlain, type FilledCall } from "./values.ts";
 
-type Declared = NonNullable<Call["request"]>;
+type RequestDeclaration = NonNullable<Call["request"]>;
 
 /** A request to Vault with its values filled in. */
 export type VaultCall = {
-  readonly method: Declared["method"];
+  readonly method: RequestDeclaration["method"];
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
   readonly body: Json;
 };
 
-export function fillRequest(filled: Filled, { method, path, query = {}, body }: Declared): VaultCall {
+export function fillRequest(filled: FilledCall, { method, path, query = {}, body }: RequestDeclaration): VaultCall {
   return {
     method,
     path: fillPath(filled, path),
@@ -36,23 +36,23 @@ export function requestText({ method, path, query, body }: VaultCall): string {
 }
 
 /** Vault's 404 for something that is not there has an empty list of errors. One for a wrong path has a message. */
-const Nothing = z.object({ errors: z.array(z.unknown()).length(0) });
+const NotFoundBody = z.object({ errors: z.array(z.unknown()).length(0) });
 /** KV returns 404 for a deleted version, and still sends its metadata. */
-const Deleted = z.object({ data: z.object({ data: z.null(), metadata: z.object({}) }) });
+const DeletedVersionBody = z.object({ data: z.object({ data: z.null(), metadata: z.object({}) }) });
 /** KV returns 404 with a warning for a path that lacks its `data/`. */
-const Warned = z.object({ data: z.null(), warnings: z.array(z.string().transform(redactServerMessage)) });
+const WarningBody = z.object({ data: z.null(), warnings: z.array(z.string().transform(redactServerMessage)) });
 
 /** Reads with the token for reading. Undefined if Vault has nothing at the path. */
 export async function readVault(
   context: ActionContext,
   request: VaultCall,
   timeoutMs: number,
-): Promise<Reply | undefined> {
+): Promise<CallResponse | undefined> {
   const active = await readActive(context);
   const endpoint = { ...addressOf(request), token: "read", accept: [404], response: z.looseObject({}) } as const;
   const json = await active.read(endpoint, { signal: context.signal, timeoutMs });
-  if (Nothing.safeParse(json).success || Deleted.safeParse(json).success) return undefined;
-  const warning = parseUntrusted(Warned, json).data?.warnings[0];
+  if (NotFoundBody.safeParse(json).success || DeletedVersionBody.safeParse(json).success) return undefined;
+  const warning = parseUntrusted(WarningBody, json).data?.warnings[0];
   if (warning === undefined) return { text: "", json };
   throw new FailureError({
     reason: "not-found",
@@ -62,7 +62,7 @@ export async function readVault(
 }
 
 /** Sends the request with the token for actions. */
-export async function changeVault(context: ActionContext, call: Call, request: VaultCall): Promise<Reply> {
+export async function changeVault(context: ActionContext, call: Call, request: VaultCall): Promise<CallResponse> {
   const { method, body } = request;
   const wrapMs = call.deliver?.wrap;
   const change = {
@@ -81,7 +81,7 @@ function addressOf({ method, path, query }: VaultCall) {
 }
 
 /** Vault requires `create` or `update`, depending on whether the path exists. */
-const CAPABILITIES: Readonly<Record<Declared["method"], readonly Capability[]>> = {
+const CAPABILITIES: Readonly<Record<RequestDeclaration["method"], readonly Capability[]>> = {
   GET: ["read"],
   LIST: ["list"],
   POST: ["create", "update"],
@@ -89,7 +89,7 @@ const CAPABILITIES: Readonly<Record<Declared["method"], readonly Capability[]>> 
   DELETE: ["delete"],
 };
 
-export function ruleFor({ method, sudo }: Declared, path: string): PolicyRule {
+export function ruleFor({ method, sudo }: RequestDeclaration, path: string): PolicyRule {
   return {
     path: method === "LIST" && !path.endsWith("/") ? `${path}/` : path,
     capabilities: sudo ? [...CAPABILITIES[method], "sudo"] : CAPABILITIES[method],
@@ -97,7 +97,7 @@ export function ruleFor({ method, sudo }: Declared, path: string): PolicyRule {
 }
 
 /** The rules for every value that the request can be filled with. */
-export function rulesFor({ inputs }: Call, request: Declared | undefined): readonly PolicyRule[] {
+export function rulesFor({ inputs }: Call, request: RequestDeclaration | undefined): readonly PolicyRule[] {
   if (request === undefined) return [];
   return choicesIn(request.path, inputs).map((values) => ruleFor(request, policyPath(request.path, inputs, values)));
 }
@@ -107,7 +107,7 @@ export function rulesFor({ inputs }: Call, request: Declared | undefined): reado
  * has a policy of its own, and the token works for one request. A GET gets no such limit, because Vault withholds a
  * leased response from a token's last use.
  */
-export function mintingFor({ name, inputs }: Call, request: Declared): MintedPolicies {
+export function mintingFor({ name, inputs }: Call, request: RequestDeclaration): MintedPolicies {
   const { path, method } = request;
   const nameFor = (values: Values): string =>
     [`call.${name}`, ...enumsIn(path, inputs).map((input) => inPolicyName(asText(values[input] ?? "")))].join("_");
@@ -125,7 +125,7 @@ function defaultsOf(inputs: Call["inputs"]): Values {
   return Object.fromEntries(Object.entries(inputs).map(([name, spec]) => [name, spec.default ?? null]));
 }
 
-/** Vault ignores case in a policy's name, so other characters are written as their code, and no two values meet. */
+/** Vault ignores case in a policy's name, so other characters are written as their code, and no two values collide. */
 function inPolicyName(value: string): string {
   return value.replaceAll(/[^a-z0-9-]/gu, (character) => `__${(character.codePointAt(0) ?? 0).toString(16)}`);
 }

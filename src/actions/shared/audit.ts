@@ -1,4 +1,4 @@
-import { auditSign, followDevices, idleDevices } from "../../diagnosis/facts/audit.ts";
+import { classifyAuditError, updateDeviceCounters, idleDevices } from "../../diagnosis/facts/audit.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
@@ -46,7 +46,7 @@ const OUTCOMES: Partial<Record<FailureReason, ReadOutcome>> = {
 /**
  * Times `sys/health`, which is not audited, then up to `reads` audited reads of `auth/token/lookup-self`, stopping at
  * the first that does not succeed. A node that hangs or refuses is a result, not a failure. Throws on abort, and if the
- * active node turns the read away for a reason that says nothing about auditing, such as overload or a rate limit.
+ * active node rejects the read for a reason that says nothing about auditing, such as overload or a rate limit.
  */
 export async function measureResponseTimes(context: ActionContext, node: VaultNode, reads: number): Promise<TimedNode> {
   const { clock } = context;
@@ -59,15 +59,15 @@ export async function measureResponseTimes(context: ActionContext, node: VaultNo
   if (state !== "unsealed") return { ...timed, outcome: "sealed", answer_ms: 0 };
   let slowest = 0;
   for (let read = 0; read < reads; read++) {
-    const { outcome, tookMs, turnedAway } = await timeRead(context, node);
-    if (turnedAway !== undefined && seen.active) throw turnedAway;
+    const { outcome, tookMs, rejected } = await timeRead(context, node);
+    if (rejected !== undefined && seen.active) throw rejected;
     slowest = Math.max(slowest, tookMs);
     if (outcome !== "answered") return { ...timed, outcome, answer_ms: slowest };
   }
   return { ...timed, outcome: "answered", answer_ms: slowest };
 }
 
-type TimedRead = { readonly outcome: ReadOutcome; readonly tookMs: number; readonly turnedAway?: FailureError };
+type TimedRead = { readonly outcome: ReadOutcome; readonly tookMs: number; readonly rejected?: FailureError };
 
 async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedRead> {
   const { clock } = context;
@@ -77,10 +77,10 @@ async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedR
     return { outcome: "answered", tookMs: clock.now() - requestedAt };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    const [sign, tookMs] = [auditSign(error), clock.now() - requestedAt];
+    const [sign, tookMs] = [classifyAuditError(error), clock.now() - requestedAt];
     if (sign !== undefined) return { outcome: sign === "never" ? "hung" : "failed", tookMs };
     const outcome = OUTCOMES[error.reason];
-    return outcome === undefined ? { outcome: "silent", tookMs, turnedAway: error } : { outcome, tookMs };
+    return outcome === undefined ? { outcome: "silent", tookMs, rejected: error } : { outcome, tookMs };
   }
 }
 
@@ -91,7 +91,7 @@ const ALL_CALLS_MS = 4 * AUDITED_CALL_MS;
  * Lets an action get through while an audit device blocks, which an intruder can cause. HashiCorp Vault then takes 20 s
  * per request. OpenBao serves none at all, so it keeps the usual limits and fails fast.
  */
-export function pastSlowAudit<A extends Action>(action: A): A {
+export function tolerateSlowAudit<A extends Action>(action: A): A {
   return {
     ...action,
     policy: mergePolicy([...action.policy, ...RESPONSE_TIME_POLICY]),
@@ -140,7 +140,7 @@ export const AUDIT_WRITES_MS = AUDITED_CALL_MS + 15_000;
 /**
  * The time between the two counter readings. It is longer than a hanging read, so that a new read starts in between.
  */
-const APART_MS = 4000;
+const SAMPLE_INTERVAL_MS = 4000;
 
 /**
  * While a device blocks, Vault reads its counters 10 s after the request. This many reads of 2 s outlast both readings.
@@ -160,13 +160,13 @@ export async function readAuditWrites(context: ActionContext, active: VaultNode)
   const [devices, first, second, isBlocked] = await Promise.all([
     active.read(sysAudit, call),
     countAfter(0),
-    countAfter(APART_MS),
+    countAfter(SAMPLE_INTERVAL_MS),
     generateAuditTraffic(context, active),
   ]);
   if (first === undefined || second === undefined) return { devices, writing: [], idle: [], isBlocked };
   const observation = { leader: active.name, listed: devices, at: context.clock.now() };
-  const before = followDevices({ ...observation, samples: first });
-  const after = followDevices({ ...observation, samples: second }, before);
+  const before = updateDeviceCounters({ ...observation, samples: first });
+  const after = updateDeviceCounters({ ...observation, samples: second }, before);
   const grown = after.devices.filter(({ written = 0 }, index) => written > (before.devices[index]?.written ?? 0));
   return {
     devices,

@@ -59,7 +59,7 @@ export async function unlessFailed<T>(
 }
 
 /** Returns undefined if Vault responds with `not-found`. */
-export async function ifThere<T>(read: Promise<T>): Promise<T | undefined> {
+export async function ifFound<T>(read: Promise<T>): Promise<T | undefined> {
   try {
     return await read;
   } catch (error) {

@@ -11,7 +11,7 @@ import {
 } from "../../vault/endpoints/database.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { ifThere, nodeRead } from "./calls.ts";
+import { ifFound, nodeRead } from "./calls.ts";
 
 export const CONNECTION_INPUT = {
   mount: z
@@ -38,16 +38,19 @@ export async function readConnection(
   active: VaultNode,
   name: ConnectionName,
 ): Promise<DatabaseConnection | undefined> {
-  return await ifThere(active.read(databaseConnection(name), nodeRead(context)));
+  return await ifFound(active.read(databaseConnection(name), nodeRead(context)));
 }
 
-/** What else in the mount uses a connection's user, as paths below the mount: `config/reports`, `static-roles/app`. */
-export type Sharing = {
+/**
+ * The other entries of the mount that use a connection's user, as paths below the mount: `config/reports`,
+ * `static-roles/app`.
+ */
+export type UserSharing = {
   /** The same user on the same server. */
   readonly shared: readonly string[];
   /** A user of the same name, at an address that differs or is unknown. It may still be the same server. */
   readonly alike: readonly string[];
-  /** What could not be read, each with why. */
+  /** The entries that could not be read, each with the reason. */
   readonly unread: readonly string[];
 };
 
@@ -55,7 +58,7 @@ export async function readSharing(
   context: ActionContext,
   active: VaultNode,
   { mount, connection, user, server }: ConnectionName & DatabaseConnection,
-): Promise<Sharing> {
+): Promise<UserSharing> {
   const call = nodeRead(context);
   const [connections, roles] = await Promise.all([
     readEach(context, {
@@ -88,10 +91,10 @@ export async function readSharing(
 }
 
 /** Connections, and static roles, that are read at most: each is a request, and a line in the audit log. */
-const MOST_READ = 200;
-const AT_ONCE = 20;
+const MAX_READS = 200;
+const CONCURRENCY = 20;
 
-/** The time for one list and `MOST_READ` reads, if each round of them is slow. */
+/** The time for one list and `MAX_READS` reads, if each round of them is slow. */
 export const SHARING_WITHIN_MS = 30_000;
 
 type Listing<T> = {
@@ -105,12 +108,12 @@ async function readEach<T>({ signal }: ActionContext, { kind, list, read }: List
   const found = new Map<string, T>();
   try {
     const names = await list();
-    for (let at = 0; at < Math.min(names.length, MOST_READ); at += AT_ONCE) {
-      const round = names.slice(at, at + AT_ONCE).map(async (name) => [name, await read(name)] as const);
+    for (let at = 0; at < Math.min(names.length, MAX_READS); at += CONCURRENCY) {
+      const round = names.slice(at, at + CONCURRENCY).map(async (name) => [name, await read(name)] as const);
       for (const [name, value] of await Promise.all(round)) found.set(name, value);
     }
     const left = names.length - found.size;
-    return { found, unread: left === 0 ? [] : [`${left} ${kind} after the first ${MOST_READ}`] };
+    return { found, unread: left === 0 ? [] : [`${left} ${kind} after the first ${MAX_READS}`] };
   } catch (error) {
     if (signal.aborted || !(error instanceof FailureError)) throw error;
     return { found, unread: [`${kind} (${error.message})`] };

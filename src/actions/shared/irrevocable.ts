@@ -39,7 +39,7 @@ export function requireMount(mounts: readonly CountedMount[], wanted: string): C
   );
 }
 
-/** Vault lists the irrevocable leases of all mounts together and cuts that list off, so some may be missing. */
+/** Vault lists the irrevocable leases of all mounts together and truncates that list, so some may be missing. */
 export async function listIrrevocable(
   context: ActionContext,
   active: VaultNode,

@@ -10,7 +10,7 @@ import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { ifThere, nodeRead, unlessFailed } from "./calls.ts";
+import { ifFound, nodeRead, unlessFailed } from "./calls.ts";
 import { readMetricSamples } from "./metrics.ts";
 import { enterNamespace, NAMESPACES_HIDDEN } from "./namespaces.ts";
 
@@ -23,7 +23,7 @@ export type PrefixScope = { readonly location: LeaseLocation } & (
 );
 
 /** Anything that could make a prefix mean something other than what the approver reads. */
-const SURPRISING = /^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|[\s*+?#%\\\p{Cc}]/u;
+const AMBIGUOUS_PREFIX = /^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|[\s*+?#%\\\p{Cc}]/u;
 
 /** Adds exactly one trailing slash, as in Vault's lists of leases. */
 export function canonicalPrefix(prefix: string): string {
@@ -36,7 +36,7 @@ export function canonicalPrefix(prefix: string): string {
  */
 export async function readPrefixScope(context: ActionContext, active: VaultNode, prefix: string): Promise<PrefixScope> {
   const location = { namespace: "", prefix: canonicalPrefix(prefix) };
-  if (SURPRISING.test(prefix))
+  if (AMBIGUOUS_PREFIX.test(prefix))
     return refused(location, "it has an empty or relative part, a wildcard or a space in it");
   return await readScopeAt(context, active, location);
 }
@@ -97,7 +97,7 @@ export async function readLease(
   namespace: string,
   id: string,
 ): Promise<Lease | undefined> {
-  return await ifThere(active.read(inNamespace(namespace, leaseById(id)), nodeRead(context)));
+  return await ifFound(active.read(inNamespace(namespace, leaseById(id)), nodeRead(context)));
 }
 
 /**
@@ -111,7 +111,7 @@ const SAMPLES = 3;
  * Characters shown of an id's last segment: enough to find the lease, but not the whole value, which can stand for a
  * token.
  */
-const SHOWN = 8;
+const SHOWN_CHARACTERS = 8;
 
 export type LeasesBelow = {
   readonly count: number;
@@ -166,7 +166,7 @@ export function describeCount({ count, more }: Pick<LeasesBelow, "count" | "more
 
 export function shortened(id: string): string {
   const at = id.lastIndexOf("/") + 1;
-  return id.length - at <= SHOWN ? id : `${id.slice(0, at + SHOWN)}…`;
+  return id.length - at <= SHOWN_CHARACTERS ? id : `${id.slice(0, at + SHOWN_CHARACTERS)}…`;
 }
 
 /** Like `listLeases`, but undefined on a timeout, which means that the prefix has too many leases. */
@@ -184,7 +184,7 @@ export async function listLeases(
   active: VaultNode,
   { namespace, prefix }: LeaseLocation,
 ): Promise<LeaseList> {
-  const stream = await ifThere(active.stream(inNamespace(namespace, leasesLookup(prefix)), nodeRead(context)));
+  const stream = await ifFound(active.stream(inNamespace(namespace, leasesLookup(prefix)), nodeRead(context)));
   return stream === undefined ? { names: [], more: false } : await readLeaseList(stream.body, active.name);
 }
 

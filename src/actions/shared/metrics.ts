@@ -50,7 +50,7 @@ export async function readTotals(page: AsyncIterable<Uint8Array>, where: string)
   const totals = new Map<string, number>();
   for (const sample of await readSamples(page, where, (_name, line) => !line.includes('quantile="')))
     for (const key of keysOf(sample)) totals.set(key, (totals.get(key) ?? 0) + sample.value);
-  if (![...totals.keys()].some((name) => name.startsWith("vault_"))) throw notVaults(where);
+  if (![...totals.keys()].some((name) => name.startsWith("vault_"))) throw notVaultMetricsError(where);
   return totals;
 }
 
@@ -74,7 +74,7 @@ function keysOf({ defaultName: name, labels, value }: PageSample): readonly stri
   return peer === undefined ? [name] : [name, replicationTo(peer) + name.slice(REPLICATION.length)];
 }
 
-function notVaults(where: string): FailureError {
+function notVaultMetricsError(where: string): FailureError {
   return new FailureError({
     reason: "invalid-answer",
     retryable: false,

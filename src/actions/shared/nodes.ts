@@ -1,22 +1,22 @@
 import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
 import { createMembershipResolver, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
-import { probeNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
+import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
-import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
+import { findLeaderNamedBy, routesToLeader } from "../../lib/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead, unauditedRead } from "./calls.ts";
 
 /** A node's responses, and the diagnosis' interpretation of them. */
-export type SeenNode = NodeProbe & { readonly view: NodeView };
+export type ObservedNode = NodeProbe & { readonly view: NodeView };
 
 /**
  * Runs the diagnosis' probes in `only` on all nodes, without a token, and keeps the configured order. A node that does
  * not respond is a result; an abort is thrown. Without the `listener` probe, a hanging node and a stopped one are both
  * just `unreached`.
  */
-async function observeNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
+async function observeNodes(context: ActionContext, only: readonly ProbeKind[]): Promise<readonly ObservedNode[]> {
   const { cluster } = context;
   const probes = await Promise.all(cluster.nodes.map(async (node) => await runProbe(context, node, only)));
   const membershipOf = createMembershipResolver(cluster, probes);
@@ -27,13 +27,13 @@ async function observeNodes(context: ActionContext, only: readonly Question[]): 
 export async function observeNode(
   context: ActionContext,
   node: VaultNode,
-  only: readonly Question[],
-): Promise<SeenNode> {
+  only: readonly ProbeKind[],
+): Promise<ObservedNode> {
   const probe = await runProbe(context, node, only);
   return { ...probe, view: viewNode(probe, "unsaid") };
 }
 
-async function runProbe(context: ActionContext, node: VaultNode, only: readonly Question[]): Promise<NodeProbe> {
+async function runProbe(context: ActionContext, node: VaultNode, only: readonly ProbeKind[]): Promise<NodeProbe> {
   const probe = await probeNode(node, { clock: context.clock, call: unauditedRead(context), only });
   const [refusal] = probe.refusals;
   if (context.signal.aborted && refusal !== undefined) throw new FailureError(refusal);
@@ -80,7 +80,7 @@ export async function completeView(context: ActionContext, { node, view, failure
   return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.membership);
 }
 
-function readingOf({ node, health, view }: SeenNode): NodeReading {
+function readingOf({ node, health, view }: ObservedNode): NodeReading {
   if (view.contact === "answers")
     return { node, view, health, state: withoutRole(view.status.state), failure: undefined };
   const state = view.why.reason === "unreachable" || view.why.reason === "timeout" ? "unreachable" : "unknown";
@@ -88,25 +88,25 @@ function readingOf({ node, health, view }: SeenNode): NodeReading {
 }
 
 /** Reads the leader that each node reports. A node of another cluster cannot speak for ours, so its `leader` is undefined. */
-export async function readLeaderReports(context: ActionContext): Promise<readonly SeenNode[]> {
+export async function readLeaderReports(context: ActionContext): Promise<readonly ObservedNode[]> {
   const seen = await observeNodes(context, ["sys/health", "sys/leader"]);
-  return seen.map((report) => (isForeign(report) ? { ...report, leader: undefined } : report));
+  return seen.map((report) => (isFromOtherCluster(report) ? { ...report, leader: undefined } : report));
 }
 
 /** True for a node of another cluster. */
-export function isForeign({ view }: SeenNode): boolean {
+export function isFromOtherCluster({ view }: ObservedNode): boolean {
   return view.membership === "stranger";
 }
 
 /** Our nodes that claim to be active, the leader first; or the only address, if it forwards to the leader. */
-export function leadersOf(reports: readonly SeenNode[]): readonly SeenNode[] {
-  return waysToLeader(reports.filter((report) => !isForeign(report)));
+export function leadersOf(reports: readonly ObservedNode[]): readonly ObservedNode[] {
+  return routesToLeader(reports.filter((report) => !isFromOtherCluster(report)));
 }
 
 /** The leader according to this node: a configured name, the address if it is not configured, or empty. */
-export function namedBy(report: SeenNode, reports: readonly SeenNode[]): string {
+export function leaderNamedBy(report: ObservedNode, reports: readonly ObservedNode[]): string {
   if (report.leader?.forwards === true) return report.node.name;
-  const named = leaderNamed(report, reports);
+  const named = findLeaderNamedBy(report, reports);
   return named?.name ?? named?.address ?? "";
 }
 
@@ -163,7 +163,7 @@ const OBSTACLES: Record<Exclude<Obstacle, "own-side">, ObstacleText> = {
   },
 };
 
-const LIMITED: ObstacleText = {
+const RATE_LIMITED: ObstacleText = {
   one: "a rate limit quota refuses sealwatch",
   many: "a rate limit quota refuses sealwatch",
   todo: "raise the limit from another address",
@@ -190,7 +190,7 @@ export function describeRefusing(readings: readonly NodeReading[]): string | und
 
 function obstacleTextOf({ obstacle, reason, message }: FailureError): ObstacleText | string {
   if (obstacle !== undefined && obstacle !== "own-side") return OBSTACLES[obstacle];
-  return reason === "rate-limited" ? LIMITED : message;
+  return reason === "rate-limited" ? RATE_LIMITED : message;
 }
 
 /** Joins names as "a", "a and b", or "a, b and c". */

@@ -10,9 +10,9 @@ import type { ActionContext, Precondition } from "../action.ts";
 import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
 
 /**
- * Reads the preconditions of every call (which cluster it is, and who leads), then this call's `facts` from the active
- * node. Without a leader no token can be minted or checked, so `facts` is skipped. The identity is read in parallel, so
- * that a hanging node is waited for only once.
+ * Reads the preconditions of every call (which cluster it is, and which node is active), then this call's `facts` from
+ * the active node. Without a leader no token can be minted or checked, so `facts` is skipped. The identity is read in
+ * parallel, so that a hanging node is waited for only once.
  */
 export async function readActivePreconditions(
   context: ActionContext,
@@ -20,7 +20,7 @@ export async function readActivePreconditions(
 ): Promise<readonly Precondition[]> {
   const [identity, rest] = await Promise.all([
     context.cluster.identity(unauditedRead(context)),
-    readActiveIfLed(context).then(async (active) =>
+    readActiveIfAny(context).then(async (active) =>
       active === undefined ? [NO_LEADER] : [leaderFact(active), ...(await facts(active))],
     ),
   ]);
@@ -50,7 +50,7 @@ function leaderFact({ name }: VaultNode): Precondition {
   return { name: "leader", ok: true, value: name, text: `${name} is active` };
 }
 
-export async function readActiveIfLed(context: ActionContext): Promise<VaultNode | undefined> {
+export async function readActiveIfAny(context: ActionContext): Promise<VaultNode | undefined> {
   return await unlessFailed(context, async () => await context.cluster.activeNode(unauditedRead(context)), [
     "no-leader",
   ]);

@@ -1,6 +1,6 @@
 import { shellWord } from "../../lib/shell-word.ts";
 import { ProgramFailure, type ActionContext, type Precondition, type Values } from "../action.ts";
-import { requiredService, type ExecCommands, type ProcessEnd } from "../services.ts";
+import { requiredService, type ExecCommands, type ProcessResult } from "../services.ts";
 
 export function requireExec({ cluster, services }: ActionContext): ExecCommands {
   return requiredService(services.exec, {
@@ -28,19 +28,19 @@ export async function programFact(
 }
 
 /** The reason must not be one that means "nothing was done": it is unknown how far the program got. */
-export function toProgramFailure(name: string, end: ProcessEnd): ProgramFailure {
+export function toProgramFailure(name: string, end: ProcessResult): ProgramFailure {
   const message = `cannot tell whether ${name} succeeded: it ${describeExit(end)}; check what it did`;
   const failure = { reason: end.timedOut ? "timeout" : "server-error", retryable: false, message } as const;
   return new ProgramFailure(failure, { text: end.output, cut: end.cut });
 }
 
-/** Describes a program's good end from its outputs, which may lack what it wrote. */
-export function describeEnd({ exit_code: code = 0, output, cut }: Values) {
+/** Describes a program's successful exit from the step's outputs, which may lack what it printed. */
+export function describeSuccess({ exit_code: code = 0, output, cut }: Values) {
   const printed = typeof output === "string" && typeof cut === "boolean" && { printed: { text: output, cut } };
   return { text: `ended with code ${JSON.stringify(code)}`, ...printed };
 }
 
-export function describeExit({ exitCode, endedBy, timedOut }: ProcessEnd): string {
+export function describeExit({ exitCode, endedBy, timedOut }: ProcessResult): string {
   if (timedOut) return "timed out and was stopped";
   return endedBy === "" ? `ended with code ${exitCode}` : `was ended by ${endedBy}`;
 }

@@ -1,10 +1,10 @@
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { ifThere, nodeRead, unlessFailed } from "./calls.ts";
+import { ifFound, nodeRead, unlessFailed } from "./calls.ts";
 import { bare, describeQuota, effectiveInterval } from "./quotas.ts";
 
-/** What keeps a quota from taking effect, each entry described for people. */
+/** The conflicts that keep a quota from taking effect, each entry described for people. */
 export type QuotaConflicts = {
   /** Vault refuses a second quota for the same path. */
   readonly collisions: readonly string[];
@@ -46,7 +46,7 @@ async function readOtherQuotas(context: ActionContext, active: VaultNode, own: s
   const quotas: NamedQuota[] = [];
   for (let start = 0; start < names.length; start += BATCH_SIZE) {
     const batch = names.slice(start, start + BATCH_SIZE).map(async (name) => {
-      const quota = await ifThere(active.read(rateLimitQuota(name), nodeRead(context)));
+      const quota = await ifFound(active.read(rateLimitQuota(name), nodeRead(context)));
       return quota === undefined ? [] : [{ ...quota, name }];
     });
     quotas.push(...(await Promise.all(batch)).flat());

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { ifThere, nodeRead } from "./calls.ts";
+import { ifFound, nodeRead } from "./calls.ts";
 
 /** Vault's own rule for names. It also keeps a name like `..` from leading to another path. */
 export const QuotaName = z.string().regex(/^\w(?:[\w.-]*\w)?$/u, "the name of a quota");
@@ -22,7 +22,7 @@ export async function readQuota(
   name: string,
 ): Promise<RateLimitQuota | undefined> {
   const names = await active.read(rateLimitQuotas, nodeRead(context));
-  return names.includes(name) ? await ifThere(active.read(rateLimitQuota(name), nodeRead(context))) : undefined;
+  return names.includes(name) ? await ifFound(active.read(rateLimitQuota(name), nodeRead(context))) : undefined;
 }
 
 /** Vault and OpenBao forget a client's requests after three to four minutes, whatever the quota's interval. */

@@ -87,7 +87,7 @@ export async function readRaftView(context: ActionContext, active: VaultNode): P
     autopilotHealthy: healthy,
     heardLately: lastContactMs < LAST_CONTACT_MS,
     state: readings.find((reading) => reading.node.name === node)?.state,
-    healthy: topology.seats[index]?.health === "healthy",
+    healthy: topology.members[index]?.health === "healthy",
   }));
   const withoutMember = context.cluster.nodes.filter(({ name }) => listed.every(({ node }) => node !== name));
   return {

@@ -1,4 +1,4 @@
-import { canElect, votersThatAre } from "../../diagnosis/topology.ts";
+import { canElect, votersInState } from "../../diagnosis/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { refusedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
@@ -60,7 +60,7 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
 async function cannotElect(context: ActionContext): Promise<boolean> {
   const topology = await readTopology(context, await readNodeStates(context));
   return (
-    topology.entry?.hidesNodes === false && !canElect(topology, votersThatAre(topology, "unsealed", "unreachable"))
+    topology.entry?.hidesNodes === false && !canElect(topology, votersInState(topology, "unsealed", "unreachable"))
   );
 }
 

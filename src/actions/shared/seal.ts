@@ -1,14 +1,14 @@
 import type { NodeState } from "../../diagnosis/node-state.ts";
-import type { Seat, Topology } from "../../diagnosis/topology.ts";
-import { canElect, votersThatAre } from "../../diagnosis/topology.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
+import { canElect, votersInState } from "../../diagnosis/topology.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
 import { describeHiddenNodes } from "./hidden-nodes.ts";
-import { readLeaderReports, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
-import { readActiveIfLed } from "./preconditions.ts";
+import { readLeaderReports, leaderNamedBy, readNodeStates, type NodeReading } from "./nodes.ts";
+import { readActiveIfAny } from "./preconditions.ts";
 import { readTopology } from "./topology.ts";
 
 /** Tells approvers what will unseal a node again. Never blocks. */
@@ -39,7 +39,7 @@ export async function sealStandbysFirst(context: ActionContext, active: VaultNod
     (left, right) => Number(left.node.name === active.name) - Number(right.node.name === active.name),
   );
   const done: NodeSeal[] = [];
-  for (const reading of order) done.push(await sealIfOpen(context, reading));
+  for (const reading of order) done.push(await sealIfUnsealed(context, reading));
   return done;
 }
 
@@ -57,8 +57,8 @@ export async function sealLeaderAfterLeader(context: ActionContext): Promise<rea
   const readings = await readNodeStates(context);
   const done = new Map<string, NodeSeal>();
   const topology = await readTopology(context, readings);
-  const left = (...states: readonly Seat["state"][]): readonly string[] =>
-    votersThatAre(topology, ...states).filter((name) => done.get(name)?.result !== "sealed");
+  const left = (...states: readonly TopologyMember["state"][]): readonly string[] =>
+    votersInState(topology, ...states).filter((name) => done.get(name)?.result !== "sealed");
   const mayLead = (names: readonly string[]): boolean =>
     topology.isAssumed ? names.length > 0 : canElect(topology, names);
   while (done.size === 0 || mayLead(left("unsealed", "unreachable"))) {
@@ -73,7 +73,14 @@ export async function sealLeaderAfterLeader(context: ActionContext): Promise<rea
 }
 
 /** With these reasons, the server has certainly sealed nothing. */
-const CLEAR: readonly FailureReason[] = ["denied", "rate-limited", "refused", "sealed", "standby", "not-found"];
+const NO_EFFECT_REASONS: readonly FailureReason[] = [
+  "denied",
+  "rate-limited",
+  "refused",
+  "sealed",
+  "standby",
+  "not-found",
+];
 
 /**
  * Throws if every call failed. Prefers a failure with an unclear outcome, so that the run does not conclude that
@@ -82,13 +89,13 @@ const CLEAR: readonly FailureReason[] = ["denied", "rate-limited", "refused", "s
 export function throwIfNothingWasSealed(done: readonly NodeSeal[]): void {
   if (done.some(({ result }) => result === "sealed")) return;
   const failures = done.flatMap(({ called, failure }) => (called && failure !== undefined ? [failure] : []));
-  const unclear = failures.find(({ reason }) => !CLEAR.includes(reason));
+  const unclear = failures.find(({ reason }) => !NO_EFFECT_REASONS.includes(reason));
   const [first] = failures;
   const failure = unclear ?? first;
   if (failure !== undefined) throw new FailureError(failure);
 }
 
-async function sealIfOpen(context: ActionContext, reading: NodeReading): Promise<NodeSeal> {
+async function sealIfUnsealed(context: ActionContext, reading: NodeReading): Promise<NodeSeal> {
   return reading.state === "unsealed" ? await sealNow(context, reading.node) : untouched(reading);
 }
 
@@ -127,7 +134,10 @@ async function waitForLeader(context: ActionContext, withinMs: number): Promise<
   return undefined;
 }
 
-type Seen = { readonly name: string; readonly state: Extract<NodeState, "sealed" | "unsealed" | "unreachable"> };
+type NodeSealState = {
+  readonly name: string;
+  readonly state: Extract<NodeState, "sealed" | "unsealed" | "unreachable">;
+};
 
 /**
  * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not
@@ -140,56 +150,60 @@ type Seen = { readonly name: string; readonly state: Extract<NodeState, "sealed"
 export async function probeAllSeals(context: ActionContext): Promise<Probe> {
   const { cluster } = context;
   await cluster.identity(nodeRead(context));
-  const seen = await Promise.all(cluster.nodes.map(async (node) => await readSealState(context, node)));
-  const said = seen.map(({ name, state }) => `${name} ${SEAL_STATE_LABELS[state]}`).join(", ");
-  const open = seen.filter(({ state }) => state === "unsealed");
+  const states = await Promise.all(cluster.nodes.map(async (node) => await readSealState(context, node)));
+  const summary = states.map(({ name, state }) => `${name} ${SEAL_STATE_LABELS[state]}`).join(", ");
+  const open = states.filter(({ state }) => state === "unsealed");
   if (describeHiddenNodes(cluster) !== "")
-    return { verdict: "unknown", evidence: `${said}; the other nodes cannot be asked: check each on its machine` };
+    return { verdict: "unknown", evidence: `${summary}; the other nodes cannot be asked: check each on its machine` };
   if (open.length === 0) {
-    const all = seen.length > 0 && seen.every(({ state }) => state === "sealed");
-    if (all) return { verdict: "done", evidence: said };
-    return { verdict: "unknown", evidence: `${said}; check the machine of each node that does not answer` };
+    const all = states.length > 0 && states.every(({ state }) => state === "sealed");
+    if (all) return { verdict: "done", evidence: summary };
+    return { verdict: "unknown", evidence: `${summary}; check the machine of each node that does not answer` };
   }
-  const topology = await topologyIfLeftByVault(context);
+  const topology = await topologyIfQuorumSealed(context);
   if (topology !== undefined) {
-    const evidence = `${said}; no node reports that it is active, and Vault seals active nodes only: stop the others on their machines`;
-    return { verdict: (await hasStopped(context, seen, topology)) ? "done" : "unknown", evidence };
+    const evidence = `${summary}; no node reports that it is active, and Vault seals active nodes only: stop the others on their machines`;
+    return { verdict: (await hasStopped(context, states, topology)) ? "done" : "unknown", evidence };
   }
-  if (cluster.oneAddress?.entry()?.kind === "balancer" && (await readActiveIfLed(context)) === undefined)
+  if (cluster.oneAddress?.entry()?.kind === "balancer" && (await readActiveIfAny(context)) === undefined)
     return {
       verdict: "unknown",
-      evidence: `${said}; the load balancer does not route to the unsealed nodes, which may still serve reads: stop their processes`,
+      evidence: `${summary}; the load balancer does not route to the unsealed nodes, which may still serve reads: stop their processes`,
     };
-  const evidence = `${said}; with auto-unseal, a restart may have unsealed a sealed node again`;
+  const evidence = `${summary}; with auto-unseal, a restart may have unsealed a sealed node again`;
   return { verdict: "not-done", evidence };
 }
 
 const SEAL_STATE_LABELS = { sealed: "is sealed", unsealed: "is unsealed", unreachable: "does not answer" } as const;
 
-async function readSealState(context: ActionContext, node: VaultNode): Promise<Seen> {
-  const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
-  if (said === undefined) return { name: node.name, state: "unreachable" };
-  return { name: node.name, state: said.sealed ? "sealed" : "unsealed" };
+async function readSealState(context: ActionContext, node: VaultNode): Promise<NodeSealState> {
+  const sealStatus = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
+  if (sealStatus === undefined) return { name: node.name, state: "unreachable" };
+  return { name: node.name, state: sealStatus.sealed ? "sealed" : "unsealed" };
 }
 
 /**
  * True if neither the unsealed nor the unreachable nodes are a majority on their own, and they have not elected a
  * leader together.
  */
-async function hasStopped(context: ActionContext, seen: readonly Seen[], topology: Topology): Promise<boolean> {
+async function hasStopped(
+  context: ActionContext,
+  states: readonly NodeSealState[],
+  topology: Topology,
+): Promise<boolean> {
   const [sealed, open, unreachable] = [
-    namesOf(seen, "sealed"),
-    namesOf(seen, "unsealed"),
-    namesOf(seen, "unreachable"),
+    namesOf(states, "sealed"),
+    namesOf(states, "unsealed"),
+    namesOf(states, "unreachable"),
   ];
-  if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unreachable"))) return false;
+  if (sealed.length === 0 || canElect(topology, votersInState(topology, "unreachable"))) return false;
   const reports = await readLeaderReports(context);
   return reports
     .filter(({ node }) => open.includes(node.name))
     .every((report) => {
       if (report.leader === undefined || report.leader.isSelf) return false;
       // A standby keeps naming the last leader, possibly by an address that is not configured here.
-      const named = namedBy(report, reports);
+      const named = leaderNamedBy(report, reports);
       return (
         named === "" ||
         sealed.includes(named) ||
@@ -198,14 +212,14 @@ async function hasStopped(context: ActionContext, seen: readonly Seen[], topolog
     });
 }
 
-function namesOf(seen: readonly Seen[], wanted: Seen["state"]): readonly string[] {
-  return seen.filter(({ state }) => state === wanted).map(({ name }) => name);
+function namesOf(states: readonly NodeSealState[], wanted: NodeSealState["state"]): readonly string[] {
+  return states.filter(({ state }) => state === wanted).map(({ name }) => name);
 }
 
 /** Defined if sealing has gone as far as it can on Vault: no leader, and too few unsealed nodes to elect one. */
-async function topologyIfLeftByVault(context: ActionContext): Promise<Topology | undefined> {
+async function topologyIfQuorumSealed(context: ActionContext): Promise<Topology | undefined> {
   if ((await context.cluster.product(nodeRead(context))) !== "vault") return undefined;
-  const [active, readings] = await Promise.all([readActiveIfLed(context), readNodeStates(context)]);
+  const [active, readings] = await Promise.all([readActiveIfAny(context), readNodeStates(context)]);
   const topology = active === undefined ? await readTopology(context, readings) : undefined;
   return topology?.recovery === "none" ? undefined : topology;
 }

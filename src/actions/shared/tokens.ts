@@ -39,13 +39,13 @@ export async function revokeToken(context: ActionContext, active: VaultNode, acc
 }
 
 /** The time between two readings of the leader's counters. */
-const APART_MS = 2000;
+const SAMPLE_INTERVAL_MS = 2000;
 
 /**
- * How long to follow a revocation before asking an approver, while the token still works or is already refused. The
+ * How long to watch a revocation before asking an approver, while the token still works or is already refused. The
  * counters cover the whole cluster, so the children being revoked may be another token's.
  */
-const FOLLOWED_MS = { working: 15 * 60_000, refused: 60 * 60_000 };
+const WATCH_MS = { working: 15 * 60_000, refused: 60 * 60_000 };
 
 const STILL_WORKS =
   "IT STILL WORKS until its last child is revoked; with the token itself, `vault token revoke -mode=orphan` (or `bao …`) revokes it at once, but its children may then stay valid: list and revoke them again";
@@ -54,15 +54,15 @@ const STILL_WORKS =
 type TokensLeft = ProbedAttempt & { readonly tokens: readonly FoundToken[]; readonly evidence: string };
 
 /** Distinguishes a revocation that Vault is still working on from one that never started. */
-export async function followRevocation(context: ActionContext, active: VaultNode, left: TokensLeft): Promise<Probe> {
+export async function watchRevocation(context: ActionContext, active: VaultNode, left: TokensLeft): Promise<Probe> {
   const { tokens, evidence, at } = left;
-  const work = await unlessFailed(context, async () => await readWork(context, active));
+  const work = await unlessFailed(context, async () => await readRevocationProgress(context, active));
   const ageMs = context.clock.now() - at;
   const atWork = `Vault is still revoking${work?.leases === undefined ? "" : `, the cluster has ${work.leases} leases left`}, nothing to repeat`;
   if (tokens.every(({ expires, ttlSeconds }) => expires !== "" && ttlSeconds <= 0)) {
     const children = work?.isRevokingChildren === true ? atWork : "its children may still work";
     return {
-      verdict: ageMs > FOLLOWED_MS.refused ? "unknown" : "under-way",
+      verdict: ageMs > WATCH_MS.refused ? "unknown" : "under-way",
       evidence: `${evidence}, but already refuses it; ${children}`,
     };
   }
@@ -72,7 +72,7 @@ export async function followRevocation(context: ActionContext, active: VaultNode
       evidence: `${evidence}, and its metrics do not show whether it is revoking the children`,
     };
   if (!work.isRevokingChildren) return { verdict: "not-done", evidence };
-  if (ageMs > FOLLOWED_MS.working)
+  if (ageMs > WATCH_MS.working)
     return {
       verdict: "unknown",
       evidence: `${evidence}, and is revoking children of this or another token. ${STILL_WORKS}`,
@@ -80,9 +80,9 @@ export async function followRevocation(context: ActionContext, active: VaultNode
   return { verdict: "under-way", evidence: `${evidence}; ${atWork}. ${STILL_WORKS}` };
 }
 
-async function readWork(context: ActionContext, active: VaultNode) {
+async function readRevocationProgress(context: ActionContext, active: VaultNode) {
   const first = countRevocations(await readCounters(active, nodeRead(context)));
-  await pause(context, APART_MS);
+  await pause(context, SAMPLE_INTERVAL_MS);
   const { children, leases } = countRevocations(await readCounters(active, nodeRead(context)));
   const isRevokingChildren = children > first.children;
   // Without the gauge, a telemetry filter hides the counters of revocations too.

@@ -57,7 +57,7 @@ async function readCurrentMembers(
 
 type Listed = Pick<TopologySources, "storage" | "members" | "isCurrent">;
 
-/** Hands the diagnosis what a check has read. */
+/** Builds the diagnosis' topology from a check's readings. */
 export async function topologyFrom(
   context: ActionContext,
   readings: readonly NodeReading[],

@@ -14,11 +14,11 @@ export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
 };
 
 /** `hides` has fingerprints. An alert stays in it when notifications stop listing it, which is what a silence does. */
-export type HidingSilence = Silence & { readonly hides: readonly string[] };
+export type MatchedSilence = Silence & { readonly hides: readonly string[] };
 
 /** The silences of one alert group. */
 export type GroupSilences = {
-  readonly active: readonly HidingSilence[];
+  readonly active: readonly MatchedSilence[];
   /** When an alert's last silence expired, by its fingerprint. */
   readonly ended?: Readonly<Record<string, Timestamp>> | undefined;
   /** True while Alertmanager does not respond. */
@@ -56,8 +56,8 @@ export function readAuthor({ createdBy }: Silence): { readonly name: string; rea
   return { name, isOurs: name !== createdBy };
 }
 
-/** What a card can say, from the group's last notification and its silences. */
-export type Muting = {
+/** The silence state shown on a card, derived from the group's last notification and its silences. */
+export type SilenceStatus = {
   readonly silences: readonly Silence[];
   /** Fingerprints of the alerts under a silence. */
   readonly silenced: ReadonlySet<string>;
@@ -68,16 +68,19 @@ export type Muting = {
   readonly isUnconfirmed: boolean;
 };
 
-/** A notification that was under way when a silence began arrives within this time. */
-const UNDER_WAY_MS = 60_000;
+/** A notification that was in flight when a silence began arrives within this time. */
+const IN_FLIGHT_MS = 60_000;
 
 /** A notification outranks the copy of a silence: an alert that Alertmanager has just reported is not silenced. */
-export function mutingOf(group: Incident, { active, ended, isUnconfirmed }: GroupSilences = { active: [] }): Muting {
+export function silenceStatusOf(
+  group: Incident,
+  { active, ended, isUnconfirmed }: GroupSilences = { active: [] },
+): SilenceStatus {
   const listed = new Map(group.alerts.map((alert) => [alert.fingerprint, alert]));
   const isReported = (alert: AlertFact | undefined, { startsAt }: Silence): boolean =>
     alert !== undefined &&
     (alert.status === "resolved" ||
-      (alert.own === undefined && (alert.startsAt > startsAt || group.receivedAt > startsAt + UNDER_WAY_MS)));
+      (alert.own === undefined && (alert.startsAt > startsAt || group.receivedAt > startsAt + IN_FLIGHT_MS)));
   const silences = active
     .filter(({ endsAt }) => endsAt > group.receivedAt)
     .map((silence) => ({ ...silence, hides: silence.hides.filter((each) => !isReported(listed.get(each), silence)) }))

@@ -1,8 +1,14 @@
-import { NAME_TAKEN, NO_SUCH_OBJECT, WRONG_SERVER, type Refusal, type Verdict } from "../../cloud/cloud-failure.ts";
+import {
+  NAME_TAKEN,
+  NO_SUCH_OBJECT,
+  WRONG_SERVER,
+  type HttpStatusError,
+  type Verdict,
+} from "../../cloud/cloud-failure.ts";
 
 export type AzureTask = "list" | "read" | "write" | "point" | "remove";
 
-const RIGHTS: Readonly<Record<AzureTask, string>> = {
+const PERMISSIONS: Readonly<Record<AzureTask, string>> = {
   list: "the role Storage Blob Data Reader, or the SAS permission l",
   read: "the role Storage Blob Data Reader, or the SAS permission r",
   write: "the role Storage Blob Data Contributor, or the SAS permissions r and w",
@@ -54,13 +60,13 @@ const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {
   CannotVerifyCopySource: ["refused", "the server cannot read the blob to copy", "check its tier and the firewall"],
 };
 
-/** What Blob Storage means by a refusal. */
-export function explainAzure({ status, serviceCode }: Refusal, task: AzureTask): Verdict | undefined {
+/** Explains an error response of Blob Storage. */
+export function explainAzure({ status, serviceCode }: HttpStatusError, task: AzureTask): Verdict | undefined {
   const known = Object.hasOwn(BY_ERROR_CODE, serviceCode) ? BY_ERROR_CODE[serviceCode] : undefined;
   if (known !== undefined) return known;
   if (/Encryption|^KeyVault/u.test(serviceCode))
     return ["denied", `the encryption key cannot be used (${serviceCode})`, KEY_ADVICE];
   if (status === 401) return BAD_CREDENTIALS;
-  if (status === 403) return ["denied", "these credentials may not do that", `give them ${RIGHTS[task]}`];
+  if (status === 403) return ["denied", "these credentials may not do that", `give them ${PERMISSIONS[task]}`];
   return status === 404 ? ["not-found", "the server knows no such account or container", WRONG_SERVER] : undefined;
 }

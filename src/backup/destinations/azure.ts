@@ -7,7 +7,7 @@ import {
   findCause,
   ExplainedError,
   NAME_TAKEN,
-  Refusal,
+  HttpStatusError,
   WRONG_SERVER,
 } from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "../../cloud/cloud-transport.ts";
@@ -15,7 +15,7 @@ import type { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
 import type { BackupStorage } from "../destination-client.ts";
 import { explainAzure, type AzureTask } from "./azure-failure.ts";
-import { followPages, partsOf, type Page } from "./cloud-pieces.ts";
+import { paginate, partsOf, type Page } from "./pages-and-parts.ts";
 
 export type AzureOptions = AzureLoginOptions & {
   readonly container: string;
@@ -51,7 +51,7 @@ export function createAzureStorage(options: AzureOptions): BackupStorage {
     limits,
     open: async (onDownload) => {
       const login = await logIn(signal);
-      return { login, container: await openContainer(url, login, carrier(send, signal, onDownload)) };
+      return { login, container: await openContainer(url, login, createHttpClient(send, signal, onDownload)) };
     },
     failure: (error) =>
       cloudFailure(error, {
@@ -82,7 +82,7 @@ async function openContainer(url: string, login: AzureLogin, httpClient: IHttpCl
   return new Client(url, login.credential, pipeline);
 }
 
-function carrier(send: Send, signal: AbortSignal, onDownload?: OnDownload): IHttpClient {
+function createHttpClient(send: Send, signal: AbortSignal, onDownload?: OnDownload): IHttpClient {
   return {
     sendRequest: async (request) => {
       const { status, headers, text, stream } = await send({
@@ -121,7 +121,7 @@ async function* list(call: Call) {
       }
       throw new ExplainedError("invalid-answer", "the answer is not a listing", WRONG_SERVER);
     };
-    yield* followPages(readPage, call.limits.pages);
+    yield* paginate(readPage, call.limits.pages);
   } catch (error) {
     throw call.failure(error);
   }
@@ -208,7 +208,7 @@ async function findBlob(blob: BlockBlobClient) {
   try {
     return await blob.getProperties();
   } catch (error) {
-    if (findCause(error, Refusal)?.status === 404) return undefined;
+    if (findCause(error, HttpStatusError)?.status === 404) return undefined;
     throw error;
   }
 }
@@ -221,7 +221,7 @@ async function copy(call: Call, sourceKey: string, key: string): Promise<void> {
     const { contentLength = 0, contentMD5, date } = await source.getProperties();
     const blocks = createBlocks();
     for (let start = 0; start < contentLength; start += call.limits.partBytes) {
-      const { url, ...proof } = await openToServer(call, { source, sourceKey, login, date });
+      const { url, ...proof } = await authorizeCopySource(call, { source, sourceKey, login, date });
       const length = Math.min(call.limits.partBytes, contentLength - start);
       await blob.stageBlockFromURL(blocks.add(), url, start, length, { ...scopeOf(call), ...proof });
     }
@@ -243,7 +243,7 @@ type Source = {
 const SOURCE_OPEN_MS = 6 * 3_600_000;
 
 /** The server reads the source as any client does, so it needs a right of its own: our token, or a signature. */
-async function openToServer({ options }: Call, { source, sourceKey, login, date }: Source) {
+async function authorizeCopySource({ options }: Call, { source, sourceKey, login, date }: Source) {
   const { BlobSASPermissions, generateBlobSASQueryParameters, StorageOAuthScopes } =
     await import("@azure/storage-blob");
   if (login.by === "sas") return { url: source.url };
@@ -266,6 +266,6 @@ async function remove(call: Call, key: string): Promise<void> {
     const { container } = await call.open();
     await container.getBlobClient(key).delete({ deleteSnapshots: "include" });
   } catch (error) {
-    if (findCause(error, Refusal)?.serviceCode !== "BlobNotFound") throw call.failure(error);
+    if (findCause(error, HttpStatusError)?.serviceCode !== "BlobNotFound") throw call.failure(error);
   }
 }

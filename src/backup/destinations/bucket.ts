@@ -28,7 +28,7 @@ const MANY_PAGES = 5;
 const TAIL = 200;
 
 /** Each `latest` costs an incremental listing one more request. */
-const MOST_POINTERS = 3;
+const MAX_POINTERS = 3;
 
 /** The longest time for which a change among the older keys can go unseen. */
 const FULL_EVERY_MS = 3_600_000;
@@ -78,7 +78,7 @@ type Walk = Suffixes & {
 type Entry = { readonly kind: NameKind; readonly object: BackupObject };
 type Sums = { readonly tally: Tally; readonly ignored: IgnoredTally };
 
-/** What a full listing found before the key `from`. Pointers change, so the sums leave them out. */
+/** The totals of a full listing before the key `from`. Pointers change, so the sums leave them out. */
 type Head = Sums & { readonly from: string; readonly pointers: readonly string[] };
 
 async function listAll(walk: Walk): Promise<{ readonly listing: BackupListing; readonly head: Head | undefined }> {
@@ -93,7 +93,7 @@ async function listAll(walk: Walk): Promise<{ readonly listing: BackupListing; r
     const entries = [...tail, ...page.map((object) => order.see(entryOf(walk, object)))];
     tail = entries.splice(-TAIL);
     for (const entry of entries) {
-      if (entry.kind === "pointer" && pointers.length <= MOST_POINTERS) pointers.push(entry);
+      if (entry.kind === "pointer" && pointers.length <= MAX_POINTERS) pointers.push(entry);
       else add(sums, entry);
     }
   }
@@ -101,7 +101,7 @@ async function listAll(walk: Walk): Promise<{ readonly listing: BackupListing; r
   for (const entry of [...pointers, ...tail]) add(whole, entry);
   const listing = await conclude(walk, whole);
   const from = tail[0]?.object.name;
-  const isWorthIt = pages >= MANY_PAGES && order.holds() && pointers.length <= MOST_POINTERS;
+  const isWorthIt = pages >= MANY_PAGES && order.holds() && pointers.length <= MAX_POINTERS;
   if (!isWorthIt || from === undefined) return { listing, head: undefined };
   return { listing, head: { ...sums, from, pointers: pointers.map(({ object }) => object.name) } };
 }
@@ -179,8 +179,8 @@ async function readHeadAndTail(
 ): Promise<HeadAndTail | undefined> {
   const read = async (start: number, length: number): Promise<Uint8Array> => {
     let bytes = Buffer.alloc(0);
-    for await (const piece of storage.read(name, { signal, range: { start, length } })) {
-      bytes = Buffer.concat([bytes, piece]);
+    for await (const chunk of storage.read(name, { signal, range: { start, length } })) {
+      bytes = Buffer.concat([bytes, chunk]);
       if (bytes.length > length) break;
     }
     return bytes.subarray(0, length);

@@ -25,8 +25,8 @@ export function createDirectoryStorage(directory: string, prefix = ""): BackupSt
     pages: ({ signal }) => pages(directory, prefix, signal),
     read: (key, options) => read(directory, key, options),
     write: async (key, content, { signal }) =>
-      await watchContent(content, signal, async (pieces) => {
-        await change(`write ${key}`, signal, async () => await write(directory, key, pieces));
+      await watchContent(content, signal, async (chunks) => {
+        await change(`write ${key}`, signal, async () => await write(directory, key, chunks));
       }),
     checkWritable: async ({ signal }) =>
       await change("write", signal, async () => await access(directory, constants.W_OK)),
@@ -139,7 +139,7 @@ const MODE = 0o600;
 
 async function writeFlushed(file: Buffer, content: AsyncIterable<Uint8Array>): Promise<void> {
   await using handle = await open(file, "wx", MODE);
-  for await (const piece of content) await handle.writeFile(piece);
+  for await (const chunk of content) await handle.writeFile(chunk);
   await handle.sync();
 }
 

@@ -1,9 +1,9 @@
-import { NAME_TAKEN, NO_SUCH_OBJECT, type Refusal, type Verdict } from "../../cloud/cloud-failure.ts";
+import { NAME_TAKEN, NO_SUCH_OBJECT, type HttpStatusError, type Verdict } from "../../cloud/cloud-failure.ts";
 import type { CloudResponse } from "../../cloud/cloud-transport.ts";
 
 export type GcsTask = "list" | "read" | "write" | "point" | "remove";
 
-const RIGHTS: Readonly<Record<GcsTask, string>> = {
+const PERMISSIONS: Readonly<Record<GcsTask, string>> = {
   list: "storage.objects.list (roles/storage.objectViewer)",
   read: "storage.objects.get (roles/storage.objectViewer)",
   write: "storage.objects.create (roles/storage.objectCreator)",
@@ -24,8 +24,12 @@ const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {
   rateLimitExceeded: ["rate-limited", "the server asks for fewer requests", "try again later, or raise `refresh`"],
 };
 
-/** What Cloud Storage means by a refusal. The errors of a download are plain text, and have only a status. */
-export function explainGcs({ status, serviceCode }: Refusal, task: GcsTask, hasKey: boolean): Verdict | undefined {
+/** Explains an error response of Cloud Storage. The errors of a download are plain text, and have only a status. */
+export function explainGcs(
+  { status, serviceCode }: HttpStatusError,
+  task: GcsTask,
+  hasKey: boolean,
+): Verdict | undefined {
   const known = Object.hasOwn(BY_ERROR_CODE, serviceCode) ? BY_ERROR_CODE[serviceCode] : undefined;
   if (known !== undefined) return known;
   if (serviceCode.startsWith("cloudKms"))
@@ -34,7 +38,7 @@ export function explainGcs({ status, serviceCode }: Refusal, task: GcsTask, hasK
   if (status === 401) return ["denied", "the server does not accept the token", "configure valid credentials"];
   if (status === 403) {
     const key = hasKey && (task === "write" || task === "point") ? `, and ${KEY_ADVICE}` : "";
-    return ["denied", "these credentials may not do that", `allow them ${RIGHTS[task]} on the bucket${key}`];
+    return ["denied", "these credentials may not do that", `allow them ${PERMISSIONS[task]} on the bucket${key}`];
   }
   if (status !== 404) return undefined;
   return task === "list" || task === "write" ? NO_SUCH_BUCKET : NO_SUCH_OBJECT;

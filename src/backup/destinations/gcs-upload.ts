@@ -1,6 +1,6 @@
-import { findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { findCause, ExplainedError, HttpStatusError, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { RESUME_INCOMPLETE, type CloudResponse, type Send } from "../../cloud/cloud-transport.ts";
-import type { Part } from "./cloud-pieces.ts";
+import type { Part } from "./pages-and-parts.ts";
 
 /** A resumable upload that has begun. The SDK's own stream for it retries on timers that outlive an abort. */
 export type Upload = {
@@ -39,7 +39,7 @@ function persistedBytes({ headers }: CloudResponse): number {
 }
 
 function explainLost(error: unknown): never {
-  const { status, serviceCode } = findCause(error, Refusal) ?? {};
+  const { status, serviceCode } = findCause(error, HttpStatusError) ?? {};
   if (status === 404 || status === 410)
     throw new ExplainedError("server-error", "the server has lost the upload", "try again");
   if (status === 400 && serviceCode === "invalid")

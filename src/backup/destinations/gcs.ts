@@ -3,7 +3,7 @@ import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { Bucket, File } from "@google-cloud/storage";
 import { z } from "zod";
-import { cloudFailure, findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { cloudFailure, findCause, ExplainedError, HttpStatusError, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport } from "../../cloud/cloud-transport.ts";
 import type { CloudResponse, CloudLimits, Send } from "../../cloud/cloud-transport.ts";
 import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "../../cloud/google-login.ts";
@@ -11,7 +11,7 @@ import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import type { BackupStorage } from "../destination-client.ts";
-import { followPages, partsOf, type Page, type Part } from "./cloud-pieces.ts";
+import { paginate, partsOf, type Page, type Part } from "./pages-and-parts.ts";
 import { explainGcs, gcsErrorCodeOf, NO_SUCH_BUCKET, type GcsTask } from "./gcs-failure.ts";
 import { cancelUpload, sendPart, type Upload } from "./gcs-upload.ts";
 
@@ -43,7 +43,7 @@ export function createGcsStorage(options: GcsOptions): BackupStorage {
   const send: Send = async (request) =>
     await transport({ ...request, headers: { ...request.headers, ...(await login(request.signal)) } });
   const begin = (task: GcsTask, what: string, signal: AbortSignal): Call => {
-    const explain = (refusal: Refusal) => explainGcs(refusal, task, options.kmsKeyName !== undefined);
+    const explain = (refusal: HttpStatusError) => explainGcs(refusal, task, options.kmsKeyName !== undefined);
     const failure = (error: unknown) => cloudFailure(error, { what: `${what} in ${location}`, signal, explain });
     return { options, limits, send, signal, failure };
   };
@@ -143,7 +143,7 @@ async function* list(call: Call, from: string | undefined) {
       }));
       return { objects, next: nextPageToken };
     };
-    yield* followPages(readPage, call.limits.pages);
+    yield* paginate(readPage, call.limits.pages);
   } catch (error) {
     throw call.failure(error);
   }
@@ -158,7 +158,7 @@ async function* read(call: Call, key: string, range?: { readonly start: number; 
       .file(key)
       .createReadStream({ decompress: false, validation: false, ...bounds }) as AsyncIterable<Buffer>;
   } catch (error) {
-    throw call.failure(await whatIsMissing(call, error));
+    throw call.failure(await explainNotFound(call, error));
   }
 }
 
@@ -167,7 +167,7 @@ async function write(call: Call, key: string, content: AsyncIterable<Uint8Array>
   const fail = (error: unknown): never => {
     throw call.failure(error);
   };
-  const upload = await beginUpload(call, key).catch(fail);
+  const upload = await startUpload(call, key).catch(fail);
   const hash = createHash("md5");
   try {
     for await (const part of partsOf(content, call.limits.partBytes)) {
@@ -180,7 +180,7 @@ async function write(call: Call, key: string, content: AsyncIterable<Uint8Array>
   }
 }
 
-async function beginUpload(call: Call, key: string): Promise<Upload & { readonly file: File }> {
+async function startUpload(call: Call, key: string): Promise<Upload & { readonly file: File }> {
   const { kmsKeyName, endpoint = GOOGLE } = call.options;
   const file = (await openBucket(call)).file(key, kmsKeyName === undefined ? {} : { kmsKeyName });
   const [location] = await file.createResumableUpload({
@@ -201,7 +201,7 @@ async function finish(upload: Upload & { readonly file: File }, part: Part, md5:
   try {
     response = await sendPart(upload, part, md5);
   } catch (error) {
-    if (findCause(error, Refusal)?.status === 412) throw error;
+    if (findCause(error, HttpStatusError)?.status === 412) throw error;
     // Perhaps only the response was lost.
     const [found] = await file.getMetadata().catch(() => []);
     if (found?.md5Hash === md5) return;
@@ -221,17 +221,17 @@ async function finish(upload: Upload & { readonly file: File }, part: Part, md5:
 }
 
 /** Google copies for up to half a minute before it responds. */
-const COPY_PATIENCE = 4;
+const COPY_TIMEOUT_FACTOR = 4;
 
 async function copy(call: Call, source: string, key: string): Promise<void> {
   const { kmsKeyName } = call.options;
   try {
-    const bucket = await openBucket(call, call.limits.idleTimeoutMs * COPY_PATIENCE);
+    const bucket = await openBucket(call, call.limits.idleTimeoutMs * COPY_TIMEOUT_FACTOR);
     const encryption = kmsKeyName === undefined ? {} : { destinationKmsKeyName: kmsKeyName };
     const [, response] = await bucket.file(source).copy(bucket.file(key), encryption);
     z.object({ data: z.object({ done: z.literal(true) }) }).parse(response);
   } catch (error) {
-    throw call.failure(await whatIsMissing(call, error));
+    throw call.failure(await explainNotFound(call, error));
   }
 }
 
@@ -239,19 +239,19 @@ async function remove(call: Call, key: string): Promise<void> {
   try {
     await (await openBucket(call)).file(key).delete();
   } catch (error) {
-    const failure = call.failure(await whatIsMissing(call, error));
+    const failure = call.failure(await explainNotFound(call, error));
     if (!(failure instanceof NoSuchObject)) throw failure;
   }
 }
 
 /** Google returns 404 alike for a missing object and a missing bucket. A listing distinguishes them. */
-async function whatIsMissing(call: Call, error: unknown): Promise<unknown> {
-  if (findCause(error, Refusal)?.status !== 404) return error;
+async function explainNotFound(call: Call, error: unknown): Promise<unknown> {
+  if (findCause(error, HttpStatusError)?.status !== 404) return error;
   try {
     await (await openBucket(call)).getFiles({ autoPaginate: false, maxResults: 1, prefix: call.options.prefix });
     return error;
   } catch (listing) {
-    const status = findCause(listing, Refusal)?.status;
+    const status = findCause(listing, HttpStatusError)?.status;
     if (status === 404) return new ExplainedError(...NO_SUCH_BUCKET);
     return status === 403 ? error : listing;
   }

@@ -1,6 +1,6 @@
 import type * as Sdk from "@aws-sdk/client-s3";
 import { createS3Login, type S3Login } from "../../cloud/aws-login.ts";
-import { followTlsFiles, type CurrentTls } from "../../lib/files/tls-files.ts";
+import { createReloadingTls, type CurrentTls } from "../../lib/files/tls-files.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { limitBody } from "../../lib/wire/limit-body.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
@@ -11,7 +11,7 @@ export type S3Options = S3Login & {
   readonly bucket: string;
   /** Every key with this prefix is listed, whatever slashes follow: a bucket has no folders. */
   readonly prefix: string;
-  /** Key ending of a finished backup. */
+  /** Key suffix of a finished backup. */
   readonly suffix: string;
   readonly otherSuffix?: string | undefined;
   readonly opaque?: boolean | undefined;
@@ -72,7 +72,7 @@ export type OpenS3 = (purpose: "listing" | "range" | "transfer", signal: AbortSi
 export function createS3Opener(options: S3Options): OpenS3 {
   const { region, endpoint, forcePathStyle, caFile, stsEndpoint, logger } = options;
   const limits = { ...LIMITS, ...options.limits };
-  const tls = followTlsFiles({ caFile }, { section: "s3", logger });
+  const tls = createReloadingTls({ caFile }, { section: "s3", logger });
   // Amazon's own STS has a public certificate.
   const logIn = createS3Login(
     options,

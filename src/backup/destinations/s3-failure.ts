@@ -14,10 +14,10 @@ export class UnusableResponseError extends Error {
   }
 }
 
-const KEYS = "configure valid keys";
+const KEYS_ADVICE = "configure valid keys";
 export const WRONG_SERVER = "check that the endpoint is an S3 server";
-const REGION = "set s3.region to the bucket's own";
-const ROOM = "make room there";
+const REGION_ADVICE = "set s3.region to the bucket's own";
+const SPACE_ADVICE = "make room there";
 const STOPPED: Verdict = ["aborted", "it was stopped", "nothing needs to be done"];
 
 /** By the error names of S3-compatible servers and of the SDK. */
@@ -33,21 +33,21 @@ const BY_NAME: Readonly<Record<string, Verdict>> = {
   ],
   InvalidBucketName: ["not-found", "no bucket can have this name", "correct s3.bucket"],
   AccessDenied: ["denied", "these credentials may not {do}", "allow them {rights} on the bucket"],
-  InvalidAccessKeyId: ["denied", "the server does not know this access key id", KEYS],
-  SignatureDoesNotMatch: ["denied", "the secret access key does not belong to the access key id", KEYS],
-  ExpiredToken: ["denied", "the credentials have expired", KEYS],
-  InvalidToken: ["denied", "the server does not accept the session token", KEYS],
+  InvalidAccessKeyId: ["denied", "the server does not know this access key id", KEYS_ADVICE],
+  SignatureDoesNotMatch: ["denied", "the secret access key does not belong to the access key id", KEYS_ADVICE],
+  ExpiredToken: ["denied", "the credentials have expired", KEYS_ADVICE],
+  InvalidToken: ["denied", "the server does not accept the session token", KEYS_ADVICE],
   CredentialsProviderError: [
     "denied",
     "there are no credentials in the environment, web identity or instance",
     "give them there or as s3.accessKeyId and s3.secretAccessKey",
   ],
   RequestTimeTooSkewed: ["denied", "the clocks of this machine and of the server differ", "set both by NTP"],
-  PermanentRedirect: ["not-found", "the bucket is in another region", REGION],
-  TemporaryRedirect: ["not-found", "the bucket is in another region", REGION],
-  AuthorizationHeaderMalformed: ["not-found", "the bucket is in another region", REGION],
+  PermanentRedirect: ["not-found", "the bucket is in another region", REGION_ADVICE],
+  TemporaryRedirect: ["not-found", "the bucket is in another region", REGION_ADVICE],
+  AuthorizationHeaderMalformed: ["not-found", "the bucket is in another region", REGION_ADVICE],
   SlowDown: ["rate-limited", "the server asks for fewer requests", "{relief}"],
-  QuotaExceeded: ["refused", "the quota is used up", ROOM],
+  QuotaExceeded: ["refused", "the quota is used up", SPACE_ADVICE],
   AbortError: STOPPED,
 };
 
@@ -77,7 +77,7 @@ export function s3Failure(error: unknown, signal: AbortSignal, bucket: Bucket, t
   if (error instanceof FailureError) return error;
   // An abort in the middle of a response looks like a broken connection.
   const [reason, why, advice, mark] = signal.aborted ? STOPPED : verdictOn(error);
-  const substitutions = { ...(task === LISTING ? OF_LISTING : OF_OBJECTS), do: task.does, rights: task.needs };
+  const substitutions = { ...(task === LISTING ? LISTING_TEXTS : OBJECT_TEXTS), do: task.does, rights: task.needs };
   const said = Object.entries(substitutions).reduce(
     (text, [placeholder, value]) => text.replace(`{${placeholder}}`, value),
     `${why}; ${advice}`,
@@ -101,10 +101,14 @@ function proxyHint({ region, endpoint = `https://s3.${region}.amazonaws.com`, pr
   }
 }
 
-const OF_LISTING = { answer: "a listing", relief: "raise `refresh`", access: KEYS };
+const LISTING_TEXTS = { answer: "a listing", relief: "raise `refresh`", access: KEYS_ADVICE };
 
 /** The response to HEAD has no body, so a missing permission looks like a wrong key. */
-const OF_OBJECTS = { answer: "that of S3", relief: "try again later", access: `${KEYS}, and allow them {rights}` };
+const OBJECT_TEXTS = {
+  answer: "that of S3",
+  relief: "try again later",
+  access: `${KEYS_ADVICE}, and allow them {rights}`,
+};
 
 /** For an error of STS or of the credential chain, which `s3Failure` then puts into a sentence. */
 export function loginFailure(error: unknown, roleArn: string | undefined): UnusableResponseError {
@@ -112,7 +116,7 @@ export function loginFailure(error: unknown, roleArn: string | undefined): Unusa
   const login = roleArn === undefined ? "the login" : `the role ${roleArn}`;
   if (status >= 400 && status < 500) {
     const advice = "check the credentials, the role's trust policy and s3.externalId";
-    return new UnusableResponseError("denied", `STS refused ${login} (${saidBy(status, name)})`, advice);
+    return new UnusableResponseError("denied", `STS refused ${login} (${describeResponse(status, name)})`, advice);
   }
   const [reason, why, advice] = verdictOn(error);
   if (name === "CredentialsProviderError") return new UnusableResponseError(reason, why, advice);
@@ -161,10 +165,10 @@ function verdictOn(error: unknown): Verdict {
   if (code !== "") return ["unreachable", `the connection failed (${code})`, NETWORK];
   if (status === undefined)
     return ["server-error", `the SDK failed with ${name || "no reason"}`, "report this as a bug"];
-  return verdictOnResponse(status, saidBy(status, name));
+  return verdictOnResponse(status, describeResponse(status, name));
 }
 
-function saidBy(status: number, name: string): string {
+function describeResponse(status: number, name: string): string {
   return /^[A-Z][A-Za-z]+$/u.test(name) ? `${status} ${name}` : String(status);
 }
 
@@ -172,7 +176,7 @@ function verdictOnResponse(status: number, said: string): Verdict {
   if (status < 300) return ["invalid-answer", "the answer is not {answer}", WRONG_SERVER];
   if (status === 401 || status === 403) return ["denied", `the server said ${said}`, "{access}"];
   if (status === 429 || status === 503) return ["rate-limited", `the server said ${said}`, "{relief}"];
-  if (status === 507) return ["refused", `the server's disk is full (${said})`, ROOM];
+  if (status === 507) return ["refused", `the server's disk is full (${said})`, SPACE_ADVICE];
   if (status >= 500) return ["server-error", `the server said ${said}`, "look at its log"];
   return ["refused", `the server said ${said}`, WRONG_SERVER];
 }

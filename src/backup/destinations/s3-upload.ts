@@ -34,7 +34,7 @@ export async function uploadObject(s3: S3Session, Key: string, content: AsyncIte
       parts.push({ PartNumber, ETag, ...(usesCrc32 ? { ChecksumCRC32 } : {}) });
     }
     try {
-      await completeUnlessThere(s3, upload, parts);
+      await completeIfAbsent(s3, upload, parts);
     } catch (error) {
       // If only the response was lost, the SDK's second attempt finds the upload gone or the name taken.
       const stored = await head(s3, Key).catch(() => undefined);
@@ -72,8 +72,8 @@ async function checkEncryption(s3: S3Session, key: string): Promise<void> {
 async function* inParts(content: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Buffer> {
   const part = Buffer.allocUnsafe(partBytes);
   let filled = 0;
-  for await (const piece of content) {
-    for (let rest = piece; rest.length > 0;) {
+  for await (const chunk of content) {
+    for (let rest = chunk; rest.length > 0;) {
       if (filled === partBytes) {
         yield part;
         filled = 0;
@@ -90,14 +90,14 @@ async function* inParts(content: AsyncIterable<Uint8Array>, partBytes: number): 
 /**
  * Amazon supports `If-None-Match` since 2024. Other servers may ignore or refuse it, so the name is checked first too.
  */
-async function completeUnlessThere(s3: S3Session, upload: Upload, parts: CompletedPart[]): Promise<void> {
-  await throwIfThere(s3, upload.Key);
+async function completeIfAbsent(s3: S3Session, upload: Upload, parts: CompletedPart[]): Promise<void> {
+  await throwIfExists(s3, upload.Key);
   try {
     await complete(s3, { ...upload, IfNoneMatch: "*" }, parts);
   } catch (error) {
     if (statusOf(error) === 412) throw nameTaken();
     if (!isUnsupported(error)) throw error;
-    await throwIfThere(s3, upload.Key);
+    await throwIfExists(s3, upload.Key);
     await complete(s3, upload, parts);
     s3.options.logger?.warn(
       "the S3 server refuses If-None-Match: the object was saved after a check that its name is free",
@@ -118,7 +118,7 @@ async function complete(
   await client.send(new sdk.CompleteMultipartUploadCommand({ ...upload, MultipartUpload: { Parts } }), sending);
 }
 
-async function throwIfThere(s3: S3Session, key: string): Promise<void> {
+async function throwIfExists(s3: S3Session, key: string): Promise<void> {
   try {
     await head(s3, key);
   } catch (error) {

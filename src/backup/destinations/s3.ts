@@ -38,8 +38,8 @@ function createS3Storage(options: S3Options): BackupStorage {
     read: (key, query) => read(open, options, key, query),
     write: async (key, content, { signal }) => {
       const task = { task: `write ${key}`, does: "write it", needs: toPut };
-      await watchContent(content, signal, async (pieces) => {
-        await change(task, signal, async (s3) => await uploadObject(s3, key, pieces));
+      await watchContent(content, signal, async (chunks) => {
+        await change(task, signal, async (s3) => await uploadObject(s3, key, chunks));
       });
     },
     point: async (key, target, { signal }) => {
@@ -70,7 +70,7 @@ async function* pages(
     // StartAfter leaves out the key itself, so the listing starts one character earlier.
     const StartAfter = from?.replace(/.$/su, "") || undefined;
     const query = { Bucket, Prefix: options.prefix || undefined, StartAfter };
-    for await (const page of checked(sdk.paginateListObjectsV2({ client }, query, sending), limits.pages))
+    for await (const page of validatePages(sdk.paginateListObjectsV2({ client }, query, sending), limits.pages))
       yield page.map(toObject);
   } catch (error) {
     throw s3Failure(error, signal, options);
@@ -78,7 +78,7 @@ async function* pages(
 }
 
 /** Requires `IsTruncated` on each page: otherwise a proxy's HTML with status 200 would look like an empty bucket. */
-async function* checked(responses: AsyncIterable<ListObjectsV2CommandOutput>, mostPages: number) {
+async function* validatePages(responses: AsyncIterable<ListObjectsV2CommandOutput>, mostPages: number) {
   let count = 0;
   let token: string | undefined;
   for await (const { Contents = [], IsTruncated, NextContinuationToken } of responses) {

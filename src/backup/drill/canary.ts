@@ -3,10 +3,10 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 import { metadataPath, secretMetadata } from "../../vault/endpoints/inventory.ts";
-import type { Read } from "./compare.ts";
+import type { ReadEndpoint } from "./compare.ts";
 
 /** Says which version of the canary the copy has. Throws if it has none that could be read. */
-export async function readCanary(readCopy: Read, canary: Canary, now: Timestamp): Promise<string> {
+export async function readCanary(readCopy: ReadEndpoint, canary: Canary, now: Timestamp): Promise<string> {
   const path = metadataPath(canary);
   const metadata = await readCopy(secretMetadata(canary)).catch((error: unknown) => {
     if (!(error instanceof FailureError) || error.reason !== "not-found") throw error;
@@ -15,7 +15,7 @@ export async function readCanary(readCopy: Read, canary: Canary, now: Timestamp)
     );
   });
   const current = metadata.versions[metadata.current_version];
-  // With `delete_version_after`, a living version has a deletion time in the future.
+  // With `delete_version_after`, a live version has a deletion time in the future.
   const isDeleted = (parseIsoTime(current?.deletion_time ?? "") ?? Infinity) <= now;
   if (current === undefined || current.destroyed || isDeleted)
     throw refusal(

@@ -8,7 +8,7 @@ import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { Comparison } from "./result.ts";
 
 /** Reads from the source's active node, or from the copy. */
-export type Read = <T>(endpoint: Endpoint<T>) => Promise<T>;
+export type ReadEndpoint = <T>(endpoint: Endpoint<T>) => Promise<T>;
 
 type Reading<T> = { readonly value: T } | { readonly failure: Failure };
 type Names = readonly string[];
@@ -23,7 +23,7 @@ export type Inventory = {
 };
 
 /** Never throws: a part that cannot be read holds its failure. */
-export async function readInventory(read: Read): Promise<Inventory> {
+export async function readInventory(read: ReadEndpoint): Promise<Inventory> {
   const paths = async (endpoint: Endpoint<readonly { readonly path: string }[]>): Promise<Names> =>
     (await read(endpoint)).map(({ path }) => path);
   const [mounts, authMethods, auditDevices, policies, entities] = await Promise.all([
@@ -44,7 +44,7 @@ export function whyUnreadable(inventory: Inventory): Failure | undefined {
 }
 
 /** OpenBao removes a device that the configuration declared as soon as it starts without that declaration. */
-export async function readDeclaredDevices(read: Read): Promise<Reading<Names>> {
+export async function readDeclaredDevices(read: ReadEndpoint): Promise<Reading<Names>> {
   return await attempt(read(declaredAuditDevices));
 }
 
@@ -109,10 +109,10 @@ function without(names: Names, others: Names): Names {
   return [...new Set(names).difference(new Set(others))];
 }
 
-const MOST_NAMES = 10;
+const MAX_NAMES = 10;
 
 export function listNames(names: Names): string {
-  return plain(shortList(names.toSorted(), MOST_NAMES)).replaceAll(/\s+/gu, " ");
+  return plain(shortList(names.toSorted(), MAX_NAMES)).replaceAll(/\s+/gu, " ");
 }
 
 async function attempt<T>(reading: Promise<T>): Promise<Reading<T>> {

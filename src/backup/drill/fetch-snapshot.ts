@@ -1,17 +1,17 @@
 import { FailureError, refusal } from "../../lib/failure.ts";
 import type { DestinationClient, BackupStorage } from "../destination-client.ts";
 import { readBackup } from "../read-backup.ts";
-import { NotWhole, type ReadSnapshot } from "../read-snapshot.ts";
+import { InvalidSnapshotError, type VerifiedSnapshot } from "../read-snapshot.ts";
 import { metadataKey, readMetadata, type SnapshotMetadata } from "../snapshot-metadata.ts";
 
 export type DestinationWithStorage = DestinationClient & { readonly storage: BackupStorage };
 
-export type FetchedSnapshot = ReadSnapshot & {
+export type FetchedSnapshot = VerifiedSnapshot & {
   /** Undefined if there is none, or none that can be read. */
   readonly metadata: SnapshotMetadata | undefined;
 };
 
-/** The key of the named snapshot, else of the newest file, whole or not: an older one would hide that backups fail. */
+/** The key of the named snapshot, else of the newest file, intact or not: an older one would hide that backups fail. */
 export async function chooseSnapshot(
   { list, storage }: DestinationWithStorage,
   named: string | undefined,
@@ -25,15 +25,15 @@ export async function chooseSnapshot(
   throw refusal(`there is no backup in ${storage.where}${skipped}; check the job that takes them`);
 }
 
-/** Verifies the snapshot while `keep` gets its pieces, without what a job has packed around it. */
+/** Verifies the snapshot while `keep` gets its chunks, without what a job has packed around it. */
 export async function fetchSnapshot(
   storage: BackupStorage,
   key: string,
-  options: { readonly signal: AbortSignal; readonly keep: (piece: Uint8Array) => Promise<void> },
+  options: { readonly signal: AbortSignal; readonly keep: (chunk: Uint8Array) => Promise<void> },
 ): Promise<FetchedSnapshot> {
   const { signal } = options;
   const snapshot = await readBackup(storage.read(key, { signal }), options).catch((error: unknown) => {
-    if (!(error instanceof NotWhole)) throw error;
+    if (!(error instanceof InvalidSnapshotError)) throw error;
     throw refusal(`${key} is not an intact snapshot (${error.finding}): ${error.message}; ${error.advice}`);
   });
   // Another program's file of that name, or a bucket that denies what is missing, says nothing about the snapshot.

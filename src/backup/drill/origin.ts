@@ -2,9 +2,9 @@ import { refusal } from "../../lib/failure.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { SnapshotMetadata } from "../snapshot-metadata.ts";
-import { nameOf, PRODUCT_NAMES, type ScratchServer, type ServerProgram } from "./scratch-server.ts";
+import { nameOf, PRODUCT_NAMES, type ScratchServer, type ServerBinary } from "./scratch-server.ts";
 
-/** What is known of the cluster that the snapshot should come from. It may be down: that is when backups matter. */
+/** Known facts about the cluster that the snapshot should come from. It may be down: that is when backups matter. */
 export type SourceFacts = {
   readonly name: string;
   readonly clusterId: string | undefined;
@@ -25,8 +25,8 @@ export async function readSourceFacts(source: VaultCluster, signal: AbortSignal)
 
 type Server = Pick<ScratchServer, "program" | "names">;
 
-/** Refuses what cannot pass, before any holder of a key share is called. */
-export function requireFitting(server: Server, metadata: SnapshotMetadata | undefined, source: SourceFacts): void {
+/** Refuses a drill that cannot pass, before any key holder is called. */
+export function requireCompatible(server: Server, metadata: SnapshotMetadata | undefined, source: SourceFacts): void {
   const { program, names } = server;
   if (metadata?.clusterId !== undefined) requireOwnCluster(metadata.clusterId, source);
   const product = metadata?.product === "vault" || metadata?.product === "openbao" ? metadata.product : source.product;
@@ -55,7 +55,7 @@ export function requireNotOlder({ program, names }: Server, version: string, rol
   );
 }
 
-export function isOlder(program: ServerProgram, version: string): boolean {
+export function isOlder(program: ServerBinary, version: string): boolean {
   const [own, other] = [parseVersion(program.version), parseVersion(version)];
   return own !== undefined && other !== undefined && compareVersions(own, other) < 0;
 }

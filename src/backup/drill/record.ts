@@ -13,7 +13,7 @@ export type DrillRecord = {
   readonly lastPassedAt?: Timestamp | undefined;
 };
 
-/** Shared by the replicas and the terminal. Throws `FailureError` while the store is away. */
+/** Shared by the replicas and the terminal. Throws `FailureError` while the store is unavailable. */
 export type DrillRecords = {
   readonly get: (cluster: string, destination: string) => Promise<DrillRecord | undefined>;
   readonly put: (cluster: string, destination: string, drill: Omit<DrillRecord, "lastPassedAt">) => Promise<void>;

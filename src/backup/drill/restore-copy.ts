@@ -6,13 +6,13 @@ import { Secret } from "../../lib/secret.ts";
 import { parseResponse } from "../../vault/call.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { createVaultNode } from "../../vault/node.ts";
-import type { ReadSnapshot } from "../read-snapshot.ts";
+import type { VerifiedSnapshot } from "../read-snapshot.ts";
 import type { ScratchServer } from "./scratch-server.ts";
 
-/** What each step on the scratch server works with. */
-export type Bench = {
+/** The context of each step on the scratch server. */
+export type RestoreContext = {
   readonly server: ScratchServer;
-  readonly snapshot: Pick<ReadSnapshot, "stateBytes">;
+  readonly snapshot: Pick<VerifiedSnapshot, "stateBytes">;
   readonly seal: "shamir" | "auto";
   readonly clock: Clock;
   readonly timers: Timers;
@@ -20,7 +20,7 @@ export type Bench = {
 };
 
 /** The empty cluster that the snapshot replaces. Its keys exist only here, and open nothing after the restore. */
-export type ThrowAway = {
+export type ThrowawayCluster = {
   readonly clusterId: string | undefined;
   readonly rootToken: Secret;
   /** Undefined with auto-unseal. */
@@ -28,33 +28,33 @@ export type ThrowAway = {
 };
 
 /** When a server is active, it has this id and has applied raft's log up to this index. */
-export type Active = { readonly clusterId: string | undefined; readonly index: number };
+export type ActiveState = { readonly clusterId: string | undefined; readonly index: number };
 
 const POLL_MS = 200;
 
 /** Limits each wait for the server. The second part allows for a disk that takes a megabyte a second. */
-function patienceMs({ snapshot }: Bench): number {
+function waitLimitMs({ snapshot }: RestoreContext): number {
   return 180_000 + snapshot.stateBytes / 1000;
 }
 
-export async function startServer(bench: Bench): Promise<SysSealStatus> {
-  await bench.server.start(bench.seal);
-  return await until(bench, "start", async () => await sealStatus(bench));
+export async function startServer(context: RestoreContext): Promise<SysSealStatus> {
+  await context.server.start(context.seal);
+  return await waitUntil(context, "start", async () => await sealStatus(context));
 }
 
 const Initialized = z.object({ root_token: z.string(), keys: z.array(z.string()).nullish() });
 
-export async function initialize(bench: Bench): Promise<ThrowAway> {
-  const { server, seal, signal } = bench;
+export async function initialize(context: RestoreContext): Promise<ThrowawayCluster> {
+  const { server, seal, signal } = context;
   const transport = server.connect();
   const body =
     seal === "shamir" ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 };
-  const call = { signal, timeoutMs: patienceMs(bench), token: "none" } as const;
+  const call = { signal, timeoutMs: waitLimitMs(context), token: "none" } as const;
   const response = await transport.request({ ...call, method: "PUT", path: "sys/init", body });
   const { root_token: rootToken, keys } = parseResponse(transport, "sys/init", Initialized, response);
   const share = keys?.[0] === undefined ? undefined : new Secret(keys[0]);
-  if (share !== undefined) await giveShare(bench, share);
-  const { clusterId } = await untilActive(bench);
+  if (share !== undefined) await submitShare(context, share);
+  const { clusterId } = await waitUntilActive(context);
   return { clusterId, rootToken: new Secret(rootToken), share };
 }
 
@@ -62,16 +62,16 @@ export async function initialize(bench: Bench): Promise<ThrowAway> {
  * Restores, and starts the server again. Until that restart it keeps the throw-away seal's threshold in memory and
  * refuses the real shares. The restart also shows that the copy can start from its disk.
  */
-export async function restore(bench: Bench, throwAway: ThrowAway): Promise<void> {
-  await bench.server.restore(throwAway.rootToken, bench.signal);
-  await until(bench, "restore the snapshot", async () => {
-    const { sealed, clusterId = throwAway.clusterId } = await sealStatus(bench);
+export async function restore(context: RestoreContext, throwAway: ThrowawayCluster): Promise<void> {
+  await context.server.restore(throwAway.rootToken, context.signal);
+  await waitUntil(context, "restore the snapshot", async () => {
+    const { sealed, clusterId = throwAway.clusterId } = await sealStatus(context);
     return sealed || clusterId !== throwAway.clusterId ? true : undefined;
   });
-  const { shares } = await startServer(bench);
+  const { shares } = await startServer(context);
   // A failed restore seals the server too. Only the throw-away seal and a cluster with one share look alike.
   if (throwAway.share === undefined || shares !== 1) return;
-  const isOpened = await giveShare(bench, throwAway.share).then(
+  const isOpened = await submitShare(context, throwAway.share).then(
     () => true,
     () => false,
   );
@@ -83,18 +83,22 @@ export function notRestored(): FailureError {
 }
 
 /** Waits while people type their shares into the server's own prompt. Returns how many it took. */
-export async function awaitShares(bench: Bench, withinMs: number, progress: (text: string) => void): Promise<number> {
-  const { threshold } = await sealStatus(bench);
+export async function awaitShares(
+  context: RestoreContext,
+  withinMs: number,
+  progress: (text: string) => void,
+): Promise<number> {
+  const { threshold } = await sealStatus(context);
   let entered: number | undefined;
   const check = async (): Promise<number | undefined> => {
-    const status = await sealStatus(bench);
+    const status = await sealStatus(context);
     if (!status.sealed) return threshold;
     if (status.progress !== entered)
-      progress(`${status.progress} of ${threshold} key shares entered. For each share, ${bench.server.howToUnseal}`);
+      progress(`${status.progress} of ${threshold} key shares entered. For each share, ${context.server.howToUnseal}`);
     entered = status.progress;
     return undefined;
   };
-  const done = await poll(bench, "unseal", withinMs, check);
+  const done = await poll(context, "unseal", withinMs, check);
   if (done !== undefined) return done;
   throw refusal(
     `after ${formatDuration(withinMs)} the copy had ${entered ?? 0} of the ${threshold} key shares that it needs; ` +
@@ -102,14 +106,14 @@ export async function awaitShares(bench: Bench, withinMs: number, progress: (tex
   );
 }
 
-export async function untilUnsealed(bench: Bench): Promise<void> {
-  await until(bench, "unseal", async () => ((await sealStatus(bench)).sealed ? undefined : true));
+export async function waitUntilUnsealed(context: RestoreContext): Promise<void> {
+  await waitUntil(context, "unseal", async () => ((await sealStatus(context)).sealed ? undefined : true));
 }
 
-export async function untilActive(bench: Bench): Promise<Active> {
-  const { signal } = bench;
-  return await until(bench, "become active", async () => {
-    const node = nodeOf(bench);
+export async function waitUntilActive(context: RestoreContext): Promise<ActiveState> {
+  const { signal } = context;
+  return await waitUntil(context, "become active", async () => {
+    const node = nodeOf(context);
     const { statusCode, clusterId } = await node.health({ signal });
     if (statusCode !== 200) return undefined;
     const { isSelf, raftAppliedIndex = 0 } = await node.leader({ signal });
@@ -117,29 +121,29 @@ export async function untilActive(bench: Bench): Promise<Active> {
   });
 }
 
-async function giveShare(bench: Bench, share: Secret): Promise<void> {
-  const call = { signal: bench.signal, timeoutMs: patienceMs(bench), token: "none" } as const;
-  await bench.server.connect().request({ ...call, method: "PUT", path: "sys/unseal", body: { key: share.reveal() } });
+async function submitShare(context: RestoreContext, share: Secret): Promise<void> {
+  const call = { signal: context.signal, timeoutMs: waitLimitMs(context), token: "none" } as const;
+  await context.server.connect().request({ ...call, method: "PUT", path: "sys/unseal", body: { key: share.reveal() } });
 }
 
-async function sealStatus(bench: Bench): Promise<SysSealStatus> {
-  return await nodeOf(bench).sealStatus({ signal: bench.signal, timeoutMs: 30_000 });
+async function sealStatus(context: RestoreContext): Promise<SysSealStatus> {
+  return await nodeOf(context).sealStatus({ signal: context.signal, timeoutMs: 30_000 });
 }
 
-function nodeOf({ server }: Bench) {
+function nodeOf({ server }: RestoreContext) {
   return createVaultNode(server.connect(), "scratch");
 }
 
-async function until<T>(bench: Bench, task: string, check: () => Promise<T | undefined>): Promise<T> {
-  const withinMs = patienceMs(bench);
-  const seen = await poll(bench, task, withinMs, check);
+async function waitUntil<T>(context: RestoreContext, task: string, check: () => Promise<T | undefined>): Promise<T> {
+  const withinMs = waitLimitMs(context);
+  const seen = await poll(context, task, withinMs, check);
   if (seen !== undefined) return seen;
   throw refusal(`the scratch server did not ${task} within ${formatDuration(withinMs)}; check its machine's load`);
 }
 
 /** Undefined when the time is over. A failed check means "not yet": a server that starts or restores does not respond. */
 async function poll<T>(
-  { server, clock, timers, signal }: Bench,
+  { server, clock, timers, signal }: RestoreContext,
   task: string,
   withinMs: number,
   check: () => Promise<T | undefined>,

@@ -12,13 +12,13 @@ import type { VaultCluster } from "../../vault/cluster.ts";
 import { createTokenApi } from "../../vault/login/token-api.ts";
 import { createVaultNode } from "../../vault/node.ts";
 import type { DestinationClient } from "../destination-client.ts";
-import type { Read } from "./compare.ts";
+import type { ReadEndpoint } from "./compare.ts";
 import type { DestinationWithStorage } from "./fetch-snapshot.ts";
 import { createLocalServer } from "./local/local-server.ts";
-import { surveyMachine } from "./local/machine.ts";
+import { checkMachine } from "./local/machine.ts";
 import { readSourceFacts, type SourceFacts } from "./origin.ts";
 import { createPodServer } from "./pod/pod-server.ts";
-import { surveyNamespace } from "./pod/survey.ts";
+import { checkNamespace } from "./pod/preflight.ts";
 import type { DrillRecords } from "./record.ts";
 import type { DrillResult, DrillStage } from "./result.ts";
 import { runDrill } from "./run-drill.ts";
@@ -36,11 +36,11 @@ export type RestoreDrillRequest = {
   readonly logger: Logger;
 };
 
-/** What a drill of one cluster runs with. */
+/** The settings and dependencies of one cluster's drill. */
 export type DrillSetup = {
   /** The cluster's `restoreDrill`, or its defaults. */
   readonly settings: RestoreDrill;
-  /** What logs in to the copy. */
+  /** The credentials for the copy. */
   readonly credentials: Pick<ClusterConfig, "token" | "auth">;
   readonly openDestination: (backup: Backup) => DestinationClient;
   /** The operating system's user of this process. */
@@ -75,7 +75,7 @@ export async function drillRestore(
       message: `cannot start a restore drill of ${config.name}: ${why}`,
     });
   const attempt = async (): Promise<DrillResult> => {
-    const { lacks, snapshots, createServer } = await findNeeds(config, destination, {
+    const { lacks, snapshots, createServer } = await resolvePrerequisites(config, destination, {
       ...request,
       sourceFacts,
       signal,
@@ -100,12 +100,12 @@ export async function drillRestore(
 }
 
 /** The problems that keep a drill from starting, each with its fix. Contacts no node, and changes nothing. */
-export async function findLacks(
+export async function findMissingPrerequisites(
   config: ClusterConfig,
   destination: string,
   preflight: Omit<PreflightOptions, "sourceFacts">,
 ): Promise<readonly string[]> {
-  return (await findNeeds(config, destination, { ...preflight, sourceFacts: undefined })).lacks;
+  return (await resolvePrerequisites(config, destination, { ...preflight, sourceFacts: undefined })).lacks;
 }
 
 type PreflightOptions = DrillSetup & {
@@ -114,35 +114,38 @@ type PreflightOptions = DrillSetup & {
   readonly signal: AbortSignal;
 };
 
-type ServerNeeds = {
+type ServerPrerequisites = {
   readonly lacks: readonly string[];
   readonly createServer?: (options: Parameters<typeof createPodServer>[1]) => Promise<ScratchServer>;
 };
 
-async function findNeeds(
+async function resolvePrerequisites(
   config: ClusterConfig,
   destination: string,
   preflight: PreflightOptions,
-): Promise<ServerNeeds & { readonly snapshots?: DestinationWithStorage }> {
+): Promise<ServerPrerequisites & { readonly snapshots?: DestinationWithStorage }> {
   const snapshots = findDestination(config, destination, preflight);
-  const server = await findServerNeeds(config, preflight);
-  const lacks = [...server.lacks, ...(await findLoginLacks(preflight))];
+  const server = await resolveServerPrerequisites(config, preflight);
+  const lacks = [...server.lacks, ...(await findLoginProblems(preflight))];
   return typeof snapshots === "string" ? { lacks: [snapshots, ...lacks] } : { ...server, lacks, snapshots };
 }
 
-async function findServerNeeds(config: ClusterConfig, preflight: PreflightOptions): Promise<ServerNeeds> {
+async function resolveServerPrerequisites(
+  config: ClusterConfig,
+  preflight: PreflightOptions,
+): Promise<ServerPrerequisites> {
   const { environment, sourceFacts: source, signal, settings, user, ids } = preflight;
   const { env } = environment;
   if (settings.pod === undefined) {
     const product = source?.product ?? (config.product === "auto" ? "unknown" : config.product);
-    const survey = await surveyMachine(settings, product, env);
+    const survey = await checkMachine(settings, product, env);
     if ("lacks" in survey) return survey;
     return {
       lacks: [],
       createServer: async (options) => await createLocalServer(survey.machine, { ...options, user }),
     };
   }
-  const { site, lacks } = await surveyNamespace(
+  const { site, lacks } = await checkNamespace(
     { ...config, restoreDrill: { ...settings, pod: settings.pod } },
     { name: ids.next("sealwatch-drill"), source, env, lookup: addressesOf, signal },
   );
@@ -168,7 +171,7 @@ function findDestination({ name, backups }: ClusterConfig, destination: string, 
   return { ...place, storage };
 }
 
-async function findLoginLacks({ credentials, environment }: PreflightOptions): Promise<readonly string[]> {
+async function findLoginProblems({ credentials, environment }: PreflightOptions): Promise<readonly string[]> {
   const { token, auth } = credentials;
   const advice =
     "set restoreDrill.token or an AppRole in restoreDrill.auth, with the rules of `sealwatch policy drill`";
@@ -183,7 +186,11 @@ async function findLoginLacks({ credentials, environment }: PreflightOptions): P
 }
 
 /** Logs in at most once. The token is neither renewed nor revoked: it is destroyed with the copy. */
-function copyReader(server: ScratchServer, request: RestoreDrillRequest & DrillSetup, signal: AbortSignal): Read {
+function copyReader(
+  server: ScratchServer,
+  request: RestoreDrillRequest & DrillSetup,
+  signal: AbortSignal,
+): ReadEndpoint {
   const { config, environment, credentials } = request;
   const call = { signal, timeoutMs: READ_COPY_MS };
   const { token, auth } = credentials;

@@ -4,9 +4,9 @@ import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
 import type { DrillResult, DrillStage, StageName } from "./result.ts";
 import { nameOf } from "./scratch-server.ts";
-import { runStages, type Drill, type Findings, type Stage } from "./stages.ts";
+import { runStages, type Drill, type Findings, type RunStage } from "./stages.ts";
 
-const BEGINNINGS: Readonly<Record<StageName, string>> = {
+const STAGE_START_MESSAGES: Readonly<Record<StageName, string>> = {
   fetch: "Fetching and verifying the snapshot",
   start: "Starting the scratch server",
   restore: "Restoring the snapshot",
@@ -23,15 +23,15 @@ export async function runDrill(drill: Drill, onStage?: (stage: DrillStage) => vo
   const startedAt = clock.now();
   const findings: Findings = { snapshot: "", waitedMs: 0, comparisons: [], caveats: [] };
   const stages: DrillStage[] = [];
-  const stage: Stage = async (name, task) => {
+  const stage: RunStage = async (name, task) => {
     const began = clock.now();
     const end = (ok: boolean, text: string): void => {
-      const finished = { name, ok, durationMs: clock.now() - began, text: safe(text) };
+      const finished = { name, ok, durationMs: clock.now() - began, text: sanitize(text) };
       stages.push(finished);
       if (!signal.aborted) onStage?.(finished);
     };
     try {
-      if (!signal.aborted) progress(BEGINNINGS[name]);
+      if (!signal.aborted) progress(STAGE_START_MESSAGES[name]);
       const outcome = await task();
       end(true, outcome.text);
       return outcome;
@@ -62,13 +62,13 @@ export async function runDrill(drill: Drill, onStage?: (stage: DrillStage) => vo
     cluster: source.name,
     destination: snapshots.name,
     passed: failed === undefined,
-    summary: safe(summary),
+    summary: sanitize(summary),
     snapshot,
     startedAt,
     durationMs,
     waitedMs,
     stages,
-    comparisons: comparisons.map((each) => ({ ...each, text: safe(each.text) })),
+    comparisons: comparisons.map((each) => ({ ...each, text: sanitize(each.text) })),
   };
 }
 
@@ -80,6 +80,6 @@ async function destroy({ server }: Drill): Promise<{ readonly text: string }> {
 }
 
 /** The texts quote servers and file names, and go to the store, to Slack and into reports. */
-function safe(text: string): string {
+function sanitize(text: string): string {
   return redact(plain(text).replaceAll(/\s+/gu, " "));
 }

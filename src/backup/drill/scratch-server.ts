@@ -2,9 +2,9 @@ import type { Secret } from "../../lib/secret.ts";
 import type { VaultTransport } from "../../vault/call.ts";
 import type { Tokens } from "../../vault/transport.ts";
 
-export type ServerProgram = { readonly product: "vault" | "openbao"; readonly version: string };
+export type ServerBinary = { readonly product: "vault" | "openbao"; readonly version: string };
 
-/** What the server's log and its isolation have shown. None of it names a secret or a storage key. */
+/** Findings from the server's log and its isolation. None of them names a secret or a storage key. */
 export type Observations = {
   readonly hasExited: boolean;
   /** Why the server cannot start, restore or become active. Waiting longer will not help. */
@@ -31,18 +31,18 @@ export type SettingNames = {
 };
 
 /**
- * A server that exists for one drill, and reaches nothing but the key service. It has no address that could be
- * configured, so a restore cannot be aimed at any other server. Methods throw `FailureError`.
+ * A server that exists for one drill, and reaches nothing but the KMS. It has no address that could be configured, so a
+ * restore cannot be aimed at any other server. Methods throw `FailureError`.
  */
 export type ScratchServer = {
-  readonly program: ServerProgram;
+  readonly program: ServerBinary;
   /** The types of the seals that it has for `start("auto")`; empty if it has none. */
   readonly sealTypes: readonly string[];
   readonly names: SettingNames;
-  /** What is known of its isolation, as the end of "It runs …". */
+  /** Describes its isolation, as the end of "It runs …". */
   readonly isolation: string;
-  /** Appends a piece to the snapshot that `restore` sends. */
-  readonly keep: (piece: Uint8Array) => Promise<void>;
+  /** Appends a chunk to the snapshot that `restore` sends. */
+  readonly keep: (chunk: Uint8Array) => Promise<void>;
   /** Launches the server without waiting for it. One that runs is killed first, and its data stays. */
   readonly start: (seal: "shamir" | "auto") => Promise<void>;
   /** Needs no closing: `destroy` closes the connections. */
@@ -59,11 +59,11 @@ export type ScratchServer = {
 export const PRODUCT_NAMES = { vault: "Vault", openbao: "OpenBao" } as const;
 
 /** Reads what `vault version` or `bao version` prints; undefined for any other text. */
-export function programOf(said: string): ServerProgram | undefined {
-  const [, name, version] = /^(Vault|OpenBao) v(\d\S*?),?(?:\s|$)/mu.exec(said) ?? [];
+export function parseVersionOutput(output: string): ServerBinary | undefined {
+  const [, name, version] = /^(Vault|OpenBao) v(\d\S*?),?(?:\s|$)/mu.exec(output) ?? [];
   return version === undefined ? undefined : { version, product: name === "Vault" ? "vault" : "openbao" };
 }
 
-export function nameOf({ product, version }: ServerProgram): string {
+export function nameOf({ product, version }: ServerBinary): string {
   return `${PRODUCT_NAMES[product]} ${version}`;
 }

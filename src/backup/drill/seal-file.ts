@@ -33,10 +33,10 @@ export async function readSealFile(file: string): Promise<SealFile> {
 export function parseSealFile(text: string, origin: string): SealFile {
   const tokens = (text.match(TOKEN) ?? []).filter((token) => !/^[#/]/u.test(token));
   const parts = topLevelParts(tokens);
-  const foreign = parts.find(({ name }) => !PARTS.has(name));
+  const unexpected = parts.find(({ name }) => !PARTS.has(name));
   const types = parts.flatMap(({ name, label }) => (name === "seal" ? [label] : []));
   // Only a known keyword is quoted: the file may be a token's, named by mistake.
-  if (foreign !== undefined || types.length === 0) {
+  if (unexpected !== undefined || types.length === 0) {
     const found = types.length === 0 ? "no seal stanza" : "more than the seal stanza";
     throw refusal(`${origin} has ${found}; copy only the cluster's \`seal "TYPE" { … }\` into it, as HCL`);
   }

@@ -18,10 +18,10 @@ const Entry = z.object({
   path: z.string().catch(""),
 });
 
-/** The server tries its key every 5 s. One failure may be a hiccup of the key service. */
-const MOST_UNSEAL_FAILURES = 2;
+/** The server tries its key every 5 s. One failure may be a hiccup of the KMS. */
+const MAX_UNSEAL_FAILURES = 2;
 
-const MOST_QUOTED = 400;
+const MAX_QUOTED = 400;
 
 /**
  * Analyses the log, and keeps none of it: it names leases and storage keys. Only what the server says of its
@@ -35,7 +35,7 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
   let cannotAudit = false;
   const quote = (text: string): string => {
     const hidden = secrets.reduce((held, secret) => hide(held, secret.reveal()), text);
-    return `"${redactServerMessage(hidden).slice(0, MOST_QUOTED)}"`;
+    return `"${redactServerMessage(hidden).slice(0, MAX_QUOTED)}"`;
   };
 
   const readEntry = ({ "@message": message, error, path }: z.infer<typeof Entry>): void => {
@@ -44,7 +44,7 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
       logger.debug("the drill's copy failed to revoke a lease");
     } else if (message.startsWith("failed to unseal core")) {
       unsealFailures += 1;
-      if (unsealFailures >= MOST_UNSEAL_FAILURES) fatalError ??= `its seal says ${quote(error)}; ${sealAdvice(names)}`;
+      if (unsealFailures >= MAX_UNSEAL_FAILURES) fatalError ??= `its seal says ${quote(error)}; ${sealAdvice(names)}`;
     } else if (message.startsWith("post-unseal setup failed")) {
       fatalError ??= `it says ${quote(error.split(":")[0] ?? "")}; ${setupAdvice(error, names)}`;
     } else if (message.startsWith("error while restoring raft snapshot")) {
@@ -62,7 +62,7 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
   const readText = (line: string): void => {
     if (/^==> \w+ server started/u.test(line)) hasStarted = true;
     else if (startError === undefined && /^(?:error|bwrap:)/iu.test(line)) startError = line;
-    else if (startError !== undefined && startError.length < MOST_QUOTED) startError += ` ${line}`;
+    else if (startError !== undefined && startError.length < MAX_QUOTED) startError += ` ${line}`;
   };
   return {
     read: (line) => {

@@ -12,20 +12,27 @@ import {
   readDeclaredDevices,
   readInventory,
   whyUnreadable,
-  type Read,
+  type ReadEndpoint,
 } from "./compare.ts";
 import { chooseSnapshot, fetchSnapshot, type FetchedSnapshot, type DestinationWithStorage } from "./fetch-snapshot.ts";
-import { isOlder, newestOf, requireFitting, requireNotOlder, requireOwnCluster, type SourceFacts } from "./origin.ts";
+import {
+  isOlder,
+  newestOf,
+  requireCompatible,
+  requireNotOlder,
+  requireOwnCluster,
+  type SourceFacts,
+} from "./origin.ts";
 import {
   awaitShares,
   initialize,
   notRestored,
   restore,
   startServer,
-  untilActive,
-  untilUnsealed,
-  type Bench,
-  type ThrowAway,
+  waitUntilActive,
+  waitUntilUnsealed,
+  type RestoreContext,
+  type ThrowawayCluster,
 } from "./restore-copy.ts";
 import type { Comparison, StageName } from "./result.ts";
 import { nameOf, type ScratchServer } from "./scratch-server.ts";
@@ -38,7 +45,7 @@ export type Drill = {
   readonly snapshot: string | undefined;
   readonly server: ScratchServer;
   /** With the token for reading the copy. */
-  readonly readCopy: Read;
+  readonly readCopy: ReadEndpoint;
   readonly canary: Canary | undefined;
   readonly unsealWithinMs: number;
   readonly clock: Clock;
@@ -47,7 +54,7 @@ export type Drill = {
   readonly progress: (text: string) => void;
 };
 
-/** What the stages have found so far; it stays true if a later one fails. */
+/** The stages' findings so far; they stay true if a later stage fails. */
 export type Findings = {
   snapshot: string;
   waitedMs: number;
@@ -57,21 +64,21 @@ export type Findings = {
 };
 
 /** Runs and records one stage. The task returns what it saw as `text`, and throws to fail the drill. */
-export type Stage = <T extends { readonly text: string }>(name: StageName, task: () => Promise<T>) => Promise<T>;
+export type RunStage = <T extends { readonly text: string }>(name: StageName, task: () => Promise<T>) => Promise<T>;
 
 /** All stages but `destroy`. */
-export async function runStages(drill: Drill, findings: Findings, stage: Stage): Promise<void> {
+export async function runStages(drill: Drill, findings: Findings, stage: RunStage): Promise<void> {
   const { server, canary, readCopy, clock, timers, signal } = drill;
   const { snapshot } = await stage("fetch", async () => await fetch(drill, findings));
   const isAuto = snapshot.seal === undefined ? server.sealTypes.length > 0 : snapshot.seal.type !== "shamir";
-  const bench: Bench = { server, snapshot, seal: isAuto ? "auto" : "shamir", clock, timers, signal };
-  const { throwAway } = await stage("start", async () => await start(drill, bench, snapshot));
+  const context: RestoreContext = { server, snapshot, seal: isAuto ? "auto" : "shamir", clock, timers, signal };
+  const { throwAway } = await stage("start", async () => await start(drill, context, snapshot));
   await stage("restore", async () => {
-    await restore(bench, throwAway).catch(withHints(drill));
+    await restore(context, throwAway).catch(withHints(drill));
     return { text: "The server took the snapshot, and started again on its data." };
   });
-  await stage("unseal", async () => await unseal(drill, bench, findings).catch(withHints(drill)));
-  await stage("prove", async () => await prove(drill, bench, { snapshot, throwAway, findings }));
+  await stage("unseal", async () => await unseal(drill, context, findings).catch(withHints(drill)));
+  await stage("prove", async () => await prove(drill, context, { snapshot, throwAway, findings }));
   await stage("compare", async () => await compare(drill, findings));
   if (canary !== undefined)
     await stage("canary", async () => ({ text: await readCanary(readCopy, canary, clock.now()) }));
@@ -88,13 +95,13 @@ async function fetch({ snapshots, snapshot: named, server, signal }: Drill, find
   };
 }
 
-async function start(drill: Drill, bench: Bench, { metadata, seal }: FetchedSnapshot) {
+async function start(drill: Drill, context: RestoreContext, { metadata, seal }: FetchedSnapshot) {
   const { server, sourceFacts } = drill;
   const { sealTypes, names } = server;
-  requireFitting(server, metadata, sourceFacts);
+  requireCompatible(server, metadata, sourceFacts);
   // Vault Enterprise calls several seals together `multiseal`.
   const needed = seal === undefined || ["shamir", "multiseal"].includes(seal.type) ? undefined : seal.type;
-  if (bench.seal === "auto" && sealTypes.length === 0)
+  if (context.seal === "auto" && sealTypes.length === 0)
     throw refusal(
       `only the cluster's ${needed ?? "KMS"} seal can open the snapshot, and no key share; ` +
         `give the scratch server the cluster's seal stanza with ${names.seal}`,
@@ -104,32 +111,36 @@ async function start(drill: Drill, bench: Bench, { metadata, seal }: FetchedSnap
       `the snapshot needs a seal of type ${needed}, but ${names.seal} has ${sealTypes.join(" and ")}; ` +
         "use the stanza that the cluster had when the snapshot was taken",
     );
-  const throwAway = await startServer(bench)
-    .then(async () => await initialize(bench))
+  const throwAway = await startServer(context)
+    .then(async () => await initialize(context))
     .catch(withHints(drill));
   return { throwAway, text: `${nameOf(server.program)} runs ${server.isolation}, with throw-away keys.` };
 }
 
-async function unseal({ unsealWithinMs, progress, clock }: Drill, bench: Bench, findings: Findings) {
-  if (bench.seal === "auto") {
-    await untilUnsealed(bench);
+async function unseal({ unsealWithinMs, progress, clock }: Drill, context: RestoreContext, findings: Findings) {
+  if (context.seal === "auto") {
+    await waitUntilUnsealed(context);
     return { text: "The KMS unsealed the copy." };
   }
   const began = clock.now();
   try {
-    const shares = await awaitShares(bench, unsealWithinMs, progress);
+    const shares = await awaitShares(context, unsealWithinMs, progress);
     return { text: `${shares} key ${shares === 1 ? "share" : "shares"} unsealed the copy.` };
   } finally {
     findings.waitedMs = clock.now() - began;
   }
 }
 
-type Evidence = { readonly snapshot: FetchedSnapshot; readonly throwAway: ThrowAway; readonly findings: Findings };
+type Evidence = {
+  readonly snapshot: FetchedSnapshot;
+  readonly throwAway: ThrowawayCluster;
+  readonly findings: Findings;
+};
 
-/** The server said yes before it began to restore, so only its state counts. */
-async function prove(drill: Drill, bench: Bench, { snapshot, throwAway, findings }: Evidence) {
+/** The server accepted the request before it began to restore, so only its state counts. */
+async function prove(drill: Drill, context: RestoreContext, { snapshot, throwAway, findings }: Evidence) {
   const { sourceFacts, server } = drill;
-  const { clusterId, index } = await untilActive(bench).catch(withHints(drill));
+  const { clusterId, index } = await waitUntilActive(context).catch(withHints(drill));
   if (clusterId === undefined || clusterId === throwAway.clusterId || index < snapshot.index) throw notRestored();
   requireOwnCluster(clusterId, sourceFacts);
   if (sourceFacts.clusterId === undefined)
@@ -158,7 +169,7 @@ async function compare({ source, server, readCopy, signal }: Drill, findings: Fi
   const unreadable = whyUnreadable(ofCopy);
   if (unreadable !== undefined) throw nothingReadable(server, unreadable);
   const active = source.activeNode({ signal });
-  const readSource: Read = async (endpoint) => await (await active).read(endpoint, { signal });
+  const readSource: ReadEndpoint = async (endpoint) => await (await active).read(endpoint, { signal });
   const ofSource = await readInventory(readSource);
   const declared = server.program.product === "openbao" ? await readDeclaredDevices(readSource) : undefined;
   findings.comparisons = compareInventories(ofCopy, ofSource, declared);

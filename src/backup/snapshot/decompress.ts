@@ -4,41 +4,41 @@ import { pipeline } from "node:stream/promises";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { errorCode } from "../../lib/failure.ts";
 import type { ByteReader } from "./byte-reader.ts";
-import { createMeter, type Meter } from "./meter.ts";
-import { NotWhole } from "./not-whole.ts";
+import { createCompressionMeter, type CompressionMeter } from "./meter.ts";
+import { InvalidSnapshotError } from "./invalid-snapshot.ts";
 
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
-/** Takes zeros after the end, as gzip does: bsdtar pads what it writes to a pipe. Throws `NotWhole`. */
+/** Takes zeros after the end, as gzip does: bsdtar pads what it writes to a pipe. Throws `InvalidSnapshotError`. */
 export async function* gunzip(bytes: ByteReader): AsyncGenerator<Buffer> {
-  const codec = createGunzip({ chunkSize: PIECE_BYTES });
-  const meter = createMeter("outer gzip");
+  const codec = createGunzip({ chunkSize: CHUNK_BYTES });
+  const meter = createCompressionMeter("outer gzip");
   let [read, endOfData] = [0, 0];
   const packed = async function* (): AsyncGenerator<Buffer> {
-    for await (const piece of bytes.rest(PIECE_BYTES)) {
-      meter.countPacked(piece.length);
-      const last = piece.findLastIndex((byte) => byte !== 0);
+    for await (const chunk of bytes.rest(CHUNK_BYTES)) {
+      meter.countPacked(chunk.length);
+      const last = chunk.findLastIndex((byte) => byte !== 0);
       if (last !== -1) endOfData = read + last + 1;
-      read += piece.length;
-      yield piece;
+      read += chunk.length;
+      yield chunk;
     }
   };
   try {
     yield* through(codec, packed(), meter);
   } catch (error) {
-    if (errorCode(error) === "Z_BUF_ERROR") throw new NotWhole("truncated", "its outer gzip is truncated");
+    if (errorCode(error) === "Z_BUF_ERROR") throw new InvalidSnapshotError("truncated", "its outer gzip is truncated");
     if (errorCode(error) !== "Z_DATA_ERROR") throw error;
     const isAfterEnd = error instanceof Error && error.message === "incorrect header check";
-    throw isAfterEnd ? trailingData("outer gzip") : new NotWhole("corrupt", "its outer gzip is broken");
+    throw isAfterEnd ? trailingData("outer gzip") : new InvalidSnapshotError("corrupt", "its outer gzip is broken");
   }
   await drain(packed());
   if (endOfData > codec.bytesWritten) throw trailingData("outer gzip");
 }
 
 /** 128 MiB, which is also the most that the program zstd takes without `--long`. */
-const ZSTD_OPTIONS = { chunkSize: PIECE_BYTES, params: { [constants.ZSTD_d_windowLogMax]: 27 } };
+const ZSTD_OPTIONS = { chunkSize: CHUNK_BYTES, params: { [constants.ZSTD_d_windowLogMax]: 27 } };
 
-/** What a frame counts for at least, because each costs a decompressor. */
+/** The minimum that a frame counts for, because each costs a decompressor. */
 const FRAME_COST = 1024;
 
 const FRAME = 0xfd_2f_b5_28;
@@ -50,7 +50,7 @@ export function isZstd(start: Buffer): boolean {
 
 /** Finds the frames itself (RFC 8878): Node may stop after the first, and take a truncated one for complete. */
 export async function* unzstd(bytes: ByteReader): AsyncGenerator<Buffer> {
-  const meter = createMeter("zstd");
+  const meter = createCompressionMeter("zstd");
   for (let start = await bytes.peek(4); start.length > 0; start = await bytes.peek(4)) {
     if (!isZstd(start)) throw trailingData("zstd");
     meter.countPacked(FRAME_COST);
@@ -64,7 +64,7 @@ export async function* unzstd(bytes: ByteReader): AsyncGenerator<Buffer> {
   }
 }
 
-async function* frame(bytes: ByteReader, meter: Meter): AsyncGenerator<Buffer> {
+async function* frame(bytes: ByteReader, meter: CompressionMeter): AsyncGenerator<Buffer> {
   const start = await bytes.take(5);
   const flags = start.readUInt8(4);
   const isOneSegment = (flags & 0x20) !== 0;
@@ -84,12 +84,12 @@ async function* frame(bytes: ByteReader, meter: Meter): AsyncGenerator<Buffer> {
   }
 }
 
-async function* portion(bytes: ByteReader, length: number, meter: Meter): AsyncGenerator<Buffer> {
+async function* portion(bytes: ByteReader, length: number, meter: CompressionMeter): AsyncGenerator<Buffer> {
   for (let left = length; left > 0;) {
-    const piece = await bytes.some(Math.min(left, PIECE_BYTES));
-    meter.countPacked(piece.length);
-    left -= piece.length;
-    yield piece;
+    const chunk = await bytes.some(Math.min(left, CHUNK_BYTES));
+    meter.countPacked(chunk.length);
+    left -= chunk.length;
+    yield chunk;
   }
 }
 
@@ -97,24 +97,32 @@ function explainZstd(error: unknown): unknown {
   const code = errorCode(error) ?? "";
   if (!code.startsWith("ZSTD_")) return error;
   if (/windowTooLarge|dictionary/u.test(code))
-    return new NotWhole("foreign", "its zstd needs a dictionary, or more than 128 MiB of memory", "unpack it first");
-  return new NotWhole("corrupt", "its zstd is broken");
+    return new InvalidSnapshotError(
+      "foreign",
+      "its zstd needs a dictionary, or more than 128 MiB of memory",
+      "unpack it first",
+    );
+  return new InvalidSnapshotError("corrupt", "its zstd is broken");
 }
 
-async function* through(codec: Transform, packed: AsyncGenerator<Buffer>, meter: Meter): AsyncGenerator<Buffer> {
+async function* through(
+  codec: Transform,
+  packed: AsyncGenerator<Buffer>,
+  meter: CompressionMeter,
+): AsyncGenerator<Buffer> {
   // An error of either side destroys the codec, and so reaches the loop.
   const feeding = pipeline(packed, codec).catch(() => undefined);
-  for await (const piece of codec as AsyncIterable<Buffer>) {
-    meter.countUnpacked(piece.length);
-    yield piece;
+  for await (const chunk of codec as AsyncIterable<Buffer>) {
+    meter.countUnpacked(chunk.length);
+    yield chunk;
   }
   await feeding;
 }
 
-export async function drain(pieces: AsyncIterator<unknown>): Promise<void> {
-  while ((await pieces.next()).done !== true);
+export async function drain(chunks: AsyncIterator<unknown>): Promise<void> {
+  while ((await chunks.next()).done !== true);
 }
 
-function trailingData(format: string): NotWhole {
-  return new NotWhole("trailing-data", `there is data after the end of its ${format}`);
+function trailingData(format: string): InvalidSnapshotError {
+  return new InvalidSnapshotError("trailing-data", `there is data after the end of its ${format}`);
 }

@@ -2,22 +2,22 @@ import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { errorCode } from "../../lib/failure.ts";
 import { createByteReader, type ByteReader } from "./byte-reader.ts";
-import { createMeter } from "./meter.ts";
-import { NotWhole } from "./not-whole.ts";
+import { createCompressionMeter } from "./meter.ts";
+import { InvalidSnapshotError } from "./invalid-snapshot.ts";
 import { requireGzip, START_BYTES } from "./other-formats.ts";
 import { BLOCK } from "./tar.ts";
 
-/** The most that goes into zlib or comes out of it at once. Each piece costs a trip to another thread. */
-const PIECE_BYTES = 256 * 1024;
+/** The most that goes into zlib or comes out of it at once. Each chunk costs a trip to another thread. */
+const CHUNK_BYTES = 256 * 1024;
 
-/** Gives `read` the content of a gzip, which it must read to its end. Throws `NotWhole`, and what either side throws. */
+/** Gives `read` the content of a gzip, which it must read to its end. Throws `InvalidSnapshotError`, and what either side throws. */
 export async function readGzip<T>(
   file: AsyncGenerator<Uint8Array>,
   read: (content: ByteReader) => Promise<T>,
   signal: AbortSignal,
 ): Promise<T> {
-  const gunzip = createGunzip({ chunkSize: PIECE_BYTES });
-  const meter = createMeter("gzip");
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
+  const meter = createCompressionMeter("gzip");
   let packedBytes = 0;
   let tail = Buffer.alloc(0);
   // If a zero follows the end of the gzip, zlib ends its output and drops the rest.
@@ -28,25 +28,25 @@ export async function readGzip<T>(
     try {
       const bytes = createByteReader(file);
       requireGzip(await bytes.peek(START_BYTES));
-      for await (const piece of bytes.rest(PIECE_BYTES)) {
+      for await (const chunk of bytes.rest(CHUNK_BYTES)) {
         requireAllTaken();
-        meter.countPacked(piece.length);
-        packedBytes += piece.length;
-        tail = Buffer.concat([tail, piece.subarray(-5)]).subarray(-5);
-        yield piece;
+        meter.countPacked(chunk.length);
+        packedBytes += chunk.length;
+        tail = Buffer.concat([tail, chunk.subarray(-5)]).subarray(-5);
+        yield chunk;
       }
     } finally {
       await file.return(undefined);
     }
   };
-  const unpacked = async function* (pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    for await (const piece of pieces) {
-      meter.countUnpacked(piece.length);
-      yield piece;
+  const unpacked = async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of chunks) {
+      meter.countUnpacked(chunk.length);
+      yield chunk;
     }
   };
   try {
-    const consume = async (pieces: AsyncIterable<Buffer>) => await read(createByteReader(unpacked(pieces)));
+    const consume = async (chunks: AsyncIterable<Buffer>) => await read(createByteReader(unpacked(chunks)));
     const result = await pipeline(packed, gunzip, consume, { signal });
     requireAllTaken();
     return result;
@@ -58,15 +58,16 @@ export async function readGzip<T>(
 
 function explain(error: unknown, tail: Buffer): unknown {
   const code = errorCode(error);
-  // A gzip ends with its unpacked length, here whole blocks. zlib takes a line feed after it for a cut-off second gzip.
+  // A gzip ends with its unpacked length, here whole blocks. zlib takes a line feed after it for a truncated second gzip.
   const hasLineFeed = tail[4] === 0x0a && tail.readUInt32LE() % BLOCK === 0;
-  if (code === "Z_BUF_ERROR") return hasLineFeed ? trailingData() : new NotWhole("truncated", "its gzip is truncated");
+  if (code === "Z_BUF_ERROR")
+    return hasLineFeed ? trailingData() : new InvalidSnapshotError("truncated", "its gzip is truncated");
   if (code !== "Z_DATA_ERROR") return error;
   // The first header was checked before, so this is what follows the end. zlib has no code of its own for it.
   if (error instanceof Error && error.message === "incorrect header check") return trailingData();
-  return new NotWhole("corrupt", "its gzip is broken");
+  return new InvalidSnapshotError("corrupt", "its gzip is broken");
 }
 
-function trailingData(): NotWhole {
-  return new NotWhole("trailing-data", "there is data after the end of its gzip");
+function trailingData(): InvalidSnapshotError {
+  return new InvalidSnapshotError("trailing-data", "there is data after the end of its gzip");
 }

@@ -1,4 +1,4 @@
-import { NotWhole } from "./not-whole.ts";
+import { InvalidSnapshotError } from "./invalid-snapshot.ts";
 
 /** Enough for the line feeds that reveal a transfer in text mode: one of 256 packed bytes is one. */
 export const START_BYTES = 16 * 1024;
@@ -42,26 +42,27 @@ const RECODED = /^(?:(?:\xFF\xFE)?\x1F\0[^]{2}\x08\0|(?:\xEF\xBB\xBF)?\x1F(?:\?|
 /** Both products write these ten bytes first. */
 export const GZIP_HEADER = Buffer.from("1f8b08000000000000ff", "hex");
 
-/** Throws `NotWhole`, naming what the file is instead, unless it starts like a gzip that was left as it was. */
+/** Throws `InvalidSnapshotError`, naming what the file is instead, unless it starts like a gzip that was left as it was. */
 export function requireGzip(start: Buffer): void {
   const text = start.toString("latin1");
-  if (start.length === 0) throw new NotWhole("empty", "it is empty");
-  if (RECODED.test(text)) throw new NotWhole("corrupt", "it was saved as text, in UTF-16 or UTF-8", AS_BINARY);
+  if (start.length === 0) throw new InvalidSnapshotError("empty", "it is empty");
+  if (RECODED.test(text))
+    throw new InvalidSnapshotError("corrupt", "it was saved as text, in UTF-16 or UTF-8", AS_BINARY);
   if (start.subarray(0, 2).every((byte, at) => byte === GZIP_HEADER[at])) {
     const isConverted = text.split("\r\n").length > 16 && !/(?<!\r)\n/u.test(text);
-    if (isConverted) throw new NotWhole("corrupt", "its line feeds were turned into CRLF", AS_BINARY);
+    if (isConverted) throw new InvalidSnapshotError("corrupt", "its line feeds were turned into CRLF", AS_BINARY);
     return;
   }
-  if (start.every((byte) => byte === 0)) throw new NotWhole("corrupt", "it starts with nothing but zeros");
+  if (start.every((byte) => byte === 0)) throw new InvalidSnapshotError("corrupt", "it starts with nothing but zeros");
   if (GZIP_HEADER.filter((byte, at) => byte !== start[at]).length === 1)
-    throw new NotWhole("corrupt", "the header of its gzip is broken");
+    throw new InvalidSnapshotError("corrupt", "the header of its gzip is broken");
   throw otherFormat("it is", start);
 }
 
 /** Says what these first bytes are, in a sentence that begins with `subject`. */
-export function otherFormat(subject: string, start: Buffer): NotWhole {
+export function otherFormat(subject: string, start: Buffer): InvalidSnapshotError {
   const text = start.toString("latin1");
   const [, what = "not a snapshot, nor in any format that sealwatch knows", advice] =
     FORMATS.find(([form]) => form.test(text)) ?? [];
-  return new NotWhole("foreign", `${subject} ${what}`, advice);
+  return new InvalidSnapshotError("foreign", `${subject} ${what}`, advice);
 }

@@ -1,6 +1,6 @@
 import { countOf, fieldsOf, printable } from "./untrusted.ts";
 
-/** What unseals a restored snapshot. */
+/** The seal of a restored snapshot. */
 export type SnapshotSeal = {
   /** `shamir`, `transit`, `awskms` … */
   readonly type: string;
@@ -32,7 +32,7 @@ const MAX_HEAD_BYTES = 256 * 1024;
  * Walks state.bin as it streams by. Each record is a varint length and a protobuf with a key (field 1) and a value
  * (field 2). The keys are confidential: they name mounts, roles and secrets, and never leave this file.
  */
-export function createStateWalk(): { readonly push: (piece: Buffer) => void; readonly end: () => StateFacts } {
+export function createStateScanner(): { readonly push: (chunk: Buffer) => void; readonly end: () => StateFacts } {
   const sealRecords = new Map<string, Buffer | undefined>();
   let records = 0;
   let leases = 0;
@@ -61,7 +61,7 @@ function createSplitter(visit: (head: Buffer) => boolean) {
   /** The length of the record, as far as its varint was read; `factor` is 0 once it is complete. */
   let length = 0;
   let factor = 1;
-  /** How much of the record has passed. A record that spans pieces is gathered in `spanning`. */
+  /** How much of the record has passed. A record that spans chunks is gathered in `spanning`. */
   let passed = 0;
   const spanning = Buffer.allocUnsafe(MAX_HEAD_BYTES);
   const readRecord = (part: Buffer): void => {
@@ -74,14 +74,14 @@ function createSplitter(visit: (head: Buffer) => boolean) {
     factor = 1;
     passed = 0;
   };
-  const push = (piece: Buffer): void => {
-    for (let at = 0; at < piece.length && !isLost;) {
+  const push = (chunk: Buffer): void => {
+    for (let at = 0; at < chunk.length && !isLost;) {
       if (factor === 0) {
-        const part = piece.subarray(at, at + length - passed);
+        const part = chunk.subarray(at, at + length - passed);
         at += part.length;
         readRecord(part);
       } else {
-        const byte = piece[at++] ?? 0;
+        const byte = chunk[at++] ?? 0;
         length += (byte & 127) * factor;
         factor = byte < 128 ? 0 : factor * 128;
         isLost = factor > 2 ** 32;
@@ -108,7 +108,7 @@ function sealOf(sealRecords: ReadonlyMap<string, Buffer | undefined>): SnapshotS
   };
 }
 
-/** The first field with this number in a protobuf of varints and bytes; undefined if it is missing or cut off. */
+/** The first field with this number in a protobuf of varints and bytes; undefined if it is missing or truncated. */
 function bytesField(message: Buffer | undefined, number: number): Buffer | undefined {
   if (message === undefined) return undefined;
   let at = 0;

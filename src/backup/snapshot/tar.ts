@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { ByteReader } from "./byte-reader.ts";
-import { NotWhole } from "./not-whole.ts";
+import { InvalidSnapshotError } from "./invalid-snapshot.ts";
 
 /** The content must be read to its end before the next member is requested. */
 export type TarMember = {
@@ -20,9 +20,9 @@ const MAX_ATTRIBUTE_BYTES = 64 * 1024;
 const MAX_FILL_BYTES = 1024 * 1024;
 
 /**
- * Streams the regular files of a POSIX or GNU tar archive, including sizes above 8 GiB. Throws `NotWhole` if the
- * archive ends early, or if anything but a few zeros follows its end. With `isMixed`, folders, links and the like are
- * passed over.
+ * Streams the regular files of a POSIX or GNU tar archive, including sizes above 8 GiB. Throws `InvalidSnapshotError`
+ * if the archive ends early, or if anything but a few zeros follows its end. With `isMixed`, folders, links and the
+ * like are skipped.
  */
 export async function* tarMembers(bytes: ByteReader, { isMixed = false } = {}): AsyncGenerator<TarMember> {
   let longName: string | undefined;
@@ -30,13 +30,14 @@ export async function* tarMembers(bytes: ByteReader, { isMixed = false } = {}): 
     const { type, size, modifiedAt } = header;
     const name = longName ?? header.name;
     longName = undefined;
-    if (!TYPE_FILE.has(type) && !isMixed) throw new NotWhole("corrupt", "it has a member that is not a regular file");
+    if (!TYPE_FILE.has(type) && !isMixed)
+      throw new InvalidSnapshotError("corrupt", "it has a member that is not a regular file");
     let left = size;
     const content = async function* (): AsyncGenerator<Buffer> {
       while (left > 0) {
-        const piece = await bytes.some(left);
-        left -= piece.length;
-        yield piece;
+        const chunk = await bytes.some(left);
+        left -= chunk.length;
+        yield chunk;
       }
     };
     if (TYPE_FILE.has(type)) yield { name, size, modifiedAt, content };
@@ -51,13 +52,13 @@ export async function* tarMembers(bytes: ByteReader, { isMixed = false } = {}): 
 
 /** An archive ends with two blocks of zeros, of which the first was read. */
 async function readEnd(bytes: ByteReader): Promise<void> {
-  if (!isZeros(await bytes.take(BLOCK))) throw new NotWhole("corrupt", "the end of its tar is broken");
+  if (!isZeros(await bytes.take(BLOCK))) throw new InvalidSnapshotError("corrupt", "the end of its tar is broken");
   let fill = 0;
-  for await (const piece of bytes.rest()) {
-    if (!isZeros(piece))
-      throw new NotWhole("trailing-data", "there is data after its end, as when two files are joined");
-    fill += piece.length;
-    if (fill > MAX_FILL_BYTES) throw new NotWhole("endless", "zeros go on after its end");
+  for await (const chunk of bytes.rest()) {
+    if (!isZeros(chunk))
+      throw new InvalidSnapshotError("trailing-data", "there is data after its end, as when two files are joined");
+    fill += chunk.length;
+    if (fill > MAX_FILL_BYTES) throw new InvalidSnapshotError("endless", "zeros go on after its end");
   }
 }
 
@@ -69,10 +70,10 @@ async function nextHeader(bytes: ByteReader): Promise<Header | undefined> {
   if (isZeros(block)) return undefined;
   const first = readHeader(block);
   if (first.type !== "x") return first;
-  if (first.size > MAX_ATTRIBUTE_BYTES) throw new NotWhole("endless", "a member's attributes are too long");
+  if (first.size > MAX_ATTRIBUTE_BYTES) throw new InvalidSnapshotError("endless", "a member's attributes are too long");
   const attributes = (await bytes.take(first.size + paddingOf(first.size))).toString("utf8", 0, first.size);
   const header = readHeader(await bytes.take(BLOCK));
-  if (header.type === "x") throw new NotWhole("endless", "one extended header follows another");
+  if (header.type === "x") throw new InvalidSnapshotError("endless", "one extended header follows another");
   const size = /^\d+ size=(\d+)$/mu.exec(attributes)?.[1];
   const name = /^\d+ path=(.+)$/mu.exec(attributes)?.[1] ?? header.name;
   return { ...header, name, size: size === undefined ? header.size : Number(size) };
@@ -86,7 +87,7 @@ export function isHeader(bytes: Buffer): boolean {
 
 function readHeader(block: Buffer): Header {
   const size = readNumber(block.subarray(124, 136));
-  if (!isHeader(block) || Number.isNaN(size)) throw new NotWhole("corrupt", "a member's header is broken");
+  if (!isHeader(block) || Number.isNaN(size)) throw new InvalidSnapshotError("corrupt", "a member's header is broken");
   const seconds = readNumber(block.subarray(136, 148));
   return {
     name: textOf(block.subarray(0, 100)),

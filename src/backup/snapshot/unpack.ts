@@ -2,8 +2,8 @@
 import { constants, gunzipSync } from "node:zlib";
 import { createByteReader, type ByteReader } from "./byte-reader.ts";
 import { drain, gunzip, isZstd, unzstd } from "./decompress.ts";
-import { createMeter, type Meter } from "./meter.ts";
-import { NotWhole } from "./not-whole.ts";
+import { createCompressionMeter, type CompressionMeter } from "./meter.ts";
+import { InvalidSnapshotError } from "./invalid-snapshot.ts";
 import { otherFormat } from "./other-formats.ts";
 import { BLOCK, isHeader, tarMembers } from "./tar.ts";
 
@@ -53,35 +53,35 @@ function gunzipStart(start: Buffer): Buffer {
 
 type Search = {
   /** Compares what all layers unpack with the file's size, so that their ratios do not multiply. */
-  readonly meter: Meter;
+  readonly meter: CompressionMeter;
   readonly onFound: (layers: readonly Packing[]) => void;
   isFound: boolean;
 };
 
 /**
  * Gives the snapshot in a file, or any other file as it is, and verifies nothing but the packing. That is read to its
- * end before this ends. `onFound` gets the layers, outermost first. Throws `NotWhole`, and what the source throws.
+ * end before this ends. `onFound` gets the layers, outermost first. Throws `InvalidSnapshotError`, and what the source throws.
  */
 export async function* unpack(
   file: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
   onFound: Search["onFound"] = () => {},
 ): AsyncGenerator<Uint8Array> {
-  const search: Search = { meter: createMeter("packing", Infinity), onFound, isFound: false };
+  const search: Search = { meter: createCompressionMeter("packing", Infinity), onFound, isFound: false };
   const counted = (async function* (): AsyncGenerator<Uint8Array> {
-    for await (const piece of file) {
+    for await (const chunk of file) {
       signal.throwIfAborted();
-      search.meter.countPacked(piece.length);
-      yield piece;
+      search.meter.countPacked(chunk.length);
+      yield chunk;
     }
   })();
   try {
     yield* open(createByteReader(counted), [], search);
   } catch (error) {
     // An archive of something else may be a good backup, and need not keep to a snapshot's limits.
-    const isOverLimit = error instanceof NotWhole && error.finding === "endless";
+    const isOverLimit = error instanceof InvalidSnapshotError && error.finding === "endless";
     throw isOverLimit && !search.isFound
-      ? new NotWhole("foreign", `no snapshot was found in it, and ${error.message}`)
+      ? new InvalidSnapshotError("foreign", `no snapshot was found in it, and ${error.message}`)
       : error;
   } finally {
     await counted.return(undefined);
@@ -93,16 +93,18 @@ async function* open(bytes: ByteReader, layers: readonly Packing[], search: Sear
   const packing = packingOf(start);
   if (packing === undefined) {
     const around = layers.at(-1);
-    if (around !== undefined && start.length === 0) throw new NotWhole("empty", `what its ${around} holds is empty`);
+    if (around !== undefined && start.length === 0)
+      throw new InvalidSnapshotError("empty", `what its ${around} holds is empty`);
     if (around !== undefined && !isGzip(start)) throw otherFormat(`what its ${around} holds is`, start);
-    if (search.isFound) throw new NotWhole("foreign", "it holds several snapshots", "unpack the one that you need");
+    if (search.isFound)
+      throw new InvalidSnapshotError("foreign", "it holds several snapshots", "unpack the one that you need");
     search.isFound = true;
     search.onFound(layers);
     yield* bytes.rest();
     return;
   }
   if (layers.length === MAX_LAYERS)
-    throw new NotWhole("foreign", `it is packed more than ${MAX_LAYERS} times`, "unpack it first");
+    throw new InvalidSnapshotError("foreign", `it is packed more than ${MAX_LAYERS} times`, "unpack it first");
   const inner = [...layers, packing];
   if (packing === "tar") {
     yield* openTar(bytes, inner, search);
@@ -116,7 +118,7 @@ async function* open(bytes: ByteReader, layers: readonly Packing[], search: Sear
   }
 }
 
-/** A member is the snapshot by its name or by its first bytes. Others, such as a checksum or a log, are passed over. */
+/** A member is the snapshot by its name or by its first bytes. Others, such as a checksum or a log, are skipped. */
 async function* openTar(bytes: ByteReader, layers: readonly Packing[], search: Search): AsyncGenerator<Buffer> {
   const start = await bytes.peek(4 * BLOCK);
   for await (const { name, content } of tarMembers(bytes, { isMixed: true })) {
@@ -130,9 +132,9 @@ async function* openTar(bytes: ByteReader, layers: readonly Packing[], search: S
   if (!search.isFound) throw otherFormat("it is", start);
 }
 
-async function* metered(pieces: AsyncGenerator<Buffer>, meter: Meter): AsyncGenerator<Buffer> {
-  for await (const piece of pieces) {
-    meter.countUnpacked(piece.length);
-    yield piece;
+async function* metered(chunks: AsyncGenerator<Buffer>, meter: CompressionMeter): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    meter.countUnpacked(chunk.length);
+    yield chunk;
   }
 }

@@ -4,12 +4,12 @@ import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
 import { holdLock, type RenewingLock, type TimedLock } from "../../lib/timed-lock.ts";
-import { factsOf, periodOf, type Job } from "./job.ts";
+import { factsOf, periodOf, type SnapshotJob } from "./job.ts";
 import { createStallGuard, STALL_MS, type StallGuard } from "./stall-guard.ts";
 import type { TakenSnapshot } from "./take-snapshot.ts";
-import { takeTurn } from "./turn.ts";
+import { runIteration } from "./iteration.ts";
 
-/** What this process has done for one destination. */
+/** This process's activity for one destination. */
 export type AgentState = {
   readonly cluster: string;
   readonly destination: string;
@@ -22,15 +22,15 @@ export type AgentState = {
   readonly retentionFailures: number;
 };
 
-export type AgentOptions = Job & {
+export type AgentOptions = SnapshotJob & {
   readonly lock: TimedLock;
   /** Shared by the agents of a process, so that those of one cluster queue and need not poll for the lock. */
   readonly queue: KeyedMutex;
   readonly timers: Timers;
   /** From 0 to 1. */
   readonly chance: () => number;
-  /** Called after each turn, in which this replica or another may have changed the destination. */
-  readonly afterTurn: () => void;
+  /** Called after each iteration, in which this replica or another may have changed the destination. */
+  readonly afterIteration: () => void;
 };
 
 /** After a failure the pause doubles up to the longest, because each attempt has the node read all its data twice. */
@@ -47,7 +47,7 @@ const CLOCK_POLL_MS = 60_000;
 const STORE_WAIT_MS = { least: 30_000, most: 300_000 };
 
 /** A short period shortens the limit of a stall, but not below this. */
-const LEAST_STALL_MS = 15_000;
+const MIN_STALL_MS = 15_000;
 
 /** Takes the snapshots of one destination, from its creation until `stop`. */
 export class SnapshotAgent {
@@ -61,7 +61,7 @@ export class SnapshotAgent {
 
   constructor(options: AgentOptions) {
     const { source, destination, storage, everyMs, timers } = options;
-    const limitMs = Math.min(STALL_MS, Math.max(LEAST_STALL_MS, everyMs));
+    const limitMs = Math.min(STALL_MS, Math.max(MIN_STALL_MS, everyMs));
     const counts = { taken: 0, failures: {}, removed: 0, retentionFailures: 0 };
     this.#options = options;
     this.#guard = createStallGuard({
@@ -77,7 +77,7 @@ export class SnapshotAgent {
     return this.#state;
   }
 
-  /** Breaks off an upload, and resolves when its traces are removed and the lock is free. */
+  /** Aborts an upload, and resolves when its traces are removed and the lock is free. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#life;
@@ -143,7 +143,7 @@ export class SnapshotAgent {
     const signal = AbortSignal.any([this.#stopping.signal, ...(lost === undefined ? [] : [lost])]);
     try {
       await this.#guard(signal, async (watchdog) => {
-        await takeTurn(this.#options, {
+        await runIteration(this.#options, {
           ...watchdog,
           mayRemove: lost !== undefined,
           onTaken: (taken) => this.#noteTaken(taken, clock.now() - startedAt),
@@ -166,7 +166,7 @@ export class SnapshotAgent {
       });
       return "failed";
     } finally {
-      this.#options.afterTurn();
+      this.#options.afterIteration();
     }
   }
 

@@ -8,28 +8,32 @@ import type { Series } from "./names.ts";
 import type { Watchdog } from "./stall-guard.ts";
 import type { SnapshotSource } from "./take-snapshot.ts";
 
-export type Rules = { readonly destination: string; readonly everyMs: number; readonly keep: Keep | undefined };
+export type RetentionRules = {
+  readonly destination: string;
+  readonly everyMs: number;
+  readonly keep: Keep | undefined;
+};
 
 /** One destination with `take`. */
-export type Job = Rules & {
+export type SnapshotJob = RetentionRules & {
   readonly source: SnapshotSource;
   readonly storage: BackupStorage;
   readonly suffix: string;
   readonly hasPointer: boolean;
   /** The cluster's other destinations with `take`, and whether each is known to write to the same folder. */
-  readonly siblings: () => Promise<readonly (Rules & { readonly isHere: boolean })[]>;
+  readonly siblings: () => Promise<readonly (RetentionRules & { readonly isHere: boolean })[]>;
   /** Undefined if snapshots are not read back. With `readsTwice`, the first read may come from a cache. */
   readonly readBack: () => (Pick<Verifier, "known" | "read"> & { readonly readsTwice?: boolean }) | undefined;
-  /** What earlier turns found out, as text. It only saves reads, and may be lost. */
+  /** The findings of earlier iterations, as text. It only saves reads, and may be lost. */
   readonly memory: { readonly load: () => Promise<string | undefined>; readonly save: (text: string) => Promise<void> };
   readonly clock: Clock;
   readonly logger: Logger;
 };
 
-/** A job at work, for the cluster id of this moment. */
-export type Turn = Job & Watchdog & { readonly series: Series };
+/** One iteration of a job, for the current cluster id. */
+export type JobIteration = SnapshotJob & Watchdog & { readonly series: Series };
 
-export async function beginTurn(job: Job, watchdog: Watchdog): Promise<Turn> {
+export async function startIteration(job: SnapshotJob, watchdog: Watchdog): Promise<JobIteration> {
   const { source, suffix } = job;
   watchdog.waitFor(`the nodes of ${source.cluster}`);
   return {
@@ -44,12 +48,12 @@ export function periodOf(time: Timestamp, everyMs: number): number {
   return Math.floor(time / everyMs);
 }
 
-/** For a failure that the turn outlives. An abort is not one. */
-export function whyOf({ signal }: Turn, error: unknown): string {
+/** For a failure that does not stop the iteration. An abort always does. */
+export function describeNonFatalError({ signal }: JobIteration, error: unknown): string {
   signal.throwIfAborted();
   return toFailure(error).message;
 }
 
-export function factsOf({ source, destination }: Job): LogFacts {
+export function factsOf({ source, destination }: SnapshotJob): LogFacts {
   return { vault_cluster: source.cluster, destination };
 }

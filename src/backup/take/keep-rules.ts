@@ -4,7 +4,7 @@ import { periodOf } from "./job.ts";
 
 type Dated = { readonly takenAt: Timestamp };
 
-type Counting<T> = {
+type KeepOptions<T> = {
   readonly keep: Keep;
   readonly everyMs: number;
   /** Some may be another schedule's. `last` then counts periods, so that hourly snapshots do not use up a daily rule. */
@@ -35,7 +35,7 @@ const TIERS: readonly (readonly [name: keyof Keep, slotOf: (at: Timestamp) => nu
  */
 export async function applyKeepRules<T extends Dated>(
   snapshots: readonly T[],
-  { keep, everyMs, isMixed, isIntact }: Counting<T>,
+  { keep, everyMs, isMixed, isIntact }: KeepOptions<T>,
 ): Promise<ReadonlyMap<T, readonly string[]>> {
   const last = ["last", (at: Timestamp): number => (isMixed ? periodOf(at, everyMs) : at)] as const;
   const tiers = [last, ...TIERS].map(([name, slotOf]) => ({ name, slotOf, left: keep[name] ?? 0, slot: NaN }));

@@ -2,19 +2,19 @@ import { z } from "zod";
 import { parseJson } from "../../lib/json.ts";
 import { SMALLEST_BYTES } from "../listing.ts";
 import type { Verification } from "../verified-listing.ts";
-import type { Turn } from "./job.ts";
-import { readOwner, type Held } from "./survey.ts";
+import type { JobIteration } from "./job.ts";
+import { readOwner, type SnapshotFile } from "./inventory.ts";
 
 export type Condition = { readonly is: "intact" } | { readonly is: "corrupt" | "unread"; readonly why: string };
 
 /** Who took each snapshot, and how it was read back. Each is found out once, and again if a file's time or size changes. */
 export type Ledger = {
-  readonly ownerOf: (held: Held) => Promise<string | undefined>;
+  readonly ownerOf: (file: SnapshotFile) => Promise<string | undefined>;
   /** Reads nothing. */
-  readonly known: (held: Held) => Condition;
-  readonly readBack: (held: Held, options?: { isNew?: boolean; reserveBytes?: number }) => Promise<Condition>;
+  readonly known: (file: SnapshotFile) => Condition;
+  readonly readBack: (file: SnapshotFile, options?: { isNew?: boolean; reserveBytes?: number }) => Promise<Condition>;
   /** Forgets all other snapshots. Never rejects. */
-  readonly save: (snapshots: readonly Held[]) => Promise<void>;
+  readonly save: (snapshots: readonly SnapshotFile[]) => Promise<void>;
 };
 
 const Entry = z.object({ stamp: z.string(), owner: z.string().optional(), isIntact: z.boolean().optional() });
@@ -26,52 +26,52 @@ const CORRUPT: Condition = { is: "corrupt", why: "it is not the snapshot that wa
 const UNREAD: Condition = { is: "unread", why: "it was not read back" };
 const READ_BACK_OFF: Condition = { is: "unread", why: "verification is off for this destination" };
 
-export async function openLedger(turn: Turn): Promise<Ledger> {
-  const { storage, series, memory, signal, waitFor } = turn;
-  const reader = turn.readBack();
+export async function openLedger(iteration: JobIteration): Promise<Ledger> {
+  const { storage, series, memory, signal, waitFor } = iteration;
+  const reader = iteration.readBack();
   const where = `${storage.where} ${series.clusterId}`;
   const stored = Stored.safeParse(parseJson((await memory.load().catch(() => undefined)) ?? "")).data;
   const entries = new Map(Object.entries(stored?.where === where ? stored.entries : {}));
   const unsettled = new Set<string>();
-  const entryOf = ({ name, modifiedMs, sizeBytes, metadata }: Held): Entry => {
+  const entryOf = ({ name, modifiedMs, sizeBytes, metadata }: SnapshotFile): Entry => {
     const stamp = [modifiedMs, sizeBytes, metadata?.modifiedMs].join();
     const before = entries.get(name);
     const entry = before?.stamp === stamp ? before : { stamp };
     entries.set(name, entry);
     return entry;
   };
-  const known = (held: Held): Condition => {
-    const entry = entryOf(held);
-    // What the scheduled verification has found outranks an earlier read.
-    const seen = held.sizeBytes < SMALLEST_BYTES ? CORRUPT : reader && conditionOf(reader.known(held));
+  const known = (file: SnapshotFile): Condition => {
+    const entry = entryOf(file);
+    // The result of the scheduled verification outranks an earlier read.
+    const seen = file.sizeBytes < SMALLEST_BYTES ? CORRUPT : reader && conditionOf(reader.known(file));
     if (seen?.is === "corrupt") entry.isIntact = false;
     if (entry.isIntact === undefined) return UNREAD;
     return entry.isIntact ? INTACT : CORRUPT;
   };
   return {
-    ownerOf: async (held) => held.metadata && (entryOf(held).owner ??= await readOwner(turn, held.name)),
+    ownerOf: async (file) => file.metadata && (entryOf(file).owner ??= await readOwner(iteration, file.name)),
     known,
-    readBack: async (held, { isNew = false, reserveBytes = 0 } = {}) => {
-      if (known(held).is !== "unread") return known(held);
+    readBack: async (file, { isNew = false, reserveBytes = 0 } = {}) => {
+      if (known(file).is !== "unread") return known(file);
       if (reader === undefined) return READ_BACK_OFF;
       const onPiece = (): void => waitFor(storage.where);
       onPiece();
-      const found = conditionOf(await reader.read(held, { signal, onPiece, reserveBytes }));
+      const found = conditionOf(await reader.read(file, { signal, onPiece, reserveBytes }));
       signal.throwIfAborted();
-      if (found.is !== "unread") entryOf(held).isIntact = found.is === "intact";
-      if (isNew && reader.readsTwice === true) unsettled.add(held.name);
+      if (found.is !== "unread") entryOf(file).isIntact = found.is === "intact";
+      if (isNew && reader.readsTwice === true) unsettled.add(file.name);
       return found;
     },
     save: async (snapshots) => {
       const settled = snapshots
         .filter(({ name }) => !unsettled.has(name))
-        .map((held) => [held.name, entryOf(held)] as const);
+        .map((file) => [file.name, entryOf(file)] as const);
       await memory.save(JSON.stringify({ where, entries: Object.fromEntries(settled) })).catch(() => undefined);
     },
   };
 }
 
-/** sealwatch wrote a plain snapshot, so a foreign format is damage too. */
+/** sealwatch wrote a plain snapshot, so an unknown format is damage too. */
 function conditionOf(found: Verification): Condition {
   if (found.result === "verified") return INTACT;
   if (found.result === "foreign") return CORRUPT;

@@ -1,68 +1,79 @@
 import type { Keep } from "../../config/sections/backup/take.ts";
-import type { Rules, Turn } from "./job.ts";
+import type { RetentionRules, JobIteration } from "./job.ts";
 import { applyKeepRules } from "./keep-rules.ts";
 import type { Ledger } from "./ledger.ts";
-import { NO_OWNER, type Held } from "./survey.ts";
+import { NO_OWNER, type SnapshotFile } from "./inventory.ts";
 
 /** A snapshot without a reason to keep it is removed. */
-export type Verdict = { readonly held: Held; readonly owner: string | undefined; readonly reasons: readonly string[] };
+export type Verdict = {
+  readonly held: SnapshotFile;
+  readonly owner: string | undefined;
+  readonly reasons: readonly string[];
+};
 
-type Planning = Pick<Ledger, "ownerOf"> & {
+type PlanInput = Pick<Ledger, "ownerOf"> & {
   /** The snapshot that was just taken and read back intact. */
-  readonly fresh: Held;
+  readonly fresh: SnapshotFile;
   /** The others, newest first. */
-  readonly snapshots: readonly Held[];
-  readonly isIntact: (held: Held) => Promise<boolean>;
+  readonly snapshots: readonly SnapshotFile[];
+  readonly isIntact: (file: SnapshotFile) => Promise<boolean>;
 };
 
 /** Holds under every rule: a read right after the write does not show that the storage keeps a snapshot intact. */
 const MINIMUM: Keep = { last: 2 };
 
 /**
- * SAFETY (P16): gives up only this destination's own snapshots, and those without an owner that no destination in this
+ * SAFETY (P16): removes only this destination's own snapshots, and those without an owner that no destination in this
  * folder would keep. What is dated after `fresh` comes from a wrong clock: it stays, and counts for no rule.
  */
-export async function planRetention(turn: Turn, planning: Planning): Promise<readonly Verdict[]> {
-  const { destination, series } = turn;
-  const { fresh, snapshots, ownerOf } = planning;
-  const owners = new Map<Held, string | undefined>([[fresh, destination]]);
-  for (const held of snapshots) owners.set(held, series.clusterId === undefined ? undefined : await ownerOf(held));
+export async function planRetention(iteration: JobIteration, input: PlanInput): Promise<readonly Verdict[]> {
+  const { destination, series } = iteration;
+  const { fresh, snapshots, ownerOf } = input;
+  const owners = new Map<SnapshotFile, string | undefined>([[fresh, destination]]);
+  for (const file of snapshots) owners.set(file, series.clusterId === undefined ? undefined : await ownerOf(file));
   const dated = [...owners.keys()].filter(({ takenAt }) => takenAt <= fresh.takenAt);
-  const others = await otherClaims(turn, new Set(owners.values()));
-  const isIntact = async (held: Held): Promise<boolean> => held === fresh || (await planning.isIntact(held));
-  const plan = async ({ destination: name, keep, everyMs }: Rules): Promise<ReadonlyMap<Held, readonly string[]>> => {
-    const own = dated.filter((held) => owners.get(held) === name || owners.get(held) === NO_OWNER);
-    if (keep === undefined) return new Map(own.map((held) => [held, ["no `keep`"]]));
+  const others = await otherClaims(iteration, new Set(owners.values()));
+  const isIntact = async (file: SnapshotFile): Promise<boolean> => file === fresh || (await input.isIntact(file));
+  const plan = async ({
+    destination: name,
+    keep,
+    everyMs,
+  }: RetentionRules): Promise<ReadonlyMap<SnapshotFile, readonly string[]>> => {
+    const own = dated.filter((file) => owners.get(file) === name || owners.get(file) === NO_OWNER);
+    if (keep === undefined) return new Map(own.map((file) => [file, ["no `keep`"]]));
     const counting = { everyMs, isMixed: others.length > 0, isIntact };
     const reasons = new Map(await applyKeepRules(own, { ...counting, keep }));
-    for (const [held, needed] of await applyKeepRules(own, { ...counting, keep: MINIMUM }))
-      if (needed.length > 0 && reasons.get(held)?.length === 0) reasons.set(held, ["fallback for the newest"]);
+    for (const [file, needed] of await applyKeepRules(own, { ...counting, keep: MINIMUM }))
+      if (needed.length > 0 && reasons.get(file)?.length === 0) reasons.set(file, ["fallback for the newest"]);
     return reasons;
   };
-  const kept = new Map(await plan(turn));
+  const kept = new Map(await plan(iteration));
   for (const other of others) {
-    const unclaimed = dated.filter((held) => owners.get(held) === NO_OWNER && kept.get(held)?.length === 0);
+    const unclaimed = dated.filter((file) => owners.get(file) === NO_OWNER && kept.get(file)?.length === 0);
     if (unclaimed.length === 0) break;
     const theirs = await plan(other);
-    for (const held of unclaimed)
-      if (theirs.get(held)?.length !== 0) kept.set(held, [`may belong to ${other.destination}`]);
+    for (const file of unclaimed)
+      if (theirs.get(file)?.length !== 0) kept.set(file, [`may belong to ${other.destination}`]);
   }
-  return snapshots.map((held) => {
-    const owner = owners.get(held);
-    if (owner === undefined) return { held, owner, reasons: ["no metadata with this cluster's id"] };
-    if (held.takenAt > fresh.takenAt) return { held, owner, reasons: ["dated in the future"] };
-    return { held, owner, reasons: kept.get(held) ?? [`belongs to ${owner}`] };
+  return snapshots.map((file) => {
+    const owner = owners.get(file);
+    if (owner === undefined) return { held: file, owner, reasons: ["no metadata with this cluster's id"] };
+    if (file.takenAt > fresh.takenAt) return { held: file, owner, reasons: ["dated in the future"] };
+    return { held: file, owner, reasons: kept.get(file) ?? [`belongs to ${owner}`] };
   });
 }
 
 /** Who else may have taken the snapshots without an owner. One that is not configured here keeps them all. */
-async function otherClaims(turn: Turn, owners: ReadonlySet<string | undefined>): Promise<readonly Rules[]> {
+async function otherClaims(
+  iteration: JobIteration,
+  owners: ReadonlySet<string | undefined>,
+): Promise<readonly RetentionRules[]> {
   if (!owners.has(NO_OWNER)) return [];
-  const siblings = await turn.siblings();
+  const siblings = await iteration.siblings();
   const names = new Set([...owners, ...siblings.filter(({ isHere }) => isHere).map(({ destination }) => destination)]);
   return [...names].flatMap((name) => {
-    if (name === undefined || name === NO_OWNER || name === turn.destination) return [];
-    const unknown = { destination: name, everyMs: turn.everyMs, keep: undefined };
+    if (name === undefined || name === NO_OWNER || name === iteration.destination) return [];
+    const unknown = { destination: name, everyMs: iteration.everyMs, keep: undefined };
     return siblings.find(({ destination }) => destination === name) ?? unknown;
   });
 }

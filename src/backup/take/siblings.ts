@@ -1,9 +1,9 @@
 import { stat } from "node:fs/promises";
 import type { Backup } from "../../config/sections/backup/backup.ts";
-import type { Job } from "./job.ts";
+import type { SnapshotJob } from "./job.ts";
 
 /** The cluster's other destinations with `take`, and whether each shares its folder with this one. */
-export async function siblingsOf(own: Backup, all: readonly Backup[]): ReturnType<Job["siblings"]> {
+export async function siblingsOf(own: Backup, all: readonly Backup[]): ReturnType<SnapshotJob["siblings"]> {
   const here = await folderOf(own);
   const siblings = all.map(async ({ name: destination, take, ...other }) => {
     if (take === undefined || destination === own.name) return [];

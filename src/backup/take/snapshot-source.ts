@@ -10,7 +10,7 @@ type SourceOptions = {
   readonly name: string;
   /** Called at each use, because a reload may replace it. */
   readonly cluster: () => VaultCluster;
-  /** Lends the cluster with the token that may read snapshots. */
+  /** Provides the cluster with the token that may read snapshots. */
   readonly withLogin: <T>(use: (cluster: VaultCluster) => Promise<T>) => Promise<T>;
 };
 
@@ -45,7 +45,7 @@ export function activeNodeSource(options: SourceOptions): SnapshotSource {
 }
 
 /**
- * The node may have lost the lead before the request arrived. Vault then refuses, but OpenBao's standby sends its own
+ * The node may have lost leadership before the request arrived. Vault then refuses, but OpenBao's standby sends its own
  * data, which may be old.
  */
 async function refuseStandby(node: VaultNode, call: CallOptions): Promise<void> {

@@ -2,7 +2,7 @@ import type { Timers } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
 
-/** What guarded work gets: the signal to pass on, and the way to say that it moves. */
+/** Passed to guarded work: the abort signal, and a way to report progress. */
 export type Watchdog = {
   readonly signal: AbortSignal;
   /** Restarts the timeout. `party` is named in the error: a node or a destination. A long call may request more time. */

@@ -18,7 +18,7 @@ export type SnapshotSource = {
   ) => Promise<T>;
 };
 
-type Order = {
+type SnapshotRequest = {
   readonly source: SnapshotSource;
   readonly storage: BackupStorage;
   readonly nameOf: (origin: SnapshotOrigin) => string;
@@ -28,9 +28,9 @@ type Order = {
 
 export type TakenSnapshot = { readonly name: string; readonly key: string; readonly metadata: SnapshotMetadata };
 
-/** Streams one snapshot into the storage, where it appears only if it is whole. The caller writes the metadata. */
-export async function takeSnapshot(order: Order, { signal, waitFor }: Watchdog): Promise<TakenSnapshot> {
-  const { source, storage, nameOf, clock, onBytes } = order;
+/** Streams one snapshot into the storage, where it appears only if it is intact. The caller writes the metadata. */
+export async function takeSnapshot(request: SnapshotRequest, { signal, waitFor }: Watchdog): Promise<TakenSnapshot> {
+  const { source, storage, nameOf, clock, onBytes } = request;
   const takenAt = clock.now();
   waitFor(`the active node of ${source.cluster}`);
   return await source.withSnapshot({ signal }, async (from, body) => {
@@ -39,10 +39,10 @@ export async function takeSnapshot(order: Order, { signal, waitFor }: Watchdog):
     const watchedChunks = async function* (): AsyncGenerator<Uint8Array> {
       const node = `the node ${origin.node}`;
       waitFor(node);
-      for await (const piece of body) {
-        onBytes?.(piece.length);
+      for await (const chunk of body) {
+        onBytes?.(chunk.length);
         waitFor(`${storage.where} (writing ${name})`);
-        yield piece;
+        yield chunk;
         waitFor(node);
       }
       waitFor(`${storage.where} (writing ${name})`);

@@ -28,7 +28,7 @@ export type ParsedSearch =
   | { readonly ok: false; readonly why: string };
 
 /** The shortest accessor prefix that is accepted, not counting `hmac-sha256:`. */
-const LEAST = 6;
+const MIN_ACCESSOR_PREFIX = 6;
 
 /** The operations in the audit logs of Vault and OpenBao. */
 const OPERATIONS = [
@@ -52,7 +52,7 @@ export function parseSearch(flags: SearchFlags, now: Timestamp): ParsedSearch {
   const mostTokens = Number(flags.mostTokens);
   const accessors = trimmed(flags.accessor)?.map((each) => each.replace(/(?:…|[.]{3})$/u, ""));
   const operations = flags.operation?.flatMap(operationsOf);
-  const why = firstWrong({ flags, from, to, mostTokens, accessors, operations });
+  const why = firstError({ flags, from, to, mostTokens, accessors, operations });
   if (why !== undefined) return { ok: false, why };
   const [path, entities, displayNames] = [flags.path?.trim(), trimmed(flags.entity), trimmed(flags.displayName)];
   const window = { from: from ?? undefined, to: to ?? undefined };
@@ -77,11 +77,11 @@ type Parts = {
   readonly operations: readonly string[] | undefined;
 };
 
-function firstWrong(parts: Parts): string | undefined {
-  return wrongWindow(parts) ?? wrongOperation(parts) ?? wrongInput(parts) ?? wrongList(parts);
+function firstError(parts: Parts): string | undefined {
+  return validateWindow(parts) ?? validateOperation(parts) ?? validateInput(parts) ?? validateList(parts);
 }
 
-function wrongWindow({ flags, from, to }: Parts): string | undefined {
+function validateWindow({ flags, from, to }: Parts): string | undefined {
   const form = "takes a time like 2026-01-31T03:02:00Z, or a duration like 90m (that long ago)";
   if (from === null) return `--from ${form}, not "${flags.from}"`;
   if (to === null) return `--to ${form}, not "${flags.to}"`;
@@ -89,21 +89,21 @@ function wrongWindow({ flags, from, to }: Parts): string | undefined {
   return undefined;
 }
 
-function wrongOperation({ operations = [] }: Parts): string | undefined {
+function validateOperation({ operations = [] }: Parts): string | undefined {
   const unknown = operations.find((each) => !OPERATIONS.includes(each));
   return unknown === undefined
     ? undefined
     : `--operation: there is no operation "${unknown}"${suggestion(unknown, OPERATIONS)}`;
 }
 
-function wrongInput({ flags, mostTokens, accessors = [] }: Parts): string | undefined {
+function validateInput({ flags, mostTokens, accessors = [] }: Parts): string | undefined {
   const { file, hashOf, device } = flags;
   if ([...file, ...(hashOf === undefined ? [] : [hashOf])].filter((each) => each === "-").length > 1)
     return "only one of --file and --hash-of can be -, the standard input";
   if (flags.tokenFile === "-" && [...file, hashOf].includes("-"))
     return "--token-file - takes the standard input, so --file and --hash-of need files";
-  if (accessors.some((each) => each.replace("hmac-sha256:", "").length < LEAST))
-    return `--accessor takes an accessor as a search shows it, at least ${LEAST} characters of it`;
+  if (accessors.some((each) => each.replace("hmac-sha256:", "").length < MIN_ACCESSOR_PREFIX))
+    return `--accessor takes an accessor as a search shows it, at least ${MIN_ACCESSOR_PREFIX} characters of it`;
   if (hashOf !== undefined && device === undefined)
     return "--hash-of needs --device: every audit device hashes with a salt of its own";
   if (!Number.isSafeInteger(mostTokens) || mostTokens < 1) return "--most-tokens takes a number of tokens";
@@ -111,7 +111,7 @@ function wrongInput({ flags, mostTokens, accessors = [] }: Parts): string | unde
 }
 
 /** A list needs a filter that names particular tokens: most clients that used a path are innocent. */
-function wrongList({ flags }: Parts): string | undefined {
+function validateList({ flags }: Parts): string | undefined {
   const { list, accessor, entity, displayName, hashOf } = flags;
   if (list === undefined) return undefined;
   if (!REVOCATION_LIST_NAME.test(list)) return "--list takes a name of lower-case letters, digits, - and _";

@@ -1,5 +1,5 @@
 import { createReadStream } from "node:fs";
-import { MOST_VALUES, type Value } from "../../audit-log/hash-values.ts";
+import { MAX_VALUES, type Value } from "../../audit-log/hash-values.ts";
 import { STDIN } from "../../audit-log/open-log.ts";
 import { decodeText, EncodingError } from "../../lib/decode-text.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
@@ -10,19 +10,19 @@ import { readBytes } from "../../lib/files/read-text.ts";
 type ValueList = { readonly values: readonly Value[]; readonly header: number | undefined };
 
 /** Repeated values count once, so a list may have many more lines than values. */
-const MOST_LINES = 200_000;
+const MAX_LINES = 200_000;
 
 /** Reads one value per line from a file or stdin. Never from an argument: other processes can read those. */
 export async function readValues(file: string, stdin: AsyncIterable<Buffer>): Promise<ValueList> {
   const name = file === STDIN ? "the standard input" : file;
   const text = decode(await readAll(file === STDIN ? stdin : createReadStream(file), name), name);
-  const lines = text.split(/\r\n|\r|\n/u, MOST_LINES + 1);
-  if (lines.length > MOST_LINES)
-    throw refusal(`cannot hash the values of ${name}: it has more than ${MOST_LINES} lines; split it`);
+  const lines = text.split(/\r\n|\r|\n/u, MAX_LINES + 1);
+  if (lines.length > MAX_LINES)
+    throw refusal(`cannot hash the values of ${name}: it has more than ${MAX_LINES} lines; split it`);
   const list = parseValues(lines);
   const count = list.values.length;
-  if (count > 0 && count <= MOST_VALUES) return list;
-  const why = count === 0 ? "it is empty" : `it has ${count} values, and at most ${MOST_VALUES} are hashed`;
+  if (count > 0 && count <= MAX_VALUES) return list;
+  const why = count === 0 ? "it is empty" : `it has ${count} values, and at most ${MAX_VALUES} are hashed`;
   throw refusal(`cannot hash the values of ${name}: ${why}; give one value a line`);
 }
 

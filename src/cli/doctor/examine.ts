@@ -8,7 +8,7 @@ import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import type { Evaluation } from "../../diagnosis/evaluate.ts";
-import { isLed, viewOf } from "../../diagnosis/lead.ts";
+import { hasConfirmedLeader, viewOf } from "../../diagnosis/leader-status.ts";
 import { isUnsealed } from "../../diagnosis/node-state.ts";
 import { maskForeignNodes } from "../../diagnosis/observation.ts";
 import { probeNodes, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
@@ -37,7 +37,7 @@ export type NodeExam = {
   readonly tokenMetrics: Outcome<readonly NativeSample[]> | undefined;
 };
 
-/** What the active node says about the read token. */
+/** The read token, as the active node reports it. */
 export type TokenExam = {
   readonly token: Outcome<OwnToken>;
   readonly capabilities: Outcome<HeldCapabilities>;
@@ -153,7 +153,10 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
   );
   // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
   const evaluation = await diagnoseAfter(probes, options);
-  const claimed = "failure" in first && isLed(evaluation.lead) ? await outcome(cluster.activeNode(limits)) : first;
+  const claimed =
+    "failure" in first && hasConfirmedLeader(evaluation.leaderStatus)
+      ? await outcome(cluster.activeNode(limits))
+      : first;
   const active = ifOurs(claimed, probes, evaluation);
   const isSecondary = probes.some(({ health }) => isDrSecondary(health));
   const leader = isSecondary ? undefined : valueOf(active);

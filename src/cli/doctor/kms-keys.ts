@@ -1,6 +1,6 @@
 import { isUnread } from "../../diagnosis/facts/kms-keys.ts";
 import type { KeyReport } from "../../kms/report.ts";
-import { OWN_VIEW } from "../../lib/key-condition.ts";
+import { OWN_IDENTITY_NOTE } from "../../lib/key-condition.ts";
 import { ok, warning, type Verdict } from "../verdict.ts";
 import type { ClusterExam } from "./examine.ts";
 import { reportProblems } from "./rule.ts";
@@ -13,14 +13,14 @@ export function evaluateKmsKeys(
   const others = reports.filter((report) => report.condition === "enabled" || isUnread(report));
   const found = reportProblems(exam, "kms-keys").map((verdict) => ({
     ...verdict,
-    seen: `${verdict.seen} ${OWN_VIEW}`,
+    seen: `${verdict.seen} ${OWN_IDENTITY_NOTE}`,
   }));
   return [...found, ...others.map(evaluateAccess)];
 }
 
 /** Only a warning, because the server and the nodes may have other logins. */
 function evaluateAccess({ condition, says, hasFailure }: KeyReport): Verdict {
-  const seen = `${says} ${OWN_VIEW}`;
+  const seen = `${says} ${OWN_IDENTITY_NOTE}`;
   if (hasFailure)
     return warning(seen, "if `sealwatch serve` runs on another machine or with another identity, run doctor there");
   return condition === "enabled" ? ok(seen) : warning(seen, "look at the key with its service's own tools");

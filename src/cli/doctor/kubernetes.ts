@@ -6,7 +6,7 @@ import { describeGrant, grantsFor, type Grant } from "../../lib/kubernetes-role.
 import { policySources } from "../subcommands/policy.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 
-/** Finds out by day what would keep a runbook from acting at night. Changes nothing. */
+/** Finds in advance what would keep a runbook from acting in an incident. Changes nothing. */
 export async function checkKubernetes(
   workload: Workload | undefined,
   nodes: readonly string[],

@@ -1,5 +1,5 @@
 import type { FoundProblem } from "../../diagnosis/evaluate.ts";
-import { ON_PURPOSE } from "../../diagnosis/on-purpose.ts";
+import { SEALED_ON_PURPOSE } from "../../diagnosis/intentional-seal.ts";
 import type { DoctorRule } from "../../diagnosis/problem-traits.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { prohibitions } from "../../diagnosis/prohibitions.ts";
@@ -17,7 +17,7 @@ export type Rule = {
 /** For what needs the active node. Only the diagnosis says that there is none. */
 export function notTried(what: string, { active, evaluation }: Pick<ClusterExam, "active" | "evaluation">): Verdict {
   const failure = failureOf(active);
-  if (evaluation.lead.by === "nobody")
+  if (evaluation.leaderStatus.by === "nobody")
     return warning(`${what} was not tried: no node is active`, "see the rule `leader`");
   const why =
     failure === undefined || failure.reason === "no-leader"
@@ -50,7 +50,7 @@ export function reportProblems(
 
 function adviceOn(consequence: FoundProblem, problems: readonly FoundProblem[]): string {
   const causes = causesOf(consequence, problems);
-  const isOnPurpose = causes === "" && problems.some(({ name }) => name === ON_PURPOSE);
+  const isOnPurpose = causes === "" && problems.some(({ name }) => name === SEALED_ON_PURPOSE);
   return isOnPurpose ? "expected while it is sealed on purpose" : `fix its cause first: ${causes}`;
 }
 

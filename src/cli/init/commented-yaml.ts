@@ -1,6 +1,6 @@
 import { Document, isMap, isScalar, visit } from "yaml";
 
-/** Comments by the path of their key, such as `clusters.0.auth`. They MUST NOT hold foreign text. */
+/** Comments by the path of their key, such as `clusters.0.auth`. They MUST NOT hold untrusted text. */
 export type Comments = Readonly<Record<string, string | undefined>>;
 
 /** Small maps and lists stand on one line. Helm reads YAML 1.1, so names such as `no` and `010` are quoted. */

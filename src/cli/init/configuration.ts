@@ -3,8 +3,8 @@ import type { Config } from "../../config/schema.ts";
 import { commentedYaml, type Comments } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
 
-type Written = z.input<typeof Config>;
-type WrittenCluster = Written["clusters"][number];
+type ConfigInput = z.input<typeof Config>;
+type ClusterInput = ConfigInput["clusters"][number];
 
 /** The names of the files in `secrets/`, which with Helm are the keys of one Secret. */
 export const SECRETS = {
@@ -29,7 +29,7 @@ function secret({ helm }: Plan, name: string): { readonly file: string } {
   return { file: helm === undefined ? `secrets/${name}` : `/etc/sealwatch/secrets/${RELEASE}/${name}` };
 }
 
-export function configurationOf(plan: Plan): Written {
+export function configurationOf(plan: Plan): ConfigInput {
   const { helm, listen, externalUrl, prometheus, alertmanager, slackChannel } = plan;
   const api = alertmanager === undefined ? {} : { api: { urls: [alertmanager] } };
   return {
@@ -52,10 +52,10 @@ export function configurationOf(plan: Plan): Written {
   };
 }
 
-function clusterOf(plan: Plan): WrittenCluster {
+function clusterOf(plan: Plan): ClusterInput {
   const { name, nodes, pods, helm, found } = plan;
   const { product, namespace, size } = found;
-  const login = (role: string): NonNullable<WrittenCluster["auth"]> =>
+  const login = (role: string): NonNullable<ClusterInput["auth"]> =>
     helm === undefined
       ? { method: "approle", mount: "sealwatch", roleId: role, secretId: secret(plan, `${role}.secret-id`) }
       : { method: "kubernetes", role };
@@ -76,14 +76,14 @@ function clusterOf(plan: Plan): WrittenCluster {
 function discoveryOf(
   { statefulSet, namespace, isPlainHttp }: NonNullable<Plan["pods"]>,
   serverName = `{pod}.${statefulSet}-internal`,
-): Pick<WrittenCluster, "discovery" | "kubernetes"> {
+): Pick<ClusterInput, "discovery" | "kubernetes"> {
   return {
     discovery: { type: "kubernetes", namespace, ...(isPlainHttp ? { scheme: "http" } : { serverName }) },
     kubernetes: { namespace, statefulSet },
   };
 }
 
-function tlsOf(plan: Plan): NonNullable<WrittenCluster["tls"]> {
+function tlsOf(plan: Plan): NonNullable<ClusterInput["tls"]> {
   const { tls } = plan.found;
   const pathOf = (key: "caFile" | "certFile" | "keyFile"): string | undefined =>
     plan.helm === undefined || tls[key] === undefined ? tls[key] : secret(plan, SECRETS[key]).file;
@@ -96,7 +96,7 @@ function tlsOf(plan: Plan): NonNullable<WrittenCluster["tls"]> {
 }
 
 /** The weakest rules with which this many people can pass every gate. Only an admin can break a lock. */
-function accessOf(plan: Plan): NonNullable<Written["access"]> {
+function accessOf(plan: Plan): NonNullable<ConfigInput["access"]> {
   const { people } = plan;
   return {
     people: people.map(({ name, slack, cli, tokenFile }, index) => ({

@@ -3,7 +3,7 @@ import type { Settings } from "../../app/load-settings.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
 import { readPem } from "../../lib/files/tls-files.ts";
 import { newPersonalToken } from "../../people/identity/personal-tokens.ts";
-import { needsOf } from "../../slack/setup/needs.ts";
+import { requirementsOf } from "../../slack/setup/needs.ts";
 import { loginScript } from "../login-script.ts";
 import { rulesText } from "../subcommands/alerts.ts";
 import { manifestText } from "../subcommands/slack-manifest.ts";
@@ -25,7 +25,7 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
   const { helm, found, slackChannel } = plan;
   const webhookToken = randomSecret();
   const account = helm && { namespace: helm.namespace, name: RELEASE, audience: AUDIENCE };
-  const manifest = manifestText(needsOf(settings.config, "both"), undefined);
+  const manifest = manifestText(requirementsOf(settings.config, "both"), undefined);
   return [
     helm === undefined
       ? { path: mainFile(plan), text: configurationText(plan), purpose: "the configuration" }

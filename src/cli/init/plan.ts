@@ -3,15 +3,15 @@ import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import { EVERY_ADDRESS, ownName, splitPair, type Answers } from "./questions.ts";
-import type { Found, NodeEntry } from "./read-cluster.ts";
+import type { DiscoveredCluster, NodeEntry } from "./read-cluster.ts";
 
 /** Every decision of `init`, from which its files are written. */
 export type Plan = {
-  readonly found: Found;
+  readonly found: DiscoveredCluster;
   readonly name: string;
   readonly nodes: readonly NodeEntry[];
   /** With Helm, pods are discovered instead of listed. */
-  readonly pods: (NonNullable<Found["pods"]> & { readonly namespace: string }) | undefined;
+  readonly pods: (NonNullable<DiscoveredCluster["pods"]> & { readonly namespace: string }) | undefined;
   readonly people: readonly PlannedPerson[];
   readonly listen: string;
   /** `host:port` at which Prometheus and Alertmanager reach sealwatch. */
@@ -36,7 +36,7 @@ type PlannedPerson = {
 
 const PORT = 9410;
 
-export function makePlan(found: Found, answers: Answers, hasAlertmanagerConfig: boolean): Plan {
+export function makePlan(found: DiscoveredCluster, answers: Answers, hasAlertmanagerConfig: boolean): Plan {
   const { prometheus, alertmanager, slackChannel, helm, image = "", node } = answers;
   return {
     found,
@@ -53,7 +53,7 @@ export function makePlan(found: Found, answers: Answers, hasAlertmanagerConfig: 
   };
 }
 
-function podsToDiscover({ pods }: Found, { helm, node, podNamespace }: Answers): Plan["pods"] {
+function podsToDiscover({ pods }: DiscoveredCluster, { helm, node, podNamespace }: Answers): Plan["pods"] {
   if (pods === undefined || helm === undefined || node !== undefined) return undefined;
   return { ...pods, namespace: podNamespace ?? pods.namespace ?? "" };
 }

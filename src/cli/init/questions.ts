@@ -8,7 +8,7 @@ import { readBindAddress } from "../../lib/address.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { Cli } from "../options.ts";
-import type { Found } from "./read-cluster.ts";
+import type { DiscoveredCluster } from "./read-cluster.ts";
 
 type Single =
   | "name"
@@ -35,7 +35,7 @@ type Question = {
   readonly key: Single | Repeated;
   readonly text: string;
   /** Optional questions are asked only in a terminal, where Enter skips them. */
-  readonly need: (answers: Answers, found: Found) => "required" | "optional" | "no";
+  readonly need: (answers: Answers, found: DiscoveredCluster) => "required" | "optional" | "no";
   /** Undefined if the value can be used. */
   readonly whyNot: (value: string, answers: Answers) => string | undefined;
 };
@@ -53,11 +53,11 @@ export function splitPair(pair: string): readonly [name: string, value: string] 
 }
 
 /** Vault makes up such a name if its configuration has none. No one could type it at night. */
-const MADE_UP = /^(?:vault|bao|openbao)-cluster-[0-9a-f]{8}$/u;
+const GENERATED_NAME = /^(?:vault|bao|openbao)-cluster-[0-9a-f]{8}$/u;
 
-export function ownName({ clusterName }: Found): string | undefined {
+export function ownName({ clusterName }: DiscoveredCluster): string | undefined {
   const name = clusterName.toLowerCase();
-  return MADE_UP.test(name) || unfit(LowerCaseName, name) !== undefined ? undefined : name;
+  return GENERATED_NAME.test(name) || unfit(LowerCaseName, name) !== undefined ? undefined : name;
 }
 
 const QUESTIONS: readonly Question[] = [
@@ -150,7 +150,7 @@ function whyNotApprover(value: string, { slackChannel }: Answers): string | unde
 export async function ask(
   { io, signal }: Cli,
   flags: Answers,
-  found: Found,
+  found: DiscoveredCluster,
 ): Promise<{ readonly answers: Answers; readonly mistakes: readonly string[] }> {
   let answers = flags;
   const mistakes: string[] = [];

@@ -10,8 +10,8 @@ import type { Env } from "../settings.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
 
-/** What `init` finds out by itself. It holds no token. */
-export type Found = Pick<ClusterConfig, "tls" | "namespace"> & {
+/** The cluster as `init` discovers it. It holds no token. */
+export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly product: "vault" | "openbao";
   readonly version: string;
   readonly clusterId: string;
@@ -31,7 +31,7 @@ type Pods = { readonly statefulSet: string; readonly namespace: string | undefin
 const CALL = { timeoutMs: 5000 };
 
 /** Only reads, and sends the token only to the configured address. Throws `FailureError`. */
-export async function readCluster(config: ClusterConfig, env: Env): Promise<Found> {
+export async function readCluster(config: ClusterConfig, env: Env): Promise<DiscoveredCluster> {
   const identityMemory = { load: () => undefined, save: () => {} };
   const clusters = openClusters([config], { env, identityMemory, logger: silentLogger });
   try {
@@ -44,7 +44,7 @@ export async function readCluster(config: ClusterConfig, env: Env): Promise<Foun
   }
 }
 
-async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Found, "tls" | "namespace">> {
+async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<DiscoveredCluster, "tls" | "namespace">> {
   const { initialized, sealed, version, clusterId = "", clusterName = "", ...health } = await entry.health(CALL);
   if (!initialized) throw refusal(`cannot read the cluster at ${entry.address}: it is not initialized; do that first`);
   if (sealed)
@@ -56,7 +56,10 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Found
   return { product, version, clusterId, clusterName, ...members, telemetry: await readTelemetry(entry) };
 }
 
-async function readMembers(cluster: VaultCluster, entry: VaultNode): Promise<Pick<Found, "nodes" | "size" | "pods">> {
+async function readMembers(
+  cluster: VaultCluster,
+  entry: VaultNode,
+): Promise<Pick<DiscoveredCluster, "nodes" | "size" | "pods">> {
   const { haEnabled } = await entry.leader(CALL);
   const peers = haEnabled ? await listPeers(entry, CALL).then((listing) => listing.peers, whyUnlisted) : [];
   if (typeof peers !== "string") await cluster.oneAddress?.refresh();
@@ -101,7 +104,7 @@ export function podsOf(peers: readonly ListedPeer[]): Pods | undefined {
   return { statefulSet, namespace: first?.["namespace"], isPlainHttp };
 }
 
-async function readTelemetry(entry: VaultNode): Promise<Found["telemetry"]> {
+async function readTelemetry(entry: VaultNode): Promise<DiscoveredCluster["telemetry"]> {
   try {
     const chunks = (await entry.stream(sysMetrics, CALL)).body[Symbol.asyncIterator]();
     await chunks.next();

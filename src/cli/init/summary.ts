@@ -4,10 +4,10 @@ import { RELEASE, SECRETS, TELEMETRY_STANZA } from "./configuration.ts";
 import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
-import type { Found } from "./read-cluster.ts";
+import type { DiscoveredCluster } from "./read-cluster.ts";
 import type { NewFile } from "./write-files.ts";
 
-export function foundLine({ product, version, size }: Found): string {
+export function foundLine({ product, version, size }: DiscoveredCluster): string {
   const what = `${product === "vault" ? "Vault" : "OpenBao"} ${version.replaceAll(/[^\w.+-]/gu, "")}`.trim();
   return typeof size === "string"
     ? `Found ${what}, but not its nodes: ${size}.`
@@ -82,7 +82,7 @@ function nodesNote({ nodes, pods, helm, found: { size } }: Plan): string | undef
   return `The cluster has ${size} nodes, and the configuration only ${nodes.length}. The others are down, or cannot be reached from here at the addresses that they advertise. Add them under \`nodes\`.`;
 }
 
-function telemetryNote({ telemetry }: Found): string | undefined {
+function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
   if (telemetry === "on") return undefined;
   const fix = `add this to each node's configuration and restart one node at a time: \`${TELEMETRY_STANZA}\``;
   return telemetry === "off"

@@ -15,7 +15,7 @@ export type NewFile = {
 };
 
 /** Throws `FailureError` if anything has one of these names, also a link that leads nowhere. */
-export async function refuseTaken(directory: string, paths: readonly string[]): Promise<void> {
+export async function refuseExisting(directory: string, paths: readonly string[]): Promise<void> {
   const found = await Promise.all(paths.map(async (path) => await lstat(join(directory, path)).catch(() => undefined)));
   const taken = paths.filter((_path, index) => found[index] !== undefined).map((path) => join(directory, path));
   if (taken.length > 0)
@@ -26,7 +26,7 @@ export async function refuseTaken(directory: string, paths: readonly string[]): 
 
 /** Writes all files or none, and never replaces one. Throws `FailureError`. */
 export async function writeNewFiles(directory: string, files: readonly NewFile[]): Promise<void> {
-  await refuseTaken(
+  await refuseExisting(
     directory,
     files.map(({ path }) => path),
   );

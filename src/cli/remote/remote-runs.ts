@@ -3,7 +3,7 @@ import { wait } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { readToken } from "../../lib/files/read-secret.ts";
 import type { Actor } from "../../people/access/person.ts";
-import type { Offer } from "../../runbook/request/read-request.ts";
+import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { ListedRun, LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
 import type { Io } from "../io.ts";
@@ -27,7 +27,7 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
     (await api.post<RunResponse>(path, body)) ?? { ok: false, code: "no-such-run", why: "there is no such run" };
   return {
     runs: {
-      // While it follows, it shows what was last heard, so that a restart of the server does not end it.
+      // While following, returns the last known state, so that a restart of the server does not end the command.
       get: async (runId) => {
         const loaded = (isFollowing ? known.get(runId) : undefined) ?? (await api.get<LoadedRun>(pathOf(runId)));
         if (loaded?.run.status === "open") known.set(runId, loaded);
@@ -38,18 +38,18 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
       request: async ({ by: _by, runId, ...request }) => {
         const response = await post(pathOf(runId), request);
         // The prompt must not ask again for what was just answered.
-        if (response.ok && isFollowing) await renew(api, known, runId).catch(() => false);
+        if (response.ok && isFollowing) await refreshRun(api, known, runId).catch(() => false);
         return response;
       },
       subscribe: (listener) => {
         const stopped = new AbortController();
         isFollowing = true;
-        void follow({ api, io, known, listener }, stopped.signal);
+        void pollRuns({ api, io, known, listener }, stopped.signal);
         return () => stopped.abort();
       },
     },
     who: async () => (await api.get<Actor>("me")) ?? { id: "", name: "", role: undefined, groups: [] },
-    offer: async () => await api.get<Offer>("runbooks").catch(unlessRefused),
+    offer: async () => await api.get<AvailableRunbooks>("runbooks").catch(ignoreRefusal),
     begin: async () => {},
     // The server looks the person up when it gets the request.
     findResponder: async (name) => ({ id: name, name }),
@@ -60,7 +60,7 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
 }
 
 /** An older server has no such route. If the token is the reason, the next request says so. */
-function unlessRefused(error: unknown): undefined {
+function ignoreRefusal(error: unknown): undefined {
   if (toFailure(error).reason !== "denied") throw error;
 }
 
@@ -69,14 +69,14 @@ function pathOf(runId: string): string {
 }
 
 /** Returns whether the run has changed. A response that was overtaken by a later one is dropped. */
-async function renew(api: ServerApi, known: Map<string, LoadedRun>, runId: string): Promise<boolean> {
+async function refreshRun(api: ServerApi, known: Map<string, LoadedRun>, runId: string): Promise<boolean> {
   const loaded = await api.get<LoadedRun>(`${pathOf(runId)}?seen=${known.get(runId)?.version}`);
   if (loaded === undefined || loaded.version <= (known.get(runId)?.version ?? 0)) return false;
   known.set(runId, loaded);
   return true;
 }
 
-type Following = {
+type PollOptions = {
   readonly api: ServerApi;
   readonly io: Io;
   readonly known: Map<string, LoadedRun>;
@@ -84,9 +84,9 @@ type Following = {
 };
 
 /** Reports when the server stops responding, because a quiet terminal would look like a quiet run. */
-async function follow({ api, io, known, listener }: Following, signal: AbortSignal): Promise<void> {
+async function pollRuns({ api, io, known, listener }: PollOptions, signal: AbortSignal): Promise<void> {
   const renewAll = async (): Promise<void> => {
-    for (const runId of known.keys()) if (await renew(api, known, runId)) listener(runId);
+    for (const runId of known.keys()) if (await refreshRun(api, known, runId)) listener(runId);
   };
   let lastError: string | undefined;
   while (!signal.aborted) {

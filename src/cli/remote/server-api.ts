@@ -17,7 +17,7 @@ export type ServerApi = {
 const TIMEOUT_MS = 20_000;
 
 /** A run of a thousand steps has a few megabytes. */
-const MOST_BYTES = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 const TLS_ADVICE = {
   "certificate-authority": "name its CA in NODE_EXTRA_CA_CERTS",
@@ -45,7 +45,7 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
       ...(body && { "content-type": "application/json" }),
       ...(token && { authorization: `Bearer ${token.reveal()}` }),
     };
-    const request = { url: `${server}/api/${path}`, headers, timeoutMs: TIMEOUT_MS, maxBytes: MOST_BYTES };
+    const request = { url: `${server}/api/${path}`, headers, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
     const response = await client
       .send(
         body === undefined ? { ...request, method: "GET" } : { ...request, method: "POST", body: JSON.stringify(body) },

@@ -10,9 +10,9 @@ import { viewGate } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest } from "../../runs/runner/ports.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
-import { gateLines, motionLines } from "./render-run.ts";
+import { gateLines, requestLines } from "./render-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
-import { noSuchRun, refused, withRuns, type RunTerminal } from "./run-terminal.ts";
+import { noSuchRun, reportRefusal, withRuns, type RunTerminal } from "./run-terminal.ts";
 
 type Terminal = RunTerminal | RemoteTerminal;
 
@@ -29,9 +29,9 @@ export async function sendRunRequest(
   return await withRuns(terminal, async (access) => await send(terminal.io, access, { runId, make, json }));
 }
 
-type Sent = { readonly runId: string; readonly make: MakeRequest; readonly json: boolean };
+type SendOptions = { readonly runId: string; readonly make: MakeRequest; readonly json: boolean };
 
-async function send(io: Io, access: RunAccess, { runId, make, json }: Sent): Promise<number> {
+async function send(io: Io, access: RunAccess, { runId, make, json }: SendOptions): Promise<number> {
   const { runs, who } = access;
   const loaded = await runs.get(runId);
   if (loaded === undefined) return await noSuchRun(io, access, runId, json);
@@ -40,7 +40,7 @@ async function send(io: Io, access: RunAccess, { runId, make, json }: Sent): Pro
   if (request === undefined) return EXIT.failed;
   // Identify the user again: their role may have changed while they were typing.
   const result = await runs.request({ ...request, by: await who() });
-  if (!result.ok) return refused(io, result, json);
+  if (!result.ok) return reportRefusal(io, result, json);
   io.out(json ? JSON.stringify({ ...result, by: by.name }) : `${by.name}: taken`);
   return EXIT.fine;
 }
@@ -56,7 +56,7 @@ export async function showGate(
 ): Promise<string | undefined | false> {
   if (run.status !== "open" || run.phase.name !== "gate") return phrase;
   if (phrase === undefined && io.interactive) return (await askApproval(io, run, { signal, breakGlass })) ?? false;
-  for (const line of [...gateLines(viewGate(run.phase.gate)), ...motionLines(run, run.phase.gate)]) io.err(line);
+  for (const line of [...gateLines(viewGate(run.phase.gate)), ...requestLines(run, run.phase.gate)]) io.err(line);
   return phrase;
 }
 
@@ -73,7 +73,7 @@ export async function askApproval(
   const { phase } = run;
   if (phase.name !== "gate") return "";
   const gate = viewGate(phase.gate);
-  for (const line of [...gateLines(gate), ...motionLines(run, phase.gate)]) io.err(line);
+  for (const line of [...gateLines(gate), ...requestLines(run, phase.gate)]) io.err(line);
   if (breakGlass)
     io.err(
       `  !!! BREAK-GLASS: you are passing this gate alone (approvals needed: ${gate.approvals}). Everyone will see this, with your reason.`,
@@ -93,7 +93,7 @@ export async function handOver(
 ): Promise<number> {
   return await withRuns(terminal, async (access) => {
     const to = await access.findResponder(name);
-    if (typeof to === "string") return refused(terminal.io, { why: to, code: "role" }, json);
+    if (typeof to === "string") return reportRefusal(terminal.io, { why: to, code: "role" }, json);
     return await send(terminal.io, access, { runId, json, make: (_run, by) => ({ type: "assign", runId, by, to }) });
   });
 }
@@ -101,7 +101,7 @@ export async function handOver(
 /** Text up to this size is stored with its digest; of a larger file only the digest is stored. */
 export const MAX_STORED_BYTES = 16 * 1024;
 
-const LONGEST_NAME = 200;
+const MAX_NAME_LENGTH = 200;
 
 export type FileEvidence = {
   readonly name: string;
@@ -115,8 +115,8 @@ export async function readEvidence(
   path: string,
   name = basename(path),
 ): Promise<FileEvidence | { readonly why: string; readonly code: "secret" | "inputs" }> {
-  if (name === "" || name.length > LONGEST_NAME)
-    return { why: `the name must have 1 to ${LONGEST_NAME} characters (--name)`, code: "inputs" };
+  if (name === "" || name.length > MAX_NAME_LENGTH)
+    return { why: `the name must have 1 to ${MAX_NAME_LENGTH} characters (--name)`, code: "inputs" };
   try {
     if (!(await stat(path)).isFile()) return { why: `cannot attach ${path}: it is not a file`, code: "inputs" };
     const { head, ...digest } = await digestFile(path);
@@ -136,7 +136,7 @@ export async function attachFile(
 ): Promise<number> {
   const evidence = await readEvidence(path, name);
   if ("why" in evidence) {
-    refused(terminal.io, evidence, json);
+    reportRefusal(terminal.io, evidence, json);
     return EXIT.badInput;
   }
   const stored = evidence.text === undefined ? "its digest" : "its digest and its text";

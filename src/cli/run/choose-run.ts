@@ -3,17 +3,17 @@ import { shellWord } from "../../lib/shell-word.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
 import { describeMistake } from "../../runbook/request/describe-mistake.ts";
-import { readRequest, type Candidate, type Offer } from "../../runbook/request/read-request.ts";
+import { readRequest, type Candidate, type AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { Input } from "../../runbook/schema.ts";
 import { table, type Io } from "../io.ts";
 
-type Chosen = { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> };
+type ChosenRun = { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> };
 type Refusal = { readonly why: string; readonly code: "inputs" | "no-such-runbook" };
 
 /** `flags` are repeated in a suggested command, so that a dry run is never copied as a real one. */
 type PromptContext = { readonly io: Io; readonly signal: AbortSignal; readonly flags: readonly string[] };
 
-const MOST_HITS = 8;
+const MAX_MATCHES = 8;
 const DECLINED: Refusal = { why: "nothing was started", code: "inputs" };
 
 /**
@@ -22,15 +22,15 @@ const DECLINED: Refusal = { why: "nothing was started", code: "inputs" };
  */
 export async function chooseRun(
   words: readonly string[],
-  offer: Offer | undefined,
+  offer: AvailableRunbooks | undefined,
   context: PromptContext,
-): Promise<Chosen | Refusal> {
+): Promise<ChosenRun | Refusal> {
   const literal = readLiterally(words);
   if (offer === undefined || words.some((word) => findSecret(word) !== undefined)) return literal;
   const request = readRequest(words, offer);
   if (request.kind === "hits") {
     if (request.hits.length === 0) return "why" in literal ? { runbook: words.join(" "), inputs: {} } : literal;
-    const hit = await pick(request.hits.slice(0, MOST_HITS), request.searched.join(" "), context);
+    const hit = await pick(request.hits.slice(0, MAX_MATCHES), request.searched.join(" "), context);
     return "why" in hit ? hit : await confirm(hit, offer, context);
   }
   const [mistake] = request.mistakes;
@@ -48,7 +48,7 @@ export async function chooseRun(
   return "why" in answer && !request.isById ? { ...answer, code: "no-such-runbook" } : answer;
 }
 
-function readLiterally([runbook = "", ...assignments]: readonly string[]): Chosen | Refusal {
+function readLiterally([runbook = "", ...assignments]: readonly string[]): ChosenRun | Refusal {
   const inputs: Record<string, string> = {};
   for (const assignment of assignments) {
     const equals = assignment.indexOf("=");
@@ -75,7 +75,11 @@ async function pick(
   return hits[Number(answer) - 1] ?? hits.find(({ runbook }) => runbook.id === answer) ?? DECLINED;
 }
 
-async function confirm(found: Candidate, offer: Offer, context: PromptContext): Promise<Chosen | Refusal> {
+async function confirm(
+  found: Candidate,
+  offer: AvailableRunbooks,
+  context: PromptContext,
+): Promise<ChosenRun | Refusal> {
   const { io, signal, flags } = context;
   const ignored = found.mistakes.map((each) => ("word" in each ? `"${each.word}"` : `${each.input} (${each.why})`));
   if (ignored.length > 0) io.err(`Ignored: ${ignored.join(", ")}`);
@@ -89,12 +93,16 @@ async function confirm(found: Candidate, offer: Offer, context: PromptContext): 
   return /^y(?:es)?$/iu.test((await io.ask("Start it? [y/N] ", signal))?.trim() ?? "") ? chosen : DECLINED;
 }
 
-function required({ runbook }: Candidate, inputs: Chosen["inputs"]): readonly string[] {
+function required({ runbook }: Candidate, inputs: ChosenRun["inputs"]): readonly string[] {
   return missingInputs(runbook, inputs).filter((name) => runbook.inputs[name]?.default === undefined);
 }
 
 /** Adds the only cluster, and asks a person for what is missing. In a script, the run service says what that is. */
-async function complete(found: Candidate, { clusters }: Offer, context: PromptContext): Promise<Chosen | Refusal> {
+async function complete(
+  found: Candidate,
+  { clusters }: AvailableRunbooks,
+  context: PromptContext,
+): Promise<ChosenRun | Refusal> {
   const { runbook } = found;
   const inputs = { ...found.inputs };
   const implied = new Map(Object.entries(withDefaults(runbook, inputs, clusters)));

@@ -20,26 +20,26 @@ type FollowOptions = {
 };
 
 /** The choices offered at the prompt. Gates are answered with `sealwatch approve` instead. */
-const ASKABLE: readonly RunChoice[] = ["answer", "confirm-manual", "retry", "reopen", "skip", "mark-done"];
+const PROMPT_CHOICES: readonly RunChoice[] = ["answer", "confirm-manual", "retry", "reopen", "skip", "mark-done"];
 
 /** The results with exit code 0; `planned` is the result of a dry run. */
-const WELL: ReadonlySet<string> = new Set(["resolved", "planned"]);
+const SUCCESS_RESULTS: ReadonlySet<string> = new Set(["resolved", "planned"]);
 
 /** Prints a run as it progresses, prompts when it needs a decision, and returns the exit code. */
 export async function followRun(runId: string, options: FollowOptions): Promise<number> {
-  const printed: Printed = { keys: new Set(), stateKeys: [] };
+  const printed: PrintState = { keys: new Set(), stateKeys: [] };
   const changes = createChanges(options.runs, runId);
   try {
     while (!options.signal.aborted) {
       const loaded = await options.runs.get(runId);
       if (loaded === undefined) return EXIT.badInput;
       await print(loaded, printed, options);
-      if (loaded.run.status === "finished") return WELL.has(loaded.run.result) ? EXIT.fine : EXIT.failed;
+      if (loaded.run.status === "finished") return SUCCESS_RESULTS.has(loaded.run.result) ? EXIT.fine : EXIT.failed;
       const prompting = new AbortController();
       const question = promptUser(loaded, options, AbortSignal.any([prompting.signal, options.signal])).catch(
         (error: unknown) => reportFailure(options.io, error),
       );
-      await Promise.race([changes.next(), question, aborted(options.signal)]);
+      await Promise.race([changes.next(), question, waitForAbort(options.signal)]);
       prompting.abort();
     }
     options.io.err(`the run stays open; continue with: sealwatch follow ${runId}`);
@@ -49,9 +49,9 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
   }
 }
 
-type Printed = { readonly keys: Set<string>; stateKeys: readonly string[] };
+type PrintState = { readonly keys: Set<string>; stateKeys: readonly string[] };
 
-async function print({ run }: LoadedRun, printed: Printed, { io, runs, details }: FollowOptions): Promise<void> {
+async function print({ run }: LoadedRun, printed: PrintState, { io, runs, details }: FollowOptions): Promise<void> {
   const shouldFindBlocker = printed.keys.size === 0 || viewRun(run).state === "waiting";
   const blocker = shouldFindBlocker ? await findBlocker(runs, run).catch(() => undefined) : undefined;
   const rendered = renderRun(run, printed.keys, io.styled, { details, blocker });
@@ -71,19 +71,19 @@ async function print({ run }: LoadedRun, printed: Printed, { io, runs, details }
 /** Prompts for a decision and sends it to the run. If there is nothing to ask, waits until `signal` aborts. */
 async function promptUser({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal: AbortSignal): Promise<void> {
   const view = viewRun(run);
-  const choices = view.choices.filter((choice) => ASKABLE.includes(choice));
+  const choices = view.choices.filter((choice) => PROMPT_CHOICES.includes(choice));
   const step = view.currentStep;
   const mustAnswer =
     run.status === "open" &&
     (["held", "stuck", "unknown", "asking"].includes(run.phase.name) || choices.includes("confirm-manual"));
   if (step === undefined || !io.interactive || !mustAnswer) {
-    await aborted(signal);
+    await waitForAbort(signal);
     return;
   }
   const answer = await io.ask(promptFor(run, choices), signal);
   if (answer === undefined) {
     // The input has ended: asking again would loop forever.
-    await aborted(signal);
+    await waitForAbort(signal);
     return;
   }
   const isUnknown = choices.includes("mark-done");
@@ -152,7 +152,7 @@ async function askText(what: string, { io, signal }: PromptContext): Promise<str
   return undefined;
 }
 
-async function aborted(signal: AbortSignal): Promise<void> {
+async function waitForAbort(signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
   await new Promise<void>((resolve) => {
     signal.addEventListener("abort", () => resolve(), { once: true });

@@ -1,9 +1,9 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { cleanText, formatForeign, formatLine } from "../../runbook/formatting.ts";
+import { cleanText, formatUntrusted, formatLine } from "../../runbook/formatting.ts";
 import { isInside } from "../../runs/engine/blocks.ts";
-import { viewPrinted } from "../../runs/engine/printed.ts";
+import { viewProgramOutput } from "../../runs/engine/program-output.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPosition, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
@@ -11,11 +11,11 @@ import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
 import { isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
-import { helpOf, motionOf } from "../../runs/screen/request.ts";
-import { bannersOf, type Surroundings } from "../../runs/screen/screen.ts";
+import { helpOf, approvalRequestOf } from "../../runs/screen/request.ts";
+import { bannersOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
 import { renderLine, renderTerminalText } from "./render-text.ts";
-import { printedLines, standing, type RenderText, type RunLine } from "./render-standing.ts";
+import { printedLines, renderRunStatus, type RenderText, type RunLine } from "./render-status.ts";
 
 const MARKS: Readonly<Record<Tone, string>> = {
   good: "✔",
@@ -32,7 +32,7 @@ const MARKS: Readonly<Record<Tone, string>> = {
 const SHORT_HASH = 12;
 
 /** With `details`, every step is printed, and the help for the current one. */
-type RenderOptions = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
+type RenderOptions = Pick<ScreenContext, "blocker"> & { readonly details?: boolean | undefined };
 
 /** `isState`: the lines describe the current state, not a past event. */
 type RenderedLine = RunLine & { readonly isState?: true };
@@ -46,7 +46,7 @@ export function renderRun(
 ): readonly RenderedLine[] {
   const render: RenderText = (text, step, indent = "") =>
     renderTerminalText(formatRunText(run, text, step), { indent, styled });
-  const noteLines = (note: Note) => renderTerminalText(formatForeign(noteText(note)), { indent: "    ", styled });
+  const noteLines = (note: Note) => renderTerminalText(formatUntrusted(noteText(note)), { indent: "    ", styled });
   const steps = run.steps.filter((step) => step.attempts > 0);
   const shown = unprintedSteps(run.steps, printed).filter(
     (step) => details || step.by !== undefined || isRemark(run, step),
@@ -72,7 +72,7 @@ export function renderRun(
     ...run.gates.flatMap((record) => renderGate(record, run, render)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
-    ...standing(run, render).map((line): RenderedLine => ({ ...line, isState: true })),
+    ...renderRunStatus(run, render).map((line): RenderedLine => ({ ...line, isState: true })),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }
@@ -128,8 +128,8 @@ function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
 }
 
 /** Says who requested the change and why, and that a drill is real. */
-export function motionLines(run: AnyRun, gate: Gate): readonly string[] {
-  const { who, why } = motionOf(run, gate);
+export function requestLines(run: AnyRun, gate: Gate): readonly string[] {
+  const { who, why } = approvalRequestOf(run, gate);
   return [
     `${who} asks: ${run.steps.find(({ id }) => id === gate.step)?.title ?? gate.step} (${why})`,
     ...bannersOf(run),
@@ -147,10 +147,10 @@ function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readon
     key: `gate:${gate.id}`,
     lines: [
       ...gateLines(view),
-      ...motionLines(run, gate),
+      ...requestLines(run, gate),
       `    needs ${gate.approvals} approval(s)${from}${who}:`,
       `      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
-      ...render(motionOf(run, gate).meanwhile ?? "", gate.step, "    "),
+      ...render(approvalRequestOf(run, gate).meanwhile ?? "", gate.step, "    "),
     ],
   };
   const votes = allVotes(record).map((vote) => ({
@@ -193,7 +193,7 @@ function renderStep(
       : "";
   const indent = "  ".repeat(details ? stepDepth(step.id) : 0);
   const position = details ? stepPosition(step.id) : undefined;
-  const printed = step.printed === undefined || step.status === "running" ? undefined : viewPrinted(step.printed);
+  const printed = step.printed === undefined || step.status === "running" ? undefined : viewProgramOutput(step.printed);
   const text = [...printedLines(printed, `      ${indent}`), ...render(step.text ?? "", step.id, `      ${indent}`)];
   const title = renderLine(formatLine(step.title), styled);
   return {

@@ -1,10 +1,10 @@
-import { renderLines, type Formatted, type Line, type Span } from "../../runbook/formatting.ts";
+import { renderLines, type FormattedText, type Line, type Span } from "../../runbook/formatting.ts";
 
 /** With `styled`, bold and code are rendered with ANSI codes. Without it, they keep their stars and backticks. */
 type TextStyle = { readonly indent: string; readonly styled: boolean };
 
 /** A block of code is never indented, so that people can copy it as it is. */
-export function renderTerminalText(text: Formatted, { indent, styled }: TextStyle): readonly string[] {
+export function renderTerminalText(text: FormattedText, { indent, styled }: TextStyle): readonly string[] {
   return text.flatMap((part) => {
     if (part.kind !== "block")
       return renderLines(part, (line) => renderLine(line, styled)).map((line) => indent + line);

@@ -1,5 +1,5 @@
 import type { Actor, Person } from "../../people/access/person.ts";
-import type { Offer } from "../../runbook/request/read-request.ts";
+import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
 import type { ExportRun } from "../../web/sources.ts";
@@ -22,8 +22,8 @@ export type RunAccess = {
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
   /** Undefined if the server is too old to provide it. */
-  readonly offer: () => Promise<Offer | undefined>;
-  /** Lets this process carry runs, unless the server does. */
+  readonly offer: () => Promise<AvailableRunbooks | undefined>;
+  /** Lets this process execute runs, unless the server does. */
   readonly begin: () => Promise<void>;
   /** A string says why this person cannot be put in charge of a run. */
   readonly findResponder: (name: string) => Promise<Person | string>;

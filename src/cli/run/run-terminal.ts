@@ -74,7 +74,7 @@ export async function withCore(
     catalog === undefined && store.postgres === undefined && (await probeStoreFile(store)).state === "new";
   if (isAbsent) io.err(absentStore(store));
   const core = await openCore({
-    rereadConfig: followConfig({ settings, env }),
+    rereadConfig: createConfigReloader({ settings, env }),
     config: isAbsent ? { ...settings.config, store: { path: ":memory:" } } : settings.config,
     env,
     catalog: () => runbooks,
@@ -100,7 +100,7 @@ function absentStore({ path, isDefault = false }: StoreConfig): string {
  * It throws `FailureError` if the token is unreadable or invalid.
  */
 export function createIdentify({ settings, env, idTokenFile }: Identification): () => Promise<Actor> {
-  const reread = followConfig({ settings, env });
+  const reread = createConfigReloader({ settings, env });
   let { config } = settings;
   const people = openPeople({ config: () => config, env, logger: createLogger("warn") });
   return async () => {
@@ -112,7 +112,7 @@ export function createIdentify({ settings, env, idTokenFile }: Identification): 
 }
 
 /** Keeps the last valid `access`. An error elsewhere, such as a secret that only the server has, hides no change. */
-function followConfig({ settings, env }: Identification): () => Promise<Config> {
+function createConfigReloader({ settings, env }: Identification): () => Promise<Config> {
   let { config } = settings;
   return async () => {
     const loading = await loadConfig({ file: settings.file, env });
@@ -125,7 +125,7 @@ function followConfig({ settings, env }: Identification): () => Promise<Config> 
 type Refusal = Extract<RunResponse, { ok: false }>;
 
 /** Prints why a request was refused (with `json`, also the reason's code) and returns the exit code. */
-export function refused(io: Io, { why, code }: Omit<Refusal, "ok">, json = false): number {
+export function reportRefusal(io: Io, { why, code }: Omit<Refusal, "ok">, json = false): number {
   if (json) io.out(JSON.stringify({ ok: false, why, code }));
   else io.err(`sealwatch: ${why}`);
   return EXIT.badInput;
@@ -137,5 +137,5 @@ export async function noSuchRun(io: Io, core: Pick<RunAccess, "runs">, runId: st
     runId,
     known.map(({ id }) => id),
   );
-  return refused(io, { why: `there is no run "${runId}"${near}`, code: "no-such-run" }, json);
+  return reportRefusal(io, { why: `there is no run "${runId}"${near}`, code: "no-such-run" }, json);
 }

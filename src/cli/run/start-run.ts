@@ -16,7 +16,7 @@ import { reportFindings, type Io } from "../io.ts";
 import { chooseRun } from "./choose-run.ts";
 import { followRun } from "./follow-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
-import { noSuchRun, refused, withRuns, type RunTerminal } from "./run-terminal.ts";
+import { noSuchRun, reportRefusal, withRuns, type RunTerminal } from "./run-terminal.ts";
 
 export type StartOptions = {
   readonly dryRun: boolean;
@@ -40,14 +40,14 @@ export async function startRun(
   const start = async (access: RunAccess): Promise<number> => {
     const { runs, who } = access;
     const chosen = await chooseRun([first, ...assignments], isBroken ? undefined : await access.offer(), promptContext);
-    if ("why" in chosen) return refused(terminal.io, chosen, json);
+    if ("why" in chosen) return reportRefusal(terminal.io, chosen, json);
     const { runbook, inputs } = chosen;
     // A shipped runbook may be starting in place of the team's own, which is in a folder that cannot be read.
     if (catalog?.runbooks.has(runbook) === true) reportFindings(io, catalog.findings, false);
     const by = await who();
     await access.begin();
     const result = await runs.start({ runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill });
-    if (!result.ok) return refused(terminal.io, result, json);
+    if (!result.ok) return reportRefusal(terminal.io, result, json);
     const title = (catalog?.runbooks.get(runbook) ?? (await runs.get(result.runId))?.run)?.runbook.title;
     io.out(`${result.runId}: ${title ?? runbook}`);
     const code = await followRun(result.runId, { io, runs, who, signal: terminal.signal });
@@ -123,7 +123,7 @@ export function planOf(run: OpenRun | FinishedRun, events: readonly RunEvent[]):
   const plannedEvents = events.filter((event) => event.type === "StepPlanned");
   const stop = stoppingStep(run);
   return {
-    plans: plannedEvents.flatMap(({ step, plan }) => (plan === undefined ? [] : [planned(run, step, plan)])),
+    plans: plannedEvents.flatMap(({ step, plan }) => (plan === undefined ? [] : [toPlannedCall(run, step, plan)])),
     unplanned: plannedEvents
       .filter(
         ({ step, plan }) => plan === undefined && !Object.hasOwn(run.blocks, step) && calls(run, stepOf(run, step)),
@@ -150,7 +150,7 @@ function calls(run: OpenRun | FinishedRun, step: Step): boolean {
   return "do" in step || stepsInside(step, run.included).some((inner) => calls(run, inner));
 }
 
-function planned(run: OpenRun | FinishedRun, step: string, plan: Plan): PlannedCall {
+function toPlannedCall(run: OpenRun | FinishedRun, step: string, plan: Plan): PlannedCall {
   const demand = gateDemand(plan.danger);
   const definition = stepOf(run, step);
   const declaredGate = "do" in definition ? (definition.gate ?? {}) : {};

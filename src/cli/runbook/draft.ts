@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { gateDemand, type Danger } from "../../lib/danger.ts";
 import { flowYaml, type Starter } from "./starters.ts";
 
-/** What a person has answered to `runbook new`. */
+/** The user's answers to `runbook new`. */
 export type Answers = {
   readonly id: string;
   readonly title: string;
@@ -15,7 +15,7 @@ export type ActionTask = {
   readonly action: { readonly name: string; readonly summary: string; readonly danger: Danger };
   readonly starter: Starter;
   readonly approvals: number;
-  /** For a call of one's own: the file that declares it, as a path from the test. */
+  /** For a custom call: the file that declares it, as a path from the test. */
   readonly config?: string;
 };
 
@@ -70,7 +70,7 @@ function literal(text: string): string {
   return scalar(text.replaceAll("${", () => "$${"));
 }
 
-/** `names` are those that the steps read of what `first-look` gives. */
+/** `names` are the outputs of `first-look` that the steps read. */
 type Body = {
   readonly names: readonly string[];
   readonly steps: string;

@@ -9,14 +9,14 @@ import { unreadable, type SnapshotSource } from "./snapshot-source.ts";
 
 type Clusters = readonly Pick<ClusterConfig, "name" | "backups">[];
 
-type Wanted = {
+type BackupSelector = {
   readonly destination: string;
   readonly cluster?: string | undefined;
   readonly file?: string | undefined;
 };
 
 /** Opens the newest backup of a configured destination, or the named file in it. */
-export async function openDestination(cli: Cli, clusters: Clusters, wanted: Wanted): Promise<SnapshotSource> {
+export async function openDestination(cli: Cli, clusters: Clusters, wanted: BackupSelector): Promise<SnapshotSource> {
   const { io, env, signal } = cli;
   const { list, storage } = openDestinationClient(chooseBackup(clusters, wanted), { env });
   if (storage === undefined)
@@ -26,7 +26,7 @@ export async function openDestination(cli: Cli, clusters: Clusters, wanted: Want
     return openObject(storage, file.startsWith(storage.keyOf("")) ? file : storage.keyOf(file), signal);
   const { newest, brokenSince = [], ignored } = await list(signal);
   const [broken] = brokenSince;
-  // The listing passes over a broken file, but the last job's result is what the question is about.
+  // The listing skips a broken file, but here the last job's result is the one to inspect.
   const latest = broken ?? newest;
   if (latest === undefined)
     throw unreadable(storage.where, "not-found", `it holds no backup; ${ignored?.summary ?? "check the backup job"}`);
@@ -35,7 +35,7 @@ export async function openDestination(cli: Cli, clusters: Clusters, wanted: Want
   return { ...openObject(storage, latest.name, signal), bytes: latest === newest ? newest.sizeBytes : undefined };
 }
 
-function chooseBackup(clusters: Clusters, { destination, cluster }: Wanted): Backup {
+function chooseBackup(clusters: Clusters, { destination, cluster }: BackupSelector): Backup {
   const names = clusters.map(({ name }) => name);
   if (cluster !== undefined && !names.includes(cluster))
     throw unreadable(destination, "not-found", `there is no cluster "${cluster}"${suggestion(cluster, names)}`);

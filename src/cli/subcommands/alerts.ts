@@ -57,7 +57,7 @@ export async function alerts({ io, env }: Pick<Cli, "io" | "env">, flags: Alerts
   return EXIT.fine;
 }
 
-/** What `sealwatch alerts --url` prints. */
+/** The output of `sealwatch alerts --url`. */
 export async function rulesText(externalUrl: string): Promise<string> {
   return headOf({ speed: "1" }, externalUrl) + asOneFile(tuneRules(await shippedRuleFiles(), { externalUrl }));
 }

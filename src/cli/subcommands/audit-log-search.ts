@@ -1,29 +1,36 @@
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
-import { HASHED } from "../../audit-log/audit-record.ts";
+import { HASH_PREFIX } from "../../audit-log/audit-record.ts";
 import { createDirectoryLists } from "../../audit-log/directory-lists.ts";
 import { hashValue, prepareValueSearch, withOtherDevices, type ValueSearch } from "../../audit-log/hash-values.ts";
 import {
   findChildren,
   resolveAccessors,
   resolveWithAnyDevice,
-  type Resolved,
+  type ResolvedAccessors,
   type ResolveOptions,
-} from "../../audit-log/living-tokens.ts";
+} from "../../audit-log/live-tokens.ts";
 import { openLog, STDIN, type OpenLog } from "../../audit-log/open-log.ts";
 import { makeRevocationList } from "../../audit-log/revocation-list.ts";
 import { searchLogs } from "../../audit-log/search-log.ts";
-import type { Actor } from "../../audit-log/touch-tally.ts";
+import type { Actor } from "../../audit-log/access-tally.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
-import { MOST_REVOKED } from "../../lib/revocation-list.ts";
+import { MAX_REVOKED } from "../../lib/revocation-list.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { parseSearch, type ParsedSearch, type SearchFlags } from "../audit-log/parse-search.ts";
 import { readPipedToken, readValues } from "../audit-log/read-values.ts";
-import { clean, foundJson, foundText, saltAdvice, wrongDevice, type SearchResult } from "../audit-log/render-found.ts";
+import {
+  clean,
+  renderResultJson,
+  renderResultText,
+  saltAdvice,
+  wrongDevice,
+  type SearchResult,
+} from "../audit-log/render-result.ts";
 import { chooseCluster } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import { withSettings, type Env } from "../settings.ts";
@@ -117,8 +124,8 @@ async function hashValues(
 }
 
 function print(io: Io, result: SearchResult, json: boolean): void {
-  if (json) io.out(JSON.stringify(foundJson(result), undefined, 2));
-  else for (const line of foundText(result)) io.out(line);
+  if (json) io.out(JSON.stringify(renderResultJson(result), undefined, 2));
+  else for (const line of renderResultText(result)) io.out(line);
 }
 
 export type TargetCluster = { readonly config: ClusterConfig; readonly env: Env };
@@ -196,7 +203,7 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
     const resolution = await resolveWithAnyDevice(resolveOptions);
     // Child tokens are left out only if the list is too long. Otherwise each is listed, so that its revocation is
     // verified.
-    const isLong = resolution.living.size > MOST_REVOKED;
+    const isLong = resolution.living.size > MAX_REVOKED;
     return {
       device: resolution.device,
       resolved: resolution,
@@ -215,8 +222,8 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
   if (children.size > 0) io.err(`${children.size} more are children of these and end with them`);
   if ([...resolved.living.values()].includes(resolved.own))
     io.err("the token used for this search is one of them and was left out");
-  if (living > MOST_REVOKED)
-    io.err(`vault.revoke-list takes at most ${MOST_REVOKED} tokens: narrow the search, or revoke by prefix`);
+  if (living > MAX_REVOKED)
+    io.err(`vault.revoke-list takes at most ${MAX_REVOKED} tokens: narrow the search, or revoke by prefix`);
   if (found.requests === 0 || found.actors.some((actor) => actor.wanted)) return EXIT.fine;
   io.err(
     "the list is empty: the records only mention what was looked for; choose a token above with --accessor, and list again under another name",
@@ -230,10 +237,10 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
  */
 async function checkSalt(
   resolveOptions: ResolveOptions,
-  { living }: Resolved,
+  { living }: ResolvedAccessors,
   list: string,
 ): Promise<readonly string[]> {
-  if (living.size > 0 || !resolveOptions.wanted.some((accessor) => accessor.startsWith(HASHED))) return [];
+  if (living.size > 0 || !resolveOptions.wanted.some((accessor) => accessor.startsWith(HASH_PREFIX))) return [];
   if (resolveOptions.device === "")
     return [
       "no audit device's salt finds a living token among them: all have expired or were revoked, or the log is from another cluster, or its device was enabled again since",
@@ -252,7 +259,11 @@ async function checkSalt(
 }
 
 /** Vault lists the tokens of one namespace only, so tokens seen in others could not be checked. */
-function namespaceNotes(sought: readonly Actor[], { living }: Resolved, { config }: TargetCluster): readonly string[] {
+function namespaceNotes(
+  sought: readonly Actor[],
+  { living }: ResolvedAccessors,
+  { config }: TargetCluster,
+): readonly string[] {
   const compared = config.namespace === undefined ? "" : `${config.namespace.replaceAll(/^\/|\/$/gu, "")}/`;
   const elsewhere = sought.filter(({ accessor, namespace }) => !living.has(accessor) && namespace !== compared);
   if (elsewhere.length === 0) return [];

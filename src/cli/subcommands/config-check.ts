@@ -1,4 +1,4 @@
-import type { Configured } from "../../app/catalog-cache.ts";
+import type { RunbookSettings } from "../../app/catalog-cache.ts";
 import { loadRunbook, loadRunbooks } from "../../app/load-settings.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
 import type { ConfigProblem } from "../../config/check-config.ts";
@@ -42,7 +42,7 @@ async function checkWebConfig(
 }
 
 async function checkRunbooks(
-  usable: (Configured & { readonly config: Config }) | undefined,
+  usable: (RunbookSettings & { readonly config: Config }) | undefined,
 ): Promise<{ readonly findings: readonly Finding[]; readonly notes: readonly string[] }> {
   if (usable === undefined) return { findings: [], notes: [] };
   const catalog = await loadRunbooks(usable);

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createLogger } from "../../app/logger.ts";
 import { CLUSTER } from "../../demo/demo-cluster.ts";
 import { startDemoEnvironment, type DemoEnvironment } from "../../demo/demo-environment.ts";
-import { playTour } from "../../demo/tour.ts";
+import { runTour } from "../../demo/tour.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { within } from "../../slack/timing.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
@@ -48,7 +48,7 @@ export async function demo(
   if (options.tour && signal.aborted) return INTERRUPTED;
   if (!options.tour) return await play(io, environment, signal);
   try {
-    await Promise.race([playTour(environment, io), once(signal, "abort")]);
+    await Promise.race([runTour(environment, io), once(signal, "abort")]);
     if (signal.aborted) return INTERRUPTED;
     io.out(`(${formatDuration(performance.now() - begun)})`);
     return EXIT.fine;

@@ -5,9 +5,9 @@ import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { hardeningLimits } from "../../config/sections/exporter.ts";
-import { foundIn } from "../../diagnosis/facts/backups.ts";
+import { summarizeListing } from "../../diagnosis/facts/backups.ts";
 import { evaluateHardening, kindOfDestination, type EvaluatedPoint } from "../../diagnosis/hardening/checklist.ts";
-import { POINT_STATES, type Destination, type PointState, type Step } from "../../diagnosis/hardening/point.ts";
+import { POINT_STATES, type Destination, type PointState, type FixStep } from "../../diagnosis/hardening/point.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -94,7 +94,7 @@ async function checkCluster(
 }
 
 function destinationOf({ config, listing, lastDrill }: BackupExam): Destination {
-  const found = "failure" in listing ? { why: listing.failure.message } : foundIn(listing.value);
+  const found = "failure" in listing ? { why: listing.failure.message } : summarizeListing(listing.value);
   return { destination: config.name, intervalMs: config.interval, found, kind: kindOfDestination(config), lastDrill };
 }
 
@@ -119,7 +119,7 @@ function render(rows: readonly HardeningRow[]): readonly string[] {
 }
 
 /** A command of several lines is not indented: a pasted here-document would not end. */
-function stepLines({ text, command, config }: Step): readonly string[] {
+function stepLines({ text, command, config }: FixStep): readonly string[] {
   const lines = (command ?? config)?.split("\n") ?? [];
   const indent = command !== undefined && lines.length > 1 ? "" : "      ";
   return [`  → ${text}`, ...lines.map((line) => `${indent}${line}`)];

@@ -11,7 +11,7 @@ import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import type { KeyReport } from "../../kms/report.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { LeftOut } from "../../lib/finding.ts";
+import type { SkippedConfigPart } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
@@ -159,7 +159,7 @@ function evaluateRunbooks(ids: readonly string[]): Verdict {
   return warning("there are none, so nothing can be started", "name their folder in runbooks.directory");
 }
 
-function evaluateLeftOut({ part, findings }: LeftOut): readonly Verdict[] {
+function evaluateLeftOut({ part, findings }: SkippedConfigPart): readonly Verdict[] {
   return findings.map(({ file, line, column, message }) =>
     problem(`${part} is left out: ${message}`, `correct ${file}:${line}:${column}`),
   );

@@ -9,7 +9,7 @@ import { makePlan, type Plan } from "../init/plan.ts";
 import { ask, type InitFlags } from "../init/questions.ts";
 import { readCluster } from "../init/read-cluster.ts";
 import { foundLine, summary } from "../init/summary.ts";
-import { refuseTaken, writeNewFiles } from "../init/write-files.ts";
+import { refuseExisting, writeNewFiles } from "../init/write-files.ts";
 import { EXIT } from "../io.ts";
 import type { Cli } from "../options.ts";
 import { addRunbooks } from "../settings.ts";
@@ -28,7 +28,7 @@ export async function init(cli: Cli, flags: InitFlags): Promise<number> {
 async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   const { io, env, signal } = cli;
   refuseStrayFlags(flags);
-  await refuseTaken(flags.out, [mainFile(flags), SCRIPT_FILE]);
+  await refuseExisting(flags.out, [mainFile(flags), SCRIPT_FILE]);
   const loading = await loadImplicitConfig({ env });
   if (loading === undefined)
     throw refusal("no cluster is named; set VAULT_ADDR or BAO_ADDR, as for Vault's own command");

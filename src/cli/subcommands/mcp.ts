@@ -6,9 +6,9 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import { allMetrics } from "../../app/metric-sections.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";
-import type { Reach } from "../../assistant/tool.ts";
+import type { AssistantContext } from "../../assistant/tool.ts";
 import { buildStatusView } from "../../diagnosis/status-view.ts";
-import { onceItWorks } from "../../lib/cache.ts";
+import { cacheFirstSuccess } from "../../lib/cache.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";
 import { createIdentify, withCore, type RunTerminal } from "../run/run-terminal.ts";
@@ -24,9 +24,9 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
   const { config, runbooks, broken } = settings;
   const { poll } = createTerminalDiagnosis(config, env);
   const serve = async ({ runs, store, clusters }: Core): Promise<number> => {
-    // This process carries runs only once the assistant has started one.
-    const begin = onceItWorks(runs.begin);
-    const reach: Reach = {
+    // This process executes runs only once the assistant has started one.
+    const begin = cacheFirstSuccess(runs.begin);
+    const reach: AssistantContext = {
       runs: {
         get: runs.get,
         list: runs.list,

@@ -10,7 +10,7 @@ import { registryFor } from "../../actions/registry.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { exporterPolicy } from "../../app/read-access.ts";
 import { policyOfDestinations } from "../../app/reporting-destinations.ts";
-import { INVESTIGATION_POLICY } from "../../audit-log/living-tokens.ts";
+import { INVESTIGATION_POLICY } from "../../audit-log/live-tokens.ts";
 import type { Config } from "../../config/schema.ts";
 import { Operator, type ClusterConfig } from "../../config/sections/cluster.ts";
 import { HARDENING_POLICY, ROOT_TOKENS_POLICY } from "../../diagnosis/hardening/read.ts";
@@ -43,7 +43,7 @@ export const POLICY_PARTS = [
 export type PolicyPart = (typeof POLICY_PARTS)[number];
 
 /** The parts that depend on the runbooks in use. */
-const OF_RUNBOOKS: readonly PolicyPart[] = ["all", "runbooks", "actions", "kubernetes"];
+const RUNBOOK_PARTS: readonly PolicyPart[] = ["all", "runbooks", "actions", "kubernetes"];
 
 /** The parts that are a single policy; `actions` has one policy per action. */
 type OnePolicy = Exclude<PolicyPart, "actions" | "kubernetes">;
@@ -54,7 +54,8 @@ export function printPolicy(io: Io, settings: Settings, part: string, json: bool
     io.err(`sealwatch policy: there is no part "${part}"${suggestion(part, POLICY_PARTS)}`);
     return EXIT.badInput;
   }
-  const isWrong = (settings.leftOut ?? []).length > 0 || (settings.findings.length > 0 && OF_RUNBOOKS.includes(known));
+  const isWrong =
+    (settings.leftOut ?? []).length > 0 || (settings.findings.length > 0 && RUNBOOK_PARTS.includes(known));
   if (isWrong) {
     io.err(
       "sealwatch policy: the policy would lack the permissions that the broken parts need; correct the errors above first",
@@ -145,7 +146,7 @@ function runbookRules(settings: Settings): readonly PolicyRule[] {
   return minted ? readingPolicyFor(policySources(settings)) : policyFor(policySources(settings));
 }
 
-export function mintings(settings: Settings): readonly Minting[] {
+export function mintings(settings: Settings): readonly MintingSetup[] {
   const used = actionPolicies(policySources(settings));
   return operatorSetups(settings.config).map((setup) => mintingFor(setup, used));
 }
@@ -225,8 +226,8 @@ export function operatorPolicy(setups: readonly OperatorSetup[]): readonly Polic
   ]);
 }
 
-/** What Vault needs so that approved calls get tokens: one policy per action, and the token role. */
-export type Minting = {
+/** The setup that Vault needs so that approved calls get tokens: one policy per action, and the token role. */
+export type MintingSetup = {
   readonly clusters: readonly string[];
   readonly policies: readonly {
     readonly name: string;
@@ -237,7 +238,7 @@ export type Minting = {
 };
 
 /** The role's limit for a minted token's TTL; a step requests its own timeout. */
-const LONGEST_LIFE = "15m";
+const MAX_TTL = "15m";
 
 /**
  * A minted token dies with the login that minted it (`orphan=false`), and has no `default` policy, so it can do only
@@ -246,21 +247,21 @@ const LONGEST_LIFE = "15m";
 export function mintingFor(
   { clusters, tokenRole, policyPrefix }: OperatorSetup,
   used: readonly ActionPolicy[],
-): Minting {
+): MintingSetup {
   const policies = used.map(({ action, rules }) => ({ name: mintedPolicyName(policyPrefix, action), action, rules }));
   const settings = {
     allowed_policies: policies.map(({ name }) => name).join(","),
     orphan: "false",
     renewable: "false",
     token_no_default_policy: "true",
-    token_explicit_max_ttl: LONGEST_LIFE,
+    token_explicit_max_ttl: MAX_TTL,
     token_type: "service",
   };
   return { clusters, policies, role: { path: `auth/token/roles/${tokenRole}`, settings } };
 }
 
 /** Shell commands, ready to paste. Names and paths contain no shell metacharacters, so they are not quoted. */
-export function mintingCommands({ policies, role }: Minting, program: OperatorSetup["program"]): string {
+export function mintingCommands({ policies, role }: MintingSetup, program: OperatorSetup["program"]): string {
   if (policies.length === 0) return "# no runbook in use has an action that calls Vault: there is nothing to mint\n";
   const writes = policies.map(
     ({ name, rules }) => `${program} policy write ${name} - <<'EOF'\n${renderPolicy(rules)}EOF\n`,

@@ -3,7 +3,7 @@ import { systemClock } from "../../app/system.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { allClusterNames, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table } from "../io.ts";
-import { createIdentify, refused, withCore, type RunTerminal } from "../run/run-terminal.ts";
+import { createIdentify, reportRefusal, withCore, type RunTerminal } from "../run/run-terminal.ts";
 
 type HeldLock = {
   readonly cluster: string;
@@ -36,10 +36,10 @@ export async function breakLock(terminal: RunTerminal, { cluster, reason, json }
     const locks = await readLocks(core);
     const lock = locks.find((held) => held.cluster === cluster);
     if (lock === undefined) return noLock(terminal, cluster, json);
-    if (!(await agreed(terminal, lock))) return EXIT.failed;
+    if (!(await confirmBreak(terminal, lock))) return EXIT.failed;
     const by = await who();
     const result = await core.runs.request({ type: "break-lock", runId: lock.run, by, reason });
-    if (!result.ok) return refused(terminal.io, result, json);
+    if (!result.ok) return reportRefusal(terminal.io, result, json);
     terminal.io.out(
       json
         ? JSON.stringify({ ...result, by: by.name, cluster })
@@ -49,7 +49,7 @@ export async function breakLock(terminal: RunTerminal, { cluster, reason, json }
   });
 }
 
-async function agreed({ io, signal }: RunTerminal, lock: HeldLock): Promise<boolean> {
+async function confirmBreak({ io, signal }: RunTerminal, lock: HeldLock): Promise<boolean> {
   io.err(
     `  run ${lock.run} (${lock.runbook ?? "?"}, ${lock.state ?? "?"}) has held the lock of cluster ${lock.cluster}`,
   );
@@ -68,7 +68,7 @@ function noLock({ io, settings }: RunTerminal, cluster: string, json: boolean): 
   const why = allClusterNames(settings).includes(cluster)
     ? `cluster "${cluster}" is not locked`
     : whyNoCluster(settings, cluster);
-  return refused(io, { why, code: "not-now" }, json);
+  return reportRefusal(io, { why, code: "not-now" }, json);
 }
 
 async function readLocks({ store, runs }: Core): Promise<readonly HeldLock[]> {

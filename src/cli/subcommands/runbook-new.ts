@@ -13,7 +13,7 @@ import { readInputText } from "../../runbook/input-value.ts";
 import { Gate, Runbook } from "../../runbook/schema.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import { draftOf, type ActionTask, type Answers, type Draft } from "../runbook/draft.ts";
-import { guessExample, requiredInputs, starterFor } from "../runbook/own-starter.ts";
+import { guessExample, requiredInputs, starterFor } from "../runbook/custom-call-starter.ts";
 import { STARTERS, type Starter } from "../runbook/starters.ts";
 
 /** Each flag answers one question. */
@@ -25,13 +25,13 @@ export type NewFlags = Partial<Record<"id" | "title" | "kind" | "work" | "action
 };
 
 /** `calls` are those that the file `config` declares. */
-export type OwnCalls = { readonly calls: readonly Call[]; readonly config: string };
+export type CustomCalls = { readonly calls: readonly Call[]; readonly config: string };
 
 /**
  * Asks what the flags leave open, and writes a runbook with its test. Exit code 2 if an answer is wrong or missing, or
  * a file exists; nothing is written then.
  */
-export async function runbookNew(io: Io, flags: NewFlags, own: OwnCalls, signal: AbortSignal): Promise<number> {
+export async function runbookNew(io: Io, flags: NewFlags, own: CustomCalls, signal: AbortSignal): Promise<number> {
   try {
     const answers = await interview({ io, flags, own, signal });
     const draft = draftOf(answers);
@@ -44,13 +44,13 @@ export async function runbookNew(io: Io, flags: NewFlags, own: OwnCalls, signal:
     return EXIT.fine;
   } catch (error) {
     io.err(`sealwatch: cannot write a new runbook: ${toFailure(error).message}`);
-    return error instanceof Unanswered ? EXIT.badInput : EXIT.failed;
+    return error instanceof AnswerError ? EXIT.badInput : EXIT.failed;
   }
 }
 
-class Unanswered extends Error {}
+class AnswerError extends Error {}
 
-type Interview = { readonly io: Io; readonly flags: NewFlags; readonly own: OwnCalls; readonly signal: AbortSignal };
+type Interview = { readonly io: Io; readonly flags: NewFlags; readonly own: CustomCalls; readonly signal: AbortSignal };
 
 async function interview(session: Interview): Promise<Answers> {
   const id = await answer(session, {
@@ -65,11 +65,11 @@ async function interview(session: Interview): Promise<Answers> {
 }
 
 /** File systems allow 255 bytes, and Slack's lists show far fewer. */
-const LONGEST_ID = 63;
+const MAX_ID_LENGTH = 63;
 
 function whyNotId(id: string, directory: string): string | undefined {
   if (!Runbook.shape.id.safeParse(id).success) return "must be a lower-case name with dashes, like weekly-snapshot";
-  if (id.length > LONGEST_ID) return `is longer than ${LONGEST_ID} characters`;
+  if (id.length > MAX_ID_LENGTH) return `is longer than ${MAX_ID_LENGTH} characters`;
   const taken = filesOf(directory, id).find((file) => existsSync(file));
   if (taken !== undefined) return `is taken: ${taken} exists, and is never overwritten`;
   const shipped = join(builtinRunbooks, `${id}.yaml`);
@@ -90,7 +90,7 @@ async function askTask(session: Interview): Promise<Answers["task"]> {
   const implied = session.flags.kind === undefined ? given[0]?.[1] : undefined;
   const kind = implied ?? (await answer(session, { flag: "kind", asks: "What should it do?", choices: KINDS }));
   const [stray, itsKind] = given.find(([, wanted]) => wanted !== kind) ?? [];
-  if (stray !== undefined) throw new Unanswered(`--${stray} is only for the kind ${itsKind}, and this one is ${kind}`);
+  if (stray !== undefined) throw new AnswerError(`--${stray} is only for the kind ${itsKind}, and this one is ${kind}`);
   if (kind === "action") return await askAction(session);
   if (kind === "look") return { kind };
   return { kind: "manual", work: await answer(session, { flag: "work", asks: "What does the person have to do?" }) };
@@ -103,13 +103,13 @@ async function askAction(session: Interview): Promise<ActionTask> {
   const offered = [...actions.values()].filter(({ name }) => STARTERS.has(name) || callOf(name) !== undefined);
   const choices = offered.map(({ name, summary, danger }) => [name, `${tidy(summary)} (${danger})`] as const);
   if (flags.action !== undefined && actions.has(flags.action) && !choices.some(([each]) => each === flags.action))
-    throw new Unanswered(
+    throw new AnswerError(
       `there is no draft for ${flags.action}; start with one of ${offered.map((each) => each.name).join(", ")}, and then change the step as docs/reference/actions.md describes`,
     );
   const name = await answer(session, { flag: "action", asks: "Which action?", choices });
   const [action, call] = [actions.get(name), callOf(name)];
   if (call === undefined && flags.example !== undefined)
-    throw new Unanswered("--example is only for a call of your own");
+    throw new AnswerError("--example is only for a call of your own");
   const starter = call === undefined ? STARTERS.get(name) : await askExamples(session, call);
   if (action === undefined || starter === undefined) throw new Error(`${name} was offered without a starter`);
   const least = gateDemand(action.danger).approvals;
@@ -140,7 +140,7 @@ async function askExamples(session: Interview, call: Call): Promise<Starter> {
   );
   const stray = [...flagged.keys()].find((given) => !inputs.some(([name]) => name === given));
   if (stray !== undefined)
-    throw new Unanswered(`--example names "${stray}", which is no required input of ${call.name}`);
+    throw new AnswerError(`--example names "${stray}", which is no required input of ${call.name}`);
   const examples: Record<string, string> = {};
   for (const [name, spec] of inputs) {
     const whyNot = (given: string): string | undefined => {
@@ -148,17 +148,17 @@ async function askExamples(session: Interview, call: Call): Promise<Starter> {
       return reading.ok ? undefined : reading.why;
     };
     const question = { label: `--example ${name}=VALUE`, asks: `Which ${name} should the test use?`, whyNot };
-    examples[name] = await settle(session, question, flagged.get(name) ?? guessExample(spec));
+    examples[name] = await readValidAnswer(session, question, flagged.get(name) ?? guessExample(spec));
   }
   try {
     return starterFor(call, examples);
   } catch (error) {
-    throw new Unanswered(toFailure(error).message);
+    throw new AnswerError(toFailure(error).message);
   }
 }
 
 type Question = {
-  /** What errors call the answer. */
+  /** The answer's name in error messages. */
   readonly label: string;
   readonly asks: string;
   /** Names with their explanations. A person may type a choice's number instead. */
@@ -174,17 +174,21 @@ async function answer(
   session: Interview,
   { flag, ...question }: Omit<Question, "label"> & { readonly flag: Flag },
 ): Promise<string> {
-  return await settle(session, { ...question, label: flag === "id" ? "the id" : `--${flag}` }, session.flags[flag]);
+  return await readValidAnswer(
+    session,
+    { ...question, label: flag === "id" ? "the id" : `--${flag}` },
+    session.flags[flag],
+  );
 }
 
 /** A person is asked again after a wrong answer; a wrong flag ends the command. */
-async function settle(session: Interview, question: Question, flagged: string | undefined): Promise<string> {
+async function readValidAnswer(session: Interview, question: Question, flagged: string | undefined): Promise<string> {
   const { label, otherwise = "" } = question;
   if (flagged === undefined && session.io.interactive) return await askPerson(session, question);
   const given = tidy(flagged ?? "") || otherwise;
   const why = whyNot(given, question);
   if (why === undefined) return given;
-  throw new Unanswered(`${label} ${why}`);
+  throw new AnswerError(`${label} ${why}`);
 }
 
 async function askPerson({ io, signal }: Interview, question: Question): Promise<string> {
@@ -193,7 +197,7 @@ async function askPerson({ io, signal }: Interview, question: Question): Promise
   const prompt = choices.length > 0 ? "Number or name:" : `${asks}${otherwise ? ` [${otherwise}]` : ""}`;
   for (;;) {
     const typed = await io.ask(`${prompt} `, signal);
-    if (typed === undefined) throw new Unanswered("the questions were not answered to the end");
+    if (typed === undefined) throw new AnswerError("the questions were not answered to the end");
     const given = choices[Number(typed) - 1]?.[0] ?? (tidy(typed) || otherwise);
     const why = whyNot(given, question);
     if (why === undefined) return given;
@@ -206,13 +210,14 @@ function tidy(text: string): string {
   return plain(text).replaceAll(/\s+/gu, " ").trim();
 }
 
-const LONGEST_ANSWER = 500;
+const MAX_ANSWER_LENGTH = 500;
 
 function whyNot(given: string, question: Question): string | undefined {
   const names = question.choices?.map(([name]) => name);
   if (names !== undefined) return names.includes(given) ? undefined : `must be one of ${names.join(", ")}`;
   if (given === "") return question.otherwise === undefined ? "is missing" : undefined;
-  if (given.length > LONGEST_ANSWER) return `is longer than ${LONGEST_ANSWER} characters; write the rest into the file`;
+  if (given.length > MAX_ANSWER_LENGTH)
+    return `is longer than ${MAX_ANSWER_LENGTH} characters; write the rest into the file`;
   const secret = findSecret(given);
   return secret === undefined ? question.whyNot?.(given) : `looks like a ${secret}, which no runbook may hold`;
 }

@@ -2,13 +2,13 @@ import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
 import { loadTests, type TestSuite } from "../../runbook-test/load-tests.ts";
-import { coverageText, runSuite, testText, type SuiteResult } from "../../runbook-test/run-suite.ts";
+import { formatCoverage, runSuite, formatTestResult, type SuiteResult } from "../../runbook-test/run-suite.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type RunbookTestOptions = {
   /** Test files, runbooks or directories; if empty, the built-in runbooks. */
   readonly paths: readonly string[];
-  /** Goes before the `config` of every test file. */
+  /** Overrides the `config` of every test file. */
   readonly config?: string | undefined;
   /** Used where neither names one, if it is there. */
   readonly defaultConfig: string;
@@ -40,13 +40,13 @@ export async function runbookTest(io: Io, options: RunbookTestOptions): Promise<
     return EXIT.badInput;
   }
   const started = performance.now();
-  const results = await playAll(io, suites, options);
+  const results = await runSuites(io, suites, options);
   report(io, results, { ...options, milliseconds: performance.now() - started });
-  const good = results.every((result) => isGood(result, options));
+  const good = results.every((result) => hasPassed(result, options));
   return good ? EXIT.fine : EXIT.failed;
 }
 
-async function playAll(io: Io, suites: readonly TestSuite[], options: RunbookTestOptions): Promise<SuiteResult[]> {
+async function runSuites(io: Io, suites: readonly TestSuite[], options: RunbookTestOptions): Promise<SuiteResult[]> {
   const { only, crashEverywhere, json } = options;
   const results: SuiteResult[] = [];
   for (const suite of suites) {
@@ -56,7 +56,7 @@ async function playAll(io: Io, suites: readonly TestSuite[], options: RunbookTes
       crashEverywhere,
       wanted: (name) => isWanted(name, only),
       played: (test) => {
-        if (!json) for (const line of testText(test)) io.out(`  ${line}`);
+        if (!json) for (const line of formatTestResult(test)) io.out(`  ${line}`);
       },
     });
     results.push(result);
@@ -68,15 +68,15 @@ function isWanted(name: string, only: string | undefined): boolean {
   return only === undefined || name === only || name.toLowerCase().includes(only.toLowerCase());
 }
 
-function isGood({ tests, coverage }: SuiteResult, options: RunbookTestOptions): boolean {
+function hasPassed({ tests, coverage }: SuiteResult, options: RunbookTestOptions): boolean {
   return (
     tests.every(({ flops: failures }) => failures.length === 0) && (!options.coverage || coverage.missed.length === 0)
   );
 }
 
-type Reported = RunbookTestOptions & { readonly milliseconds: number };
+type ReportOptions = RunbookTestOptions & { readonly milliseconds: number };
 
-function report(io: Io, results: readonly SuiteResult[], { coverage, json, milliseconds }: Reported): void {
+function report(io: Io, results: readonly SuiteResult[], { coverage, json, milliseconds }: ReportOptions): void {
   const tests = results.flatMap((result) => result.tests);
   const failed = tests.filter(({ flops: failures }) => failures.length > 0).length;
   const crashes = tests.reduce((sum, test) => sum + test.crashes, 0);
@@ -90,7 +90,7 @@ function report(io: Io, results: readonly SuiteResult[], { coverage, json, milli
     );
     return;
   }
-  if (coverage) for (const line of results.flatMap(coverageText)) io.out(line);
+  if (coverage) for (const line of results.flatMap(formatCoverage)) io.out(line);
   const killed = crashes === 0 ? "" : `, sealwatch was killed ${crashes} times`;
   io.out(`${tests.length} test(s), ${failed} failed${killed}, in ${formatDuration(milliseconds)}`);
 }

@@ -14,7 +14,7 @@ import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type UpgradeMode = "write" | "check" | "print";
 
-/** Upgrades each file for itself, so a broken one keeps no other from being written. The exit code is the worst one. */
+/** Upgrades each file separately, so a broken one does not block the others. The exit code is the worst one. */
 export async function runbookUpgrade(
   io: Io,
   paths: readonly string[],
@@ -35,7 +35,7 @@ export async function runbookUpgrade(
   return code;
 }
 
-/** Tests are passed over, so that `runbooks/*.yaml` can be given. */
+/** Tests are skipped, so that `runbooks/*.yaml` can be given. */
 async function runbooksAt(path: string): Promise<readonly string[]> {
   const names = await readdir(path).catch(() => undefined);
   const files = names?.filter((name) => /^[^.].*\.yaml$/u.test(name)).map((name) => join(path, name)) ?? [path];

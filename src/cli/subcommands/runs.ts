@@ -22,7 +22,7 @@ export async function listRuns(
 }
 
 /** At most this many runs are loaded at once, because each holds its whole timeline in memory. */
-const AT_ONCE = 50;
+const BATCH_SIZE = 50;
 
 /** Maps each run with `transform`, newest first, and keeps only the result. An unreadable run is reported and skipped. */
 async function mapRuns<T>(
@@ -40,8 +40,8 @@ async function mapRuns<T>(
     }
   };
   const listed = await runs.summaries({ limit });
-  for (let from = 0; from < listed.length; from += AT_ONCE) {
-    const loaded = await Promise.all(listed.slice(from, from + AT_ONCE).map(load));
+  for (let from = 0; from < listed.length; from += BATCH_SIZE) {
+    const loaded = await Promise.all(listed.slice(from, from + BATCH_SIZE).map(load));
     results.push(...loaded.filter((run) => run !== undefined).map(transform));
   }
   return results;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { App } from "../../app/app.ts";
-import type { ServeFlags } from "../../app/watching.ts";
+import type { ServeFlags } from "../../app/monitoring.ts";
 import { EXIT, type Io } from "../io.ts";
 import { withSettings, type Env } from "../settings.ts";
 

@@ -8,10 +8,10 @@ import { suggestion } from "../../lib/nearest.ts";
 import { plain } from "../../lib/plain-text.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { silenceStart } from "../../lib/silence-start.ts";
-import { whyNot, type Actor, type Role } from "../../people/access/person.ts";
+import { explainDenial, type Actor, type Role } from "../../people/access/person.ts";
 import { allClusterNames, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
-import { createIdentify, refused, type RunTerminal } from "../run/run-terminal.ts";
+import { createIdentify, reportRefusal, type RunTerminal } from "../run/run-terminal.ts";
 
 export type SilenceFlags = {
   readonly node?: string;
@@ -47,7 +47,7 @@ export async function addSilence(terminal: RunTerminal, cluster: string, flags: 
     { verb: "silence alerts", role: "responder", json },
     async (alertmanager, by) => {
       const why = whyNotSilence(terminal, cluster, flags);
-      if (why !== undefined) return refused(io, { why, code: "inputs" }, json);
+      if (why !== undefined) return reportRefusal(io, { why, code: "inputs" }, json);
       const named = Object.entries({ alertname: alert, vault_cluster: cluster, vault_node: node });
       const matchers = named.flatMap(([name, value]): Matcher[] =>
         value === undefined ? [] : [{ name, operator: "=", value }],
@@ -101,7 +101,7 @@ export async function removeSilence(terminal: RunTerminal, id: string, json: boo
     async (alertmanager) => {
       const silence = (await readOurs(terminal, alertmanager)).find((each) => each.id === id);
       const why = "no silence of our clusters has this id; `sealwatch silence list` shows them";
-      if (silence === undefined) return refused(terminal.io, { why, code: "inputs" }, json);
+      if (silence === undefined) return reportRefusal(terminal.io, { why, code: "inputs" }, json);
       await alertmanager.expire(id);
       return printResult(terminal.io, json, { id }, `removed the silence of ${formatMatchers(silence.matchers)}`);
     },
@@ -118,10 +118,14 @@ async function withAlertmanager(
   const { io, env, settings } = terminal;
   const api = settings.config.alertmanager?.api;
   if (api === undefined)
-    return refused(io, { why: "silences need `alertmanager.api` in the configuration", code: "not-now" }, demand.json);
+    return reportRefusal(
+      io,
+      { why: "silences need `alertmanager.api` in the configuration", code: "not-now" },
+      demand.json,
+    );
   const by = await createIdentify(terminal)();
-  const why = whyNot(by, demand);
-  if (why !== undefined) return refused(io, { why, code: "role" }, demand.json);
+  const why = explainDenial(by, demand);
+  if (why !== undefined) return reportRefusal(io, { why, code: "role" }, demand.json);
   const alertmanager = openAlertmanager(api, { env });
   try {
     return await task(alertmanager, by);

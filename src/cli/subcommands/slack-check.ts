@@ -4,18 +4,18 @@ import type { SecretSource } from "../../config/sections/values.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
-import type { ApiResult, SlackExam, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
+import type { ApiResult, SlackCheckResults, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
 import { requestUrl } from "../../slack/setup/manifest.ts";
 import {
   channelsOf,
   membersOf,
-  needsOf,
+  requirementsOf,
   SCOPES,
   userGroupsOf,
   type ChannelKinds,
   type NamedChannel,
-  type ScopeNeed,
-  type SlackNeeds,
+  type ScopeRequirement,
+  type SlackRequirements,
   type SlackTokenKind,
 } from "../../slack/setup/needs.ts";
 import { EXIT, type Io } from "../io.ts";
@@ -98,8 +98,8 @@ const SIGNED = checkRow(
   ok("it is set; only a request from Slack can show that it is right"),
 );
 
-function evaluate(config: Configured, exam: SlackExam): readonly CheckRow[] {
-  const needs = needsOf(config, channelKinds(exam));
+function evaluate(config: Configured, exam: SlackCheckResults): readonly CheckRow[] {
+  const needs = requirementsOf(config, channelKinds(exam));
   return [
     evaluateBot(exam),
     ...evaluateScopes(needs, "bot", exam.bot),
@@ -113,7 +113,7 @@ function evaluate(config: Configured, exam: SlackExam): readonly CheckRow[] {
 }
 
 /** Infers the kind of channels from the history scopes that the bot has or that Slack says it needs. */
-function channelKinds({ bot, channels }: SlackExam): ChannelKinds {
+function channelKinds({ bot, channels }: SlackCheckResults): ChannelKinds {
   const granted = "value" in bot ? (bot.value.scopes ?? []) : [];
   const neededScopes = [...channels.values()].flatMap((response) => ("needed" in response ? [response.needed] : []));
   const has = (scope: string): boolean => granted.includes(scope) || neededScopes.includes(scope);
@@ -130,7 +130,7 @@ const INVALID_TOKEN_ERRORS: ReadonlySet<string> = new Set([
   "not_allowed_token_type",
 ]);
 
-export function evaluateBot({ bot }: SlackExam): CheckRow {
+export function evaluateBot({ bot }: SlackCheckResults): CheckRow {
   return checkRow("token", "bot", evaluateTokenHolder(bot));
 }
 
@@ -155,7 +155,7 @@ export function tokenRefused(
 
 /** Checks that the token has the scopes that this configuration needs, and none that sealwatch never uses. */
 export function evaluateScopes(
-  needs: SlackNeeds,
+  needs: SlackRequirements,
   token: SlackTokenKind,
   holder: ApiResult<TokenHolder>,
 ): readonly CheckRow[] {
@@ -185,7 +185,7 @@ export function evaluateScopes(
   ];
 }
 
-function evaluateScope({ scope, why, without, spare }: ScopeNeed, scopes: readonly string[]): Verdict {
+function evaluateScope({ scope, why, without, spare }: ScopeRequirement, scopes: readonly string[]): Verdict {
   if (scopes.includes(scope)) return ok(plain(why));
   const fix = `add the scope ${scope} (OAuth & Permissions) and install the app again`;
   return spare ? warning(`missing: ${plain(without)}`, fix) : problem(`missing: ${plain(without)}`, fix);
@@ -196,7 +196,10 @@ function plain(text: string): string {
   return text.replaceAll("`", "");
 }
 
-export function evaluateConnection({ slack, externalUrl }: Configured, { connection }: SlackExam): readonly CheckRow[] {
+export function evaluateConnection(
+  { slack, externalUrl }: Configured,
+  { connection }: SlackCheckResults,
+): readonly CheckRow[] {
   if (slack.mode === "http") return [checkRow("connection", "http", evaluateUrl(externalUrl))];
   if (connection === undefined) return [];
   if ("value" in connection) return [checkRow("connection", "socket", ok("Socket Mode accepts connections"))];
@@ -220,7 +223,7 @@ function evaluateUrl(externalUrl: string | undefined): Verdict {
   );
 }
 
-export function evaluateChannels({ slack }: Configured, { channels }: SlackExam): readonly CheckRow[] {
+export function evaluateChannels({ slack }: Configured, { channels }: SlackCheckResults): readonly CheckRow[] {
   return channelsOf(slack).map((channel) =>
     checkRow("channel", channel.id, evaluateChannel(channel, channels.get(channel.id))),
   );
@@ -250,7 +253,7 @@ function withoutHistory(of: string, needed = "channels:history"): Verdict {
   );
 }
 
-export function evaluateUserGroups(config: Configured, { userGroups }: SlackExam): readonly CheckRow[] {
+export function evaluateUserGroups(config: Configured, { userGroups }: SlackCheckResults): readonly CheckRow[] {
   return userGroupsOf(config).map(([group, name]) =>
     checkRow("user-group", name, evaluateGroup(group, userGroups.get(group))),
   );
@@ -264,7 +267,7 @@ function evaluateGroup(group: string, response: DirectoryResult<number> | undefi
   return ok(`${group}: ${response.value} ${response.value === 1 ? "person" : "people"}`);
 }
 
-export function evaluatePeople(config: Configured, { bot, people }: SlackExam): readonly CheckRow[] {
+export function evaluatePeople(config: Configured, { bot, people }: SlackCheckResults): readonly CheckRow[] {
   const lacksScope = "value" in bot && bot.value.scopes?.includes("users:read") === false;
   return membersOf(config).map(([id, name]) =>
     checkRow("person", name, evaluatePerson(id, people.get(id), lacksScope)),
@@ -294,7 +297,7 @@ function unread(id: string, { reason, message }: Failure, lacksScope: boolean): 
 }
 
 /** Checks who owns the deletion token. Whether they may delete others' messages, only a real deletion would show. */
-export function evaluateDeletionToken({ deletion, people }: SlackExam): readonly CheckRow[] {
+export function evaluateDeletionToken({ deletion, people }: SlackCheckResults): readonly CheckRow[] {
   if (deletion === undefined) return [];
   if (!("value" in deletion)) return [checkRow("deletion", undefined, tokenRefused(deletion, "slack.deletionToken"))];
   const { user, userId, botId } = deletion.value;

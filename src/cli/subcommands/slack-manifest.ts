@@ -7,7 +7,7 @@ import { chooseSecretSource } from "../../config/sections/values.ts";
 import { readDocument, unreadableFile } from "../../lib/document/read-document.ts";
 import { errorCode } from "../../lib/failure.ts";
 import { manifestFor, requestUrl } from "../../slack/setup/manifest.ts";
-import { needsOf, type ChannelKinds, type SlackNeeds } from "../../slack/setup/needs.ts";
+import { requirementsOf, type ChannelKinds, type SlackRequirements } from "../../slack/setup/needs.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 /** Missing options are taken from the configuration. */
@@ -20,9 +20,12 @@ export type SlackManifestOptions = {
 
 /** Prints the Slack app manifest with exactly the permissions and events that the configuration needs. */
 export async function slackManifest(io: Io, file: string, options: SlackManifestOptions): Promise<number> {
-  const config = await readForm(io, file);
+  const config = await readManifestConfig(io, file);
   if (config === undefined) return EXIT.badInput;
-  const needs: SlackNeeds = { ...needsOf(config, options.channels), ...(options.mode && { mode: options.mode }) };
+  const needs: SlackRequirements = {
+    ...requirementsOf(config, options.channels),
+    ...(options.mode && { mode: options.mode }),
+  };
   const print = (url: string | undefined): void =>
     io.exact(
       options.json === true ? `${JSON.stringify(manifestFor(needs, url), undefined, 2)}\n` : manifestText(needs, url),
@@ -47,7 +50,7 @@ type ManifestConfig = Pick<Config, "slack" | "access" | "externalUrl">;
  * Checks the configuration against the schema only, because the tokens do not exist before the app does. If the default
  * file is missing, the defaults are used.
  */
-async function readForm(io: Io, file: string): Promise<ManifestConfig | undefined> {
+async function readManifestConfig(io: Io, file: string): Promise<ManifestConfig | undefined> {
   const text = await diskReaders.readText(file).catch((error: unknown) => ({ error }));
   if (typeof text !== "string") {
     if (file === DEFAULT_CONFIG_FILE && errorCode(text.error) === "ENOENT")
@@ -61,7 +64,7 @@ async function readForm(io: Io, file: string): Promise<ManifestConfig | undefine
   return undefined;
 }
 
-export function manifestText(needs: SlackNeeds, url: string | undefined): string {
+export function manifestText(needs: SlackRequirements, url: string | undefined): string {
   const how = `# Made by: sealwatch slack manifest --mode ${needs.mode}\n`;
   return `${how}${stringify(manifestFor(needs, url), { lineWidth: 0 })}`;
 }

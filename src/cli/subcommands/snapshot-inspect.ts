@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { unescape } from "node:querystring";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
-import { readBackup, type ReadBackup } from "../../backup/read-backup.ts";
-import { NotWhole, type SnapshotSeal } from "../../backup/read-snapshot.ts";
+import { readBackup, type VerifiedBackup } from "../../backup/read-backup.ts";
+import { InvalidSnapshotError, type SnapshotSeal } from "../../backup/read-snapshot.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { formatBytes } from "../../lib/bytes.ts";
@@ -25,7 +25,7 @@ export type InspectFlags = {
   readonly json: boolean;
 };
 
-/** Returns 0 for a whole snapshot, 1 for any other file, and 2 if it cannot be read, which says nothing about it. */
+/** Returns 0 for an intact snapshot, 1 for any other file, and 2 if it cannot be read, which says nothing about it. */
 export async function snapshotInspect(cli: Cli, given: string | undefined, flags: InspectFlags): Promise<number> {
   const { io, signal } = cli;
   try {
@@ -100,10 +100,10 @@ async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolea
     }
   };
   try {
-    reportWhole(io, name, await readBackup(counted(), { signal }).finally(progress.end), json);
+    reportIntact(io, name, await readBackup(counted(), { signal }).finally(progress.end), json);
     return EXIT.fine;
   } catch (error) {
-    if (!(error instanceof NotWhole)) throw error;
+    if (!(error instanceof InvalidSnapshotError)) throw error;
     const { finding, message, advice } = error;
     if (json) io.out(JSON.stringify({ source: name, whole: false, finding, message, advice }, undefined, 2));
     else io.out(`${name} is not an intact snapshot (${finding}): ${message}; ${advice}`);
@@ -114,7 +114,7 @@ async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolea
 const UNPACK_FIRST =
   "Size and checksum are those of the snapshot inside. Unpack it before a restore; sealwatch snapshot fetch does that.";
 
-function reportWhole(io: Io, name: string, snapshot: ReadBackup, json: boolean): void {
+function reportIntact(io: Io, name: string, snapshot: VerifiedBackup, json: boolean): void {
   const { writtenAt, index, term, members, records, leases, seal, packedIn } = snapshot;
   if (json) {
     const time = writtenAt === undefined ? undefined : formatIsoTime(writtenAt);

@@ -3,7 +3,7 @@ import { peekRecords } from "../../app/peek-records.ts";
 import { createSnapshotJob } from "../../app/snapshot-job.ts";
 import { createSnapshotSource } from "../../app/snapshot-source.ts";
 import { systemTimers } from "../../app/system.ts";
-import { previewRetention, type Previewed } from "../../backup/take/preview.ts";
+import { previewRetention, type RetentionPreviewEntry } from "../../backup/take/preview.ts";
 import { createStallGuard, STALL_MS } from "../../backup/take/stall-guard.ts";
 import { verifyBudget } from "../../config/sections/backup/verify.ts";
 import { silentLogger as logger } from "../../lib/logger.ts";
@@ -15,7 +15,7 @@ import { withCluster } from "../snapshot/with-cluster.ts";
 
 export type RetentionFlags = { readonly cluster?: string; readonly from?: string; readonly json: boolean };
 
-type Preview = { readonly destination: string; readonly snapshots: readonly Previewed[] };
+type Preview = { readonly destination: string; readonly snapshots: readonly RetentionPreviewEntry[] };
 
 const NOT_READ_BACK = { action: "keep", reasons: ["verification is off"] } as const;
 

@@ -95,10 +95,10 @@ async function save({ io, signal }: Cli, source: SnapshotSource, { storage, name
   const task = `save a snapshot of ${source.cluster} in ${storage.where}`;
   const guard = createStallGuard({ task, limitMs: STALL_MS, timers: systemTimers });
   const progress = createProgressLine(io, systemClock, "saving");
-  const order = { source, storage, clock: systemClock, onBytes: progress.add };
+  const request = { source, storage, clock: systemClock, onBytes: progress.add };
   const taken = await guard(
     signal,
-    async (watchdog) => await takeSnapshot({ ...order, nameOf: ({ takenAt }) => nameAt(takenAt) }, watchdog),
+    async (watchdog) => await takeSnapshot({ ...request, nameOf: ({ takenAt }) => nameAt(takenAt) }, watchdog),
   ).finally(progress.end);
   await guard(signal, async (watchdog) => {
     watchdog.waitFor(storage.where);

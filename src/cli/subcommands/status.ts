@@ -37,7 +37,7 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
     return EXIT.badInput;
   }
   // A cluster that was left out of the configuration was not checked, so the result cannot be success.
-  const isWhole = cluster !== undefined || leftOutClusters(settings).length === 0;
+  const isComplete = cluster !== undefined || leftOutClusters(settings).length === 0;
   // A script that polls every minute would create a token each time.
   const logsIn = options.login === true || io.interactive;
   const last = await withClusters({ ...config, clusters: wanted }, { env, logsIn }, async (poll) => {
@@ -47,7 +47,7 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
       io.out(line);
     return evaluated;
   });
-  return isWhole && last.every(({ view }) => view.serves) ? EXIT.fine : EXIT.failed;
+  return isComplete && last.every(({ view }) => view.serves) ? EXIT.fine : EXIT.failed;
 }
 
 type EvaluatedClusters = readonly { readonly evaluation: Evaluation; readonly view: ClusterStatusView }[];
@@ -139,7 +139,7 @@ export type StatusReport = {
   readonly firing: readonly AlertReport[] | null;
   /** The id of the run that is upgrading the cluster. */
   readonly upgrade: string | null;
-  readonly nodes: readonly NodeStatus[];
+  readonly nodes: readonly NodeReport[];
 };
 
 type AlertReport = Readonly<Record<"severity" | "node" | "summary" | "runbook", string | null>> & {
@@ -162,7 +162,7 @@ type ProblemReport = {
   readonly runbook: string | null;
 };
 
-export type NodeStatus = {
+export type NodeReport = {
   readonly node: string;
   readonly state: NodeStatusView["state"];
   /** Why the node is `unreachable`. */
@@ -193,7 +193,7 @@ export function toReport(evaluation: Evaluation, view: ClusterStatusView): Statu
     unchecked: (evaluation.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
     firing: alertReports(evaluation, view),
     upgrade: evaluation.operations?.upgrade?.run ?? null,
-    nodes: view.nodes.map(toNodeStatus),
+    nodes: view.nodes.map(toNodeReport),
   };
 }
 
@@ -210,7 +210,7 @@ function alertReports({ alerts }: Evaluation, { firing = [] }: ClusterStatusView
   }));
 }
 
-function toNodeStatus({ name: node, state, contact, version, detail }: NodeStatusView): NodeStatus {
+function toNodeReport({ name: node, state, contact, version, detail }: NodeStatusView): NodeReport {
   return { node, state, contact: contact ?? "answers", version, detail };
 }
 

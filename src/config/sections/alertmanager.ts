@@ -7,7 +7,7 @@ const BasicAuth = z.strictObject({
   password: SecretSource,
 });
 
-/** How Alertmanager proves itself to the webhook, and where sealwatch reaches it. */
+/** How Alertmanager authenticates to the webhook, and where sealwatch reaches it. */
 export const Alertmanager = z
   .strictObject({
     token: SecretSource.optional().describe("Bearer token that Alertmanager must send."),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Json } from "../../lib/json.ts";
-import { Answer, Interval } from "../../runbook/schema.ts";
+import { AnswerSpec, Interval } from "../../runbook/schema.ts";
 import { Headers, HTTP_CLIENT_KEYS } from "./http-client.ts";
 import { atLeastOneSecondAtMost } from "./runbook-services.ts";
 
@@ -13,7 +13,7 @@ const CallName = z
 const FieldName = z.string().regex(/^[a-z][a-z0-9_]*$/u, "a lower-case name with underscores, like role_name");
 
 const about = { description: z.string().optional().describe("What it is.") };
-const [NodeValue, StringValue, EnumValue, IntValue, DurationValue, BoolValue] = Answer.options;
+const [NodeValue, StringValue, EnumValue, IntValue, DurationValue, BoolValue] = AnswerSpec.options;
 
 const CallInput = z.discriminatedUnion("type", [
   NodeValue.extend(about),

@@ -5,8 +5,8 @@ import { Auth } from "./auth.ts";
 import { LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
 /** Each one costs requests and series. */
-const MOST_TOKENS = 100;
-const MOST_CANARIES = 20;
+const MAX_TOKENS = 100;
+const MAX_CANARIES = 20;
 
 /** People copy paths with leading or trailing slashes, or from a URL. */
 const ApiPath = z
@@ -48,7 +48,7 @@ export const Clients = z.strictObject({
     .array(ApiPath)
     .default([...USUAL_PKI_MOUNTS])
     .describe("PKI mounts whose roles and settings `sealwatch policy` lets it read. Issuers are found in all mounts."),
-  tokens: z.array(NamedToken).max(MOST_TOKENS).default([]).describe("Clients' tokens whose expiry is watched."),
-  canaries: z.array(Canary).max(MOST_CANARIES).default([]).describe("Requests that sealwatch makes as a client."),
+  tokens: z.array(NamedToken).max(MAX_TOKENS).default([]).describe("Clients' tokens whose expiry is watched."),
+  canaries: z.array(Canary).max(MAX_CANARIES).default([]).describe("Requests that sealwatch makes as a client."),
 });
 export type Clients = z.infer<typeof Clients>;

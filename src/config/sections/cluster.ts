@@ -164,7 +164,7 @@ export const Cluster = z.strictObject({
 });
 export type ClusterConfig = z.infer<typeof Cluster>;
 
-/** What a restore drill reads the copy with: its own token or login, or else the cluster's. */
+/** The credentials with which a restore drill reads the restored copy: its own token or login, or else the cluster's. */
 export function drillCredentials({ restoreDrill, ...cluster }: ClusterConfig): Pick<ClusterConfig, "token" | "auth"> {
   return restoreDrill?.token === undefined && restoreDrill?.auth === undefined ? cluster : restoreDrill;
 }

@@ -37,7 +37,7 @@ export type OpenBaoOptions = {
   readonly seal?: OpenBaoSeal;
   /** Nodes are called `<prefix>-0`, `<prefix>-1` …, in raft too. Default `vault`. */
   readonly namePrefix?: string;
-  /** Initialize, unseal, and wait until every node is a voter and one leads. Default true. */
+  /** Initialize, unseal, and wait until every node is a voter and one is the leader. Default true. */
   readonly initialize?: boolean;
   /** As a server is when nothing else is configured: no telemetry, no audit device, and a made-up cluster name. */
   readonly bare?: boolean;
@@ -87,7 +87,7 @@ export type OpenBaoNode = {
   /** The connection to the other nodes; undefined without the option `links`. */
   readonly link: RaftLink | undefined;
   readonly pid: number | undefined;
-  /** Waits for the process to end. Default SIGKILL. Does nothing if it is not running. */
+  /** Waits for the process to exit. Default SIGKILL. Does nothing if it is not running. */
   readonly kill: (signal?: NodeJS.Signals) => Promise<void>;
   /** Waits for the most recently started process to exit, and returns how: `code 1` or `SIGKILL`. */
   readonly exited: () => Promise<string>;

@@ -21,7 +21,7 @@ export type OwnedProcess = {
   readonly running: () => boolean;
   /** Resolves with how the process exited: `code 1` or `SIGKILL`. */
   readonly exited: Promise<string>;
-  /** Sends a signal and waits for the end. */
+  /** Sends a signal and waits for the process to exit. */
   readonly kill: (signal?: NodeJS.Signals) => Promise<void>;
   /** Sends a signal and does not wait. */
   readonly signal: (signal: NodeJS.Signals) => void;
@@ -33,20 +33,20 @@ export type OwnedProcess = {
  */
 const SETPRIV = ["/usr/bin/setpriv", "/bin/setpriv"].find((path) => existsSync(path));
 
-const living = new Set<ChildProcess>();
+const runningProcesses = new Set<ChildProcess>();
 
 function killAll(): void {
-  for (const child of living) child.kill("SIGKILL");
+  for (const child of runningProcesses) child.kill("SIGKILL");
 }
 
-/** Throws `unreachable` if the program cannot be run. */
+/** Throws `unreachable` if the binary cannot be run. */
 export async function startOwnedProcess(options: ProcessOptions): Promise<OwnedProcess> {
   const child = spawnLogged(options);
   // Must run first: other exit listeners remove the directories that these processes write to.
-  if (living.size === 0) process.prependOnceListener("exit", killAll);
-  living.add(child);
-  const exited = endOf(child);
-  const running = (): boolean => living.has(child);
+  if (runningProcesses.size === 0) process.prependOnceListener("exit", killAll);
+  runningProcesses.add(child);
+  const exited = waitForExit(child);
+  const running = (): boolean => runningProcesses.has(child);
   return {
     pid: await pidOf(child, options),
     running,
@@ -74,13 +74,13 @@ function spawnLogged({ command, args, logFile, directory, env }: ProcessOptions)
   }
 }
 
-async function endOf(child: ChildProcess): Promise<string> {
+async function waitForExit(child: ChildProcess): Promise<string> {
   const how = await new Promise<string>((resolve) => {
     child.once("exit", (code, signal) => resolve(signal ?? `code ${code}`));
     child.once("error", () => resolve("never started"));
   });
-  living.delete(child);
-  if (living.size === 0) process.off("exit", killAll);
+  runningProcesses.delete(child);
+  if (runningProcesses.size === 0) process.off("exit", killAll);
   return how;
 }
 

@@ -9,7 +9,7 @@ export type RaftLink = {
   /** Like `cut`, but the node's own connections to the others go on. */
   readonly refuseIncoming: () => void;
   /** Undoes `cut`, `refuseIncoming` and `delay`. */
-  readonly mend: () => void;
+  readonly reconnect: () => void;
   /** Delays traffic to the node, and its responses. To a leader that waits for quorum, this looks like a slow disk. */
   readonly delay: (milliseconds: number) => void;
 };
@@ -50,8 +50,8 @@ export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<Ra
     open.add(connection);
     onward.on("error", () => onward.destroy());
     onward.on("close", () => open.delete(connection));
-    pass(incoming, onward, () => delays.get(to) ?? 0);
-    pass(onward, incoming, () => delays.get(to) ?? 0);
+    forward(incoming, onward, () => delays.get(to) ?? 0);
+    forward(onward, incoming, () => delays.get(to) ?? 0);
     incoming.resume();
   };
   const servers = nodes.map(({ name: to, target }) =>
@@ -72,7 +72,7 @@ export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<Ra
       closed.add(name);
       breakThose(({ to }) => to === name);
     },
-    mend: () => {
+    reconnect: () => {
       closed.delete(name);
       cut.delete(name);
       delays.delete(name);
@@ -97,7 +97,7 @@ async function nameOf({ remotePort = 0 }: Socket, nodes: readonly LinkedNode[]):
 }
 
 /** Forwards bytes in order, each with the delay that is set when it arrives. Also forwards an end or a break. */
-function pass(from: Socket, to: Socket, delayMs: () => number): void {
+function forward(from: Socket, to: Socket, delayMs: () => number): void {
   from.setNoDelay(true);
   const later = (action: () => void): void => {
     const delay = delayMs();

@@ -18,7 +18,7 @@ export type ClusterKeys = {
   readonly autoUnseal: boolean;
 };
 
-type NodeParts = {
+type NodeOptions = {
   readonly name: string;
   readonly binary: string;
   readonly directory: string;
@@ -35,16 +35,16 @@ const LOG_TAIL_LINES = 15;
  * A node that is still joining accepts the shares and unseals later. Given them again too soon, it unseals twice and
  * then never steps down.
  */
-const SHARES_AGAIN_MS = 10_000;
+const RESUBMIT_SHARES_MS = 10_000;
 
 export function configFile(directory: string): string {
   return join(directory, "server.hcl");
 }
 
 /** The node is not started yet. */
-export function createServerNode(parts: NodeParts): OpenBaoNode {
+export function createServerNode(parts: NodeOptions): OpenBaoNode {
   const { name, address, clusterAddress, directory, link } = parts;
-  const life = createLife(parts);
+  const life = createLifecycle(parts);
   const sealing = createSealing(parts, life);
   return {
     name,
@@ -71,14 +71,14 @@ export function createServerNode(parts: NodeParts): OpenBaoNode {
   };
 }
 
-type Life = {
+type Lifecycle = {
   readonly current: () => OwnedProcess | undefined;
   readonly start: () => Promise<void>;
   readonly exited: () => Promise<string>;
   readonly useBinary: (binary: string) => void;
 };
 
-function createLife(parts: NodeParts): Life {
+function createLifecycle(parts: NodeOptions): Lifecycle {
   const { name, directory, address, api } = parts;
   let binary = parts.binary;
   let held: OwnedProcess | undefined;
@@ -111,7 +111,7 @@ function createLife(parts: NodeParts): Life {
   return { current, start, exited, useBinary: (next) => void (binary = next) };
 }
 
-function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" | "unseal" | "unsealWith"> {
+function createSealing(parts: NodeOptions, life: Lifecycle): Pick<OpenBaoNode, "seal" | "unseal" | "unsealWith"> {
   const { name, address, api, keys } = parts;
   let needsRestart = false;
   const unsealWith = async (key: string): Promise<void> => {
@@ -142,11 +142,11 @@ function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" |
       await life.start();
     }
     needsRestart = false;
-    let given = -SHARES_AGAIN_MS;
+    let given = -RESUBMIT_SHARES_MS;
     await waitFor(`${name} unsealed`, async () => {
       const status = await readSealStatus(api, address);
       if (status.initialized && !status.sealed) return true;
-      if (!status.initialized || keys.autoUnseal || performance.now() - given < SHARES_AGAIN_MS) return undefined;
+      if (!status.initialized || keys.autoUnseal || performance.now() - given < RESUBMIT_SHARES_MS) return undefined;
       given = performance.now();
       for (const share of keys.shares.slice(0, keys.threshold)) await unsealWith(share);
       return undefined;
@@ -155,7 +155,7 @@ function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" |
   return { seal, unseal, unsealWith };
 }
 
-function mustRun(life: Life, name: string): OwnedProcess {
+function mustRun(life: Lifecycle, name: string): OwnedProcess {
   const found = life.current();
   if (found === undefined) throw refused(`send a signal to ${name}`, "it does not run", "start it first");
   return found;
@@ -165,7 +165,7 @@ function logFile(directory: string): string {
   return join(directory, "server.log");
 }
 
-async function earlyExitError({ name, directory }: NodeParts, how: string): Promise<FailureError> {
+async function earlyExitError({ name, directory }: NodeOptions, how: string): Promise<FailureError> {
   const log = await readFile(logFile(directory), "utf8").catch(() => "");
   const tail = redact(log.trimEnd().split("\n").slice(-LOG_TAIL_LINES).join("\n"));
   return refused(`start ${name}`, `the process ended (${how})`, `its log ends with:\n${tail}`);

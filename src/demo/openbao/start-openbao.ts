@@ -24,7 +24,7 @@ import { AUDIT_DEVICES } from "./server-config.ts";
 import type { ClusterKeys } from "./server-node.ts";
 import { startNodes } from "./start-nodes.ts";
 
-/** Starts a cluster of real servers on 127.0.0.1. They end with `stop()`, with disposal, or with this process. */
+/** Starts a cluster of real servers on 127.0.0.1. They exit with `stop()`, with disposal, or with this process. */
 export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoCluster> {
   const {
     binary,
@@ -111,7 +111,7 @@ type Initialization = {
   readonly audit: readonly AuditDevice[];
 };
 
-/** Initializes the first node, joins the others, and waits until all are unsealed, have their votes, and one leads. */
+/** Initializes the first node, joins the others, and waits until all are unsealed, have their votes, and one is the leader. */
 async function initialize(parts: Initialization, { storageStanza, nonVoters = 0 }: OpenBaoOptions): Promise<void> {
   const { nodes, api, keys } = parts;
   const [first, ...others] = nodes;
@@ -130,7 +130,7 @@ async function initialize(parts: Initialization, { storageStanza, nonVoters = 0 
   });
 }
 
-const Initialized = z.object({
+const InitResponse = z.object({
   root_token: z.string(),
   keys_base64: z.array(z.string()).default([]),
   recovery_keys_base64: z.array(z.string()).default([]),
@@ -144,7 +144,7 @@ async function initializeFirst(first: OpenBaoNode, { seal, api, keys }: Initiali
     : { secret_shares: shares, secret_threshold: threshold };
   const response = await api({ address: first.address, method: "PUT", path: "sys/init", body });
   if (response.statusCode !== 200) throw refused(`initialise ${first.name}`, response);
-  const made = Initialized.parse(response.body);
+  const made = InitResponse.parse(response.body);
   keys.rootToken = made.root_token;
   keys.shares = keys.autoUnseal ? made.recovery_keys_base64 : made.keys_base64;
   keys.threshold = threshold;
@@ -233,7 +233,7 @@ function findNode(wanted: string, nodes: readonly OpenBaoNode[]): OpenBaoNode {
   });
 }
 
-/** If two nodes claim the lead, as after a frozen leader wakes up, the one that became active last wins. */
+/** If two nodes claim leadership, as after a frozen leader wakes up, the one that became active last wins. */
 async function findActiveNode(api: ApiClient, nodes: readonly OpenBaoNode[]): Promise<OpenBaoNode | undefined> {
   const views = await Promise.all(
     nodes.map(async (node) => ({ node, leader: await readLeader(api, node.address).catch(() => undefined) })),

@@ -1,9 +1,9 @@
 import { checkMessage } from "./check/payload.ts";
 import { LIMITS } from "./limits.ts";
-import { isPart, listAt, textAt, type Part } from "./part.ts";
+import { isJsonObject, listAt, textAt, type JsonObject } from "./json-object.ts";
 import { removeMessage, replaceItem, type StandInEphemeral, type StandInMessage, type Workspace } from "./workspace.ts";
 
-/** What a `response_url` belongs to: who acted, where, and on which message if any. */
+/** The origin of a `response_url`: who acted, where, and on which message if any. */
 type ResponseOrigin = {
   readonly userId: string;
   readonly channel: string;
@@ -32,7 +32,7 @@ export function createResponseUrls(workspace: Workspace, base: () => string): Re
       if (expired) return { status: 404, body: "expired_url" };
       if (held.uses >= LIMITS.responseUrl.uses) return { status: 404, body: "used_url" };
       held.uses += 1;
-      if (!isPart(body)) return { status: 400, body: "invalid_payload" };
+      if (!isJsonObject(body)) return { status: 400, body: "invalid_payload" };
       return act(workspace, held.origin, body);
     },
   };
@@ -41,7 +41,7 @@ export function createResponseUrls(workspace: Workspace, base: () => string): Re
 type HttpResponse = { readonly status: number; readonly body: string };
 const OK: HttpResponse = { status: 200, body: "ok" };
 
-function act(workspace: Workspace, origin: ResponseOrigin, body: Part): HttpResponse {
+function act(workspace: Workspace, origin: ResponseOrigin, body: JsonObject): HttpResponse {
   const message = workspace.messages.find(({ ts }) => ts === origin.messageTs);
   const ephemeral = workspace.ephemerals.find(({ ts }) => ts === origin.messageTs);
   if (body["delete_original"] === true) return deleteOriginal(workspace, message, ephemeral);
@@ -52,16 +52,16 @@ function act(workspace: Workspace, origin: ResponseOrigin, body: Part): HttpResp
     replaceItem(workspace.messages, message, { ...message, ...content, edits: message.edits + 1 });
   else if (body["replace_original"] === true && ephemeral !== undefined)
     replaceItem(workspace.ephemerals, ephemeral, { ...ephemeral, ...content });
-  else say(workspace, origin, body, content);
+  else postResponse(workspace, origin, body, content);
   workspace.changed();
   return OK;
 }
 
 /** A response is ephemeral unless it says `in_channel`. */
-function say(
+function postResponse(
   workspace: Workspace,
   origin: ResponseOrigin,
-  body: Part,
+  body: JsonObject,
   content: Pick<StandInMessage, "text" | "blocks">,
 ): void {
   const location = { channel: origin.channel, threadTs: textAt(body, "thread_ts"), ts: workspace.nextTs() };

@@ -5,7 +5,7 @@ import { readBody } from "./read-body.ts";
 import { handleWebApi, type WebApi } from "./web-api.ts";
 import type { Workspace } from "./workspace.ts";
 
-type RouterParts = { readonly api: WebApi; readonly people: PeopleContext };
+type RouterDependencies = { readonly api: WebApi; readonly people: PeopleContext };
 
 export type Router = {
   readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -13,14 +13,14 @@ export type Router = {
   readonly refuse: (on: boolean) => void;
 };
 
-export function createRouter(parts: RouterParts): Router {
+export function createRouter(parts: RouterDependencies): Router {
   let refusing = false;
   return {
     refuse: (on) => {
       refusing = on;
     },
     handle: async (request, response) => {
-      if (refusing && isApps(request)) request.socket.destroy();
+      if (refusing && isFromApp(request)) request.socket.destroy();
       else await route(parts, request, response);
     },
   };
@@ -30,11 +30,15 @@ function pathOf(request: IncomingMessage): string {
   return new URL(request.url ?? "/", "http://stand-in").pathname;
 }
 
-function isApps(request: IncomingMessage): boolean {
+function isFromApp(request: IncomingMessage): boolean {
   return /^\/(?:api|response|upload)\//u.test(pathOf(request));
 }
 
-async function route({ api, people }: RouterParts, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function route(
+  { api, people }: RouterDependencies,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const path = pathOf(request);
   const isPost = request.method === "POST";
   try {

@@ -1,4 +1,4 @@
-import { textAt, type Part } from "./part.ts";
+import { textAt, type JsonObject } from "./json-object.ts";
 import { findChannel, type Workspace } from "./workspace.ts";
 
 /** Methods that are not listed need no scope. `channels:` is replaced according to the kind of channel in the call. */
@@ -31,7 +31,7 @@ export const ALL_SCOPES: readonly string[] = [
   ...new Set(Object.values(METHOD_SCOPES)),
 ];
 
-export function scopeFor(workspace: Workspace, method: string, args: Part): string | undefined {
+export function scopeFor(workspace: Workspace, method: string, args: JsonObject): string | undefined {
   const scope = METHOD_SCOPES[method];
   if (scope?.startsWith("channels:") !== true) return scope;
   const channel = findChannel(workspace, textAt(args, "channel"));

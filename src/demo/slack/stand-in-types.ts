@@ -1,10 +1,10 @@
 import type { Clock } from "../../lib/clock.ts";
-import type { EventOptions } from "./delivery/courier.ts";
+import type { EventOptions } from "./delivery/dispatcher.ts";
 import type { Delivery } from "./delivery/delivery.ts";
 import type { SentRequest, SignedHeaders } from "./delivery/http-mode.ts";
 import type { SocketMode } from "./delivery/socket-mode.ts";
 import type { Rate } from "./limits.ts";
-import type { Part } from "./part.ts";
+import type { JsonObject } from "./json-object.ts";
 import type { StandInPerson } from "./people/act-as.ts";
 import type { Fault } from "./web-api.ts";
 import type {
@@ -55,9 +55,9 @@ export type SlackStandInOptions = {
 };
 
 /** A fake Slack that enforces Slack's limits and deadlines. People act in it from a script or in a browser. */
-export type SlackStandIn = AsyncDisposable & Reads & Waits & Wires & Admin;
+export type SlackStandIn = AsyncDisposable & StateReaders & Waiters & ConnectionControls & Admin;
 
-type Reads = {
+type StateReaders = {
   /** The base URL of the Web API, with a trailing slash: pass it to the bot as `apiUrl`. */
   readonly apiUrl: string;
   readonly pageUrl: string;
@@ -67,7 +67,7 @@ type Reads = {
   readonly ephemerals: (userId: string) => readonly StandInEphemeral[];
   readonly views: (userId: string) => readonly StandInView[];
   /** The Home that was last published for a person, as it was sent. */
-  readonly homes: (userId: string) => Part | undefined;
+  readonly homes: (userId: string) => JsonObject | undefined;
   /** Files that are complete, shared or not. */
   readonly files: () => readonly StandInFile[];
   /** Every Web API call in order, with or without a response. */
@@ -77,7 +77,7 @@ type Reads = {
 };
 
 /** Each checks again after every change, and rejects after `timeoutMs` (default: 10 s). */
-type Waits = {
+type Waiters = {
   readonly waitForMessage: (fits: (message: StandInMessage) => boolean, timeoutMs?: number) => Promise<StandInMessage>;
   readonly waitForEphemeral: (
     userId: string,
@@ -85,11 +85,15 @@ type Waits = {
     timeoutMs?: number,
   ) => Promise<StandInEphemeral>;
   readonly waitForView: (userId: string, callbackId: string, timeoutMs?: number) => Promise<StandInView>;
-  readonly waitForHome: (userId: string, fits: (view: Part) => boolean, timeoutMs?: number) => Promise<Part>;
+  readonly waitForHome: (
+    userId: string,
+    fits: (view: JsonObject) => boolean,
+    timeoutMs?: number,
+  ) => Promise<JsonObject>;
 };
 
 /** How the app is reached, and the faults that a test can inject. */
-type Wires = Pick<
+type ConnectionControls = Pick<
   SocketMode,
   "connections" | "warnAll" | "disconnectAll" | "dropAll" | "freeze" | "thaw" | "mute" | "unmute"
 > & {
@@ -106,7 +110,7 @@ type Wires = Pick<
   /** Delivers everything twice at the same time; the copy goes over another connection if there is one. */
   readonly deliverTwice: (on: boolean) => void;
   /** Delivers an event of the Events API. Resolves after the first attempt or, if that fails, the immediate retry. */
-  readonly event: (event: Part, options?: EventOptions) => Promise<Delivery>;
+  readonly event: (event: JsonObject, options?: EventOptions) => Promise<Delivery>;
   /** Makes all pending retries of events now. */
   readonly redeliver: () => Promise<void>;
   /** How many events are waiting for a retry. */

@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createCourier, createEventFeed } from "./delivery/courier.ts";
+import { createDispatcher, createEventFeed } from "./delivery/dispatcher.ts";
 import { signBody } from "./delivery/http-mode.ts";
 import { serveSocketMode, type SocketMode } from "./delivery/socket-mode.ts";
 import { createRateLimiter, LIMITS } from "./limits.ts";
@@ -51,20 +51,23 @@ export async function startSlackStandIn(options: SlackStandInOptions): Promise<S
   };
 }
 
-type Made = { readonly workspace: Workspace; readonly sockets: SocketMode; readonly base: () => string };
+type SharedServices = { readonly workspace: Workspace; readonly sockets: SocketMode; readonly base: () => string };
 
-function createPeopleContext(options: SlackStandInOptions, { workspace, sockets, base }: Made): PeopleContext {
+function createPeopleContext(
+  options: SlackStandInOptions,
+  { workspace, sockets, base }: SharedServices,
+): PeopleContext {
   const { clock } = options;
   const app = appOf(options);
   const ackMs = options.ackMs ?? LIMITS.ackMs;
-  const courier = createCourier({ sockets, workspace, ackMs, sign: (body) => ({ ...signer(options)(body) }) });
+  const dispatcher = createDispatcher({ sockets, workspace, ackMs, sign: (body) => ({ ...signer(options)(body) }) });
   return {
     workspace,
     app,
     triggers: createTriggers(clock),
     responseUrls: createResponseUrls(workspace, base),
-    courier,
-    events: createEventFeed({ courier, workspace, app, clock }),
+    dispatcher,
+    events: createEventFeed({ dispatcher, workspace, app, clock }),
     scopes: new Set(options.scopes ?? ALL_SCOPES),
   };
 }
@@ -81,9 +84,9 @@ function appOf({ teamId = "T0STANDIN", enterpriseId, orgWide }: SlackStandInOpti
   };
 }
 
-type ApiParts = { readonly people: PeopleContext; readonly base: () => string; readonly sockets: SocketMode };
+type ApiDependencies = { readonly people: PeopleContext; readonly base: () => string; readonly sockets: SocketMode };
 
-function openApi(options: SlackStandInOptions, { people, base, sockets }: ApiParts): WebApi {
+function openApi(options: SlackStandInOptions, { people, base, sockets }: ApiDependencies): WebApi {
   const { workspace, triggers, app, scopes } = people;
   const tokens = new Map<string, TokenKind>([
     [options.botToken, "bot"],
@@ -116,16 +119,16 @@ type Internals = {
   readonly router: Router;
 };
 
-type Own = "apiUrl" | "pageUrl" | "as" | "event" | "sign" | typeof Symbol.asyncDispose;
+type DirectMembers = "apiUrl" | "pageUrl" | "as" | "event" | "sign" | typeof Symbol.asyncDispose;
 
-function createControls(internals: Internals): Omit<SlackStandIn, Own> {
+function createControls(internals: Internals): Omit<SlackStandIn, DirectMembers> {
   const { workspace } = internals.people;
-  return { ...reads(workspace), ...waits(workspace), ...wires(internals), ...administration(workspace) };
+  return { ...reads(workspace), ...waits(workspace), ...connectionControls(internals), ...administration(workspace) };
 }
 
-type Reads = "messages" | "deleted" | "ephemerals" | "views" | "homes" | "files" | "calls" | "payloads";
+type StateReaders = "messages" | "deleted" | "ephemerals" | "views" | "homes" | "files" | "calls" | "payloads";
 
-function reads(workspace: Workspace): Pick<SlackStandIn, Reads> {
+function reads(workspace: Workspace): Pick<SlackStandIn, StateReaders> {
   return {
     messages: () => [...workspace.messages],
     deleted: () => [...workspace.deleted],
@@ -138,10 +141,10 @@ function reads(workspace: Workspace): Pick<SlackStandIn, Reads> {
   };
 }
 
-type Waits = "waitForMessage" | "waitForEphemeral" | "waitForView" | "waitForHome";
+type Waiters = "waitForMessage" | "waitForEphemeral" | "waitForView" | "waitForHome";
 const WAIT_MS = 10_000;
 
-function waits(workspace: Workspace): Pick<SlackStandIn, Waits> {
+function waits(workspace: Workspace): Pick<SlackStandIn, Waiters> {
   const { messages, ephemerals, views, homes } = workspace;
   return {
     waitForMessage: async (fits, timeoutMs = WAIT_MS) =>
@@ -191,24 +194,24 @@ function administration(workspace: Workspace): Pick<SlackStandIn, Admin> {
   };
 }
 
-type Wires = Exclude<keyof Omit<SlackStandIn, Own>, Reads | Waits | Admin>;
+type ConnectionControls = Exclude<keyof Omit<SlackStandIn, DirectMembers>, StateReaders | Waiters | Admin>;
 
-function wires({ people, api, sockets, router }: Internals): Pick<SlackStandIn, Wires> {
-  const { courier, events } = people;
-  const away = (on: boolean): void => {
+function connectionControls({ people, api, sockets, router }: Internals): Pick<SlackStandIn, ConnectionControls> {
+  const { dispatcher, events } = people;
+  const setUnavailable = (on: boolean): void => {
     router.refuse(on);
-    courier.cut(on);
+    dispatcher.cut(on);
     sockets.refuse(on);
     if (on) sockets.dropAll();
     people.workspace.changed();
   };
   return {
-    http: courier.http,
-    socket: courier.socket,
-    verifyUrl: courier.verifyUrl,
-    replayLast: courier.replayLast,
-    lastRequest: courier.lastRequest,
-    deliverTwice: courier.deliverTwice,
+    http: dispatcher.http,
+    socket: dispatcher.socket,
+    verifyUrl: dispatcher.verifyUrl,
+    replayLast: dispatcher.replayLast,
+    lastRequest: dispatcher.lastRequest,
+    deliverTwice: dispatcher.deliverTwice,
     redeliver: events.redeliver,
     undelivered: events.waiting,
     connections: sockets.connections,
@@ -219,8 +222,8 @@ function wires({ people, api, sockets, router }: Internals): Pick<SlackStandIn, 
     thaw: sockets.thaw,
     mute: sockets.mute,
     unmute: sockets.unmute,
-    down: () => away(true),
-    up: () => away(false),
+    down: () => setUnavailable(true),
+    up: () => setUnavailable(false),
     holdFiles: (on) => holdFiles(people.workspace, on),
     failNext: api.faults.failNext,
     tighten: api.rates.tighten,

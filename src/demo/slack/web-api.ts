@@ -6,7 +6,7 @@ import { completeUpload, fileInfo, getUploadUrl } from "./methods/files.ts";
 import { ok, refuse, type Method, type MethodContext, type TokenKind } from "./methods/method.ts";
 import { listUserGroups, listUsersOfGroup, userInfo } from "./methods/users.ts";
 import { openView, publishView, pushView, updateView } from "./methods/views.ts";
-import { isPart, textAt, type Part } from "./part.ts";
+import { isJsonObject, textAt, type JsonObject } from "./json-object.ts";
 import { readBody } from "./read-body.ts";
 import { scopeFor } from "./scopes.ts";
 
@@ -46,8 +46,8 @@ export function createFaults(): Faults {
   };
 }
 
-type Call = { readonly method: string; readonly args: Part; readonly token: string };
-type ApiResponse = { readonly status: number; readonly body: Part; readonly retryAfter?: number };
+type Call = { readonly method: string; readonly args: JsonObject; readonly token: string };
+type ApiResponse = { readonly status: number; readonly body: JsonObject; readonly retryAfter?: number };
 
 /** Applies, in this order: an injected fault, the rate limit, the token, the scope, the method. */
 export async function handleWebApi(api: WebApi, request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -83,7 +83,7 @@ function failWith(fault: Exclude<Fault, string>): ApiResponse {
   return { status: fault.status, body: refuse("internal_error") };
 }
 
-function callMethod({ context, tokens }: WebApi, { method: name, args, token }: Call): Part {
+function callMethod({ context, tokens }: WebApi, { method: name, args, token }: Call): JsonObject {
   const method = METHODS[name];
   if (method === undefined) return refuse("unknown_method");
   if (token === "") return refuse("not_authed");
@@ -127,10 +127,10 @@ function send({ context }: WebApi, response: ServerResponse, { status, body, ret
 const JSON_FIELDS = new Set(["blocks", "view", "metadata", "attachments", "files"]);
 
 /** The body is JSON, or a form in which some fields hold JSON. */
-function readArguments(body: string, contentType: string): Part {
+function readArguments(body: string, contentType: string): JsonObject {
   if (contentType.startsWith("application/json")) {
     const parsed = parseJson(body);
-    return isPart(parsed) ? parsed : {};
+    return isJsonObject(parsed) ? parsed : {};
   }
   const fields = [...new URLSearchParams(body)].map(([key, value]): [string, unknown] => [
     key,

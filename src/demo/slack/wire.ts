@@ -1,4 +1,4 @@
-import { isPart, listAt, type Part } from "./part.ts";
+import { isJsonObject, listAt, type JsonObject } from "./json-object.ts";
 import type { StandInApp, StandInFile, StandInMessage, StandInView, Workspace } from "./workspace.ts";
 
 /** A message as it appears in Slack's responses and payloads. */
@@ -7,7 +7,7 @@ export function wireMessage(
   message: StandInMessage,
   app: StandInApp,
   withMetadata: boolean,
-): Part {
+): JsonObject {
   const attached = files.filter(({ id }) => message.files?.includes(id));
   const replies = messages.filter(({ threadTs }) => threadTs === message.ts).length;
   return {
@@ -29,7 +29,7 @@ export function wireMessage(
   };
 }
 
-export function wireView(workspace: Workspace, held: StandInView, app: StandInApp, values?: Part): Part {
+export function wireView(workspace: Workspace, held: StandInView, app: StandInApp, values?: JsonObject): JsonObject {
   const { view } = held;
   return {
     private_metadata: "",
@@ -54,7 +54,7 @@ export function wireView(workspace: Workspace, held: StandInView, app: StandInAp
   };
 }
 
-export function wireFile(file: StandInFile, app: StandInApp): Part {
+export function wireFile(file: StandInFile, app: StandInApp): JsonObject {
   return {
     id: file.id,
     name: file.name,
@@ -82,6 +82,8 @@ export function mimeType(name: string): string {
 }
 
 /** Adds a `block_id` where it is missing, as Slack does. */
-export function withIds(blocks: readonly unknown[]): readonly Part[] {
-  return blocks.filter(isPart).map((block, index) => ({ ...block, block_id: block["block_id"] ?? `auto${index}` }));
+export function withIds(blocks: readonly unknown[]): readonly JsonObject[] {
+  return blocks
+    .filter(isJsonObject)
+    .map((block, index) => ({ ...block, block_id: block["block_id"] ?? `auto${index}` }));
 }

@@ -1,5 +1,5 @@
 import type { Clock } from "../../lib/clock.ts";
-import type { Part } from "./part.ts";
+import type { JsonObject } from "./json-object.ts";
 
 /** The app's identity in the workspace. */
 export type StandInApp = {
@@ -86,8 +86,8 @@ export type StandInMessage = {
   /** The root's ts; undefined for a root. */
   readonly threadTs: string | undefined;
   readonly text: string;
-  readonly blocks: readonly Part[];
-  readonly metadata: Part | undefined;
+  readonly blocks: readonly JsonObject[];
+  readonly metadata: JsonObject | undefined;
   readonly edits: number;
   /** Also shown in the channel. */
   readonly broadcast: boolean;
@@ -99,7 +99,7 @@ export type StandInEphemeral = {
   readonly channel: string;
   readonly threadTs: string | undefined;
   readonly text: string;
-  readonly blocks: readonly Part[];
+  readonly blocks: readonly JsonObject[];
 };
 
 /** `deletedBy` is "app", "user token", a person's id, or "person" for an administrator. */
@@ -110,7 +110,7 @@ export type StandInView = {
   readonly id: string;
   readonly userId: string;
   readonly hash: string;
-  readonly view: Part;
+  readonly view: JsonObject;
   readonly errors: Readonly<Record<string, string>>;
   /** The ids of the modals below it, from the bottom up. */
   readonly below?: readonly string[];
@@ -152,9 +152,9 @@ export type Workspace = {
   /** Files that are not complete, by id. */
   readonly uploads: Map<string, StandInUpload>;
   /** `state.values` of messages and of views that are not submitted yet, by ts or view id. */
-  readonly chosen: Map<string, Part>;
+  readonly chosen: Map<string, JsonObject>;
   /** The options that the app last suggested, by person and `action_id`. */
-  readonly suggested: Map<string, readonly Part[]>;
+  readonly suggested: Map<string, readonly JsonObject[]>;
   readonly payloads: ReceivedPayload[];
   readonly calls: StandInCall[];
   readonly nextTs: () => string;
@@ -241,7 +241,7 @@ export function viewsOf({ views }: Workspace, userId: string): readonly StandInV
 }
 
 /** Stacks a modal on those that the person has open. */
-export function openOver(workspace: Workspace, userId: string, view: Part): StandInView {
+export function openOver(workspace: Workspace, userId: string, view: JsonObject): StandInView {
   const below = viewsOf(workspace, userId).map(({ id }) => id);
   const opened = { id: workspace.nextId("V"), userId, hash: workspace.nextId("h"), view, errors: {}, below };
   workspace.views.push(opened);

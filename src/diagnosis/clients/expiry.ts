@@ -12,9 +12,9 @@ export type Expiry = {
   /** The issuer or role within the mount; otherwise empty. */
   readonly name: string;
   readonly at: Timestamp;
-  /** The longest warning that is of use: until then it may well be renewed in its usual way. Absent: never warn. */
+  /** The longest useful warning period: before it, a routine renewal is still likely. Absent: never warn. */
   readonly noticeMs?: number | undefined;
-  /** Follows the sentence. */
+  /** Appended to the description. */
   readonly note?: string | undefined;
   /** It no longer exists, and `at` is only a guess. */
   readonly isGone?: true;

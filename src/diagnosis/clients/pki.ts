@@ -37,8 +37,8 @@ type RoleTtl = { readonly name: string; readonly issuer: string; readonly ttlMs:
 type CrlUse = { readonly isPublished: boolean; readonly rebuildsBeforeMs: number | undefined };
 
 /** Limits the requests and series of one mount. */
-const MOST = { issuers: 10, roles: 200, ttlsOfIssuer: 5 };
-const AT_ONCE = 8;
+const LIMITS = { issuers: 10, roles: 200, ttlsOfIssuer: 5 };
+const CONCURRENCY = 8;
 
 /** Vault's own default, for a mount whose settings cannot be read. */
 const DEFAULT_TTLS: MountTtls = { ttlMs: 32 * DAY_MS, maxTtlMs: Infinity };
@@ -46,19 +46,21 @@ const DEFAULT_TTLS: MountTtls = { ttlMs: 32 * DAY_MS, maxTtlMs: Infinity };
 /** When the issuers and CRLs of a PKI mount expire, and when its roles stop issuing. */
 export async function readPkiMount(context: PkiReadContext): Promise<PkiMount> {
   const { node, mount, call } = context;
-  const listed = (await unless(["not-found"], node.read(pkiIssuers(mount), call))) ?? [];
+  const listed = (await ignoreFailures(["not-found"], node.read(pkiIssuers(mount), call))) ?? [];
   const signers = listed.filter(({ hasKey }) => hasKey);
   if (signers.length === 0) return { expiries: [] };
-  const names = await unless(
+  const names = await ignoreFailures(
     ["denied"],
-    unless(["not-found"], node.read(pkiRoles(mount), call)).then((found) => found ?? []),
+    ignoreFailures(["not-found"], node.read(pkiRoles(mount), call)).then((found) => found ?? []),
   );
   const [roles, crl] =
     names === undefined ? [[], undefined] : await Promise.all([readRoles(context, names), readCrlUse(context)]);
   const rolesOf = ({ id, name, isDefault }: ListedIssuer): RoleTtl[] =>
     roles.filter(({ issuer }) => issuer === id || issuer === name || (issuer === "default" && isDefault));
   const isUsed = (each: ListedIssuer): boolean => each.isDefault || rolesOf(each).length > 0;
-  const chosen = signers.toSorted((left, right) => Number(isUsed(right)) - Number(isUsed(left))).slice(0, MOST.issuers);
+  const chosen = signers
+    .toSorted((left, right) => Number(isUsed(right)) - Number(isUsed(left)))
+    .slice(0, LIMITS.issuers);
   const expiries = await Promise.all(
     chosen.map(async (each) => {
       const issuer = await readIssuer(context, each.id, names !== undefined);
@@ -67,11 +69,11 @@ export async function readPkiMount(context: PkiReadContext): Promise<PkiMount> {
       return [...ofIssuer, ...(await readCrl(context, { ...each, name, issuer, isUsed: isUsed(each) }, crl))];
     }),
   );
-  const isCut = signers.length > MOST.issuers || (names?.length ?? 0) > MOST.roles;
+  const isCut = signers.length > LIMITS.issuers || (names?.length ?? 0) > LIMITS.roles;
   return { expiries: expiries.flat(), gap: names === undefined ? "denied" : isCut ? "too-many" : undefined };
 }
 
-async function unless<T>(reasons: readonly FailureReason[], reading: Promise<T>): Promise<T | undefined> {
+async function ignoreFailures<T>(reasons: readonly FailureReason[], reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {
@@ -81,7 +83,9 @@ async function unless<T>(reasons: readonly FailureReason[], reading: Promise<T>)
 }
 
 async function readIssuer({ node, mount, call }: PkiReadContext, id: string, hasRights: boolean): Promise<Issuer> {
-  const whole = hasRights ? await unless(["denied"], node.read(pkiIssuer(mount, id, "whole"), call)) : undefined;
+  const whole = hasRights
+    ? await ignoreFailures(["denied"], node.read(pkiIssuer(mount, id, "whole"), call))
+    : undefined;
   return whole ?? (await node.read(pkiIssuer(mount, id, "public"), call));
 }
 
@@ -95,18 +99,18 @@ function nameOf({ id, name }: ListedIssuer, { commonName }: Issuer, issuers: num
 /** The TTL of a certificate whose request names none. */
 async function readRoles({ node, mount, call }: PkiReadContext, names: readonly string[]): Promise<readonly RoleTtl[]> {
   if (names.length === 0) return [];
-  const ofMount = (await unless(["denied"], node.read(mountTtls(mount), call))) ?? DEFAULT_TTLS;
-  const waiting = names.slice(0, MOST.roles).values();
+  const ofMount = (await ignoreFailures(["denied"], node.read(mountTtls(mount), call))) ?? DEFAULT_TTLS;
+  const waiting = names.slice(0, LIMITS.roles).values();
   const roles: RoleTtl[] = [];
   const work = async (): Promise<void> => {
     for (const name of waiting) {
-      const role = await unless(["not-found", "denied"], node.read(pkiRole(mount, name), call));
+      const role = await ignoreFailures(["not-found", "denied"], node.read(pkiRole(mount, name), call));
       if (role === undefined) continue;
       const ttlMs = Math.min(role.ttlMs || ofMount.ttlMs, role.maxTtlMs || ofMount.maxTtlMs);
       roles.push({ name, issuer: role.issuer, ttlMs: role.hasFixedEnd ? 0 : ttlMs });
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: CONCURRENCY }, work));
   return roles.toSorted((left, right) => right.ttlMs - left.ttlMs || (left.name < right.name ? -1 : 1));
 }
 
@@ -118,10 +122,10 @@ function issuerExpiries(
 ): readonly Expiry[] {
   const own = { kind: "issuer", subject, name, at: chainNotAfter } as const;
   if (roles === undefined) return [{ ...own, note: "not in use" }];
-  // Short-lived issuers are rotated near their end.
+  // Short-lived issuers are rotated close to their expiry.
   const noticeMs = (notAfter - notBefore) / 3;
   const limited = refusesLonger ? roles.filter(({ ttlMs }) => ttlMs > 0) : [];
-  const byTtl = [...Map.groupBy(limited, ({ ttlMs }) => ttlMs)].slice(0, MOST.ttlsOfIssuer);
+  const byTtl = [...Map.groupBy(limited, ({ ttlMs }) => ttlMs)].slice(0, LIMITS.ttlsOfIssuer);
   return [
     { ...own, noticeMs, note: chainNotAfter < notAfter ? "a parent CA expires first" : undefined },
     ...byTtl.map(([ttlMs, [first, ...others]]): Expiry => {
@@ -135,8 +139,8 @@ function issuerExpiries(
 
 async function readCrlUse({ node, mount, call }: PkiReadContext): Promise<CrlUse | undefined> {
   const [isPublished = false, settings] = await Promise.all([
-    unless(["denied", "not-found"], node.read(pkiPublishesCrl(mount), call)),
-    unless(["denied", "not-found"], node.read(pkiCrlSettings(mount), call)),
+    ignoreFailures(["denied", "not-found"], node.read(pkiPublishesCrl(mount), call)),
+    ignoreFailures(["denied", "not-found"], node.read(pkiCrlSettings(mount), call)),
   ]);
   return settings && { isPublished, ...settings };
 }
@@ -150,7 +154,7 @@ async function readCrl(
   use: CrlUse | undefined,
 ): Promise<readonly Expiry[]> {
   // An issuer that may not sign CRLs has none.
-  const stream = await unless(["not-found", "refused", "server-error"], node.stream(pkiCrl(mount, id), call));
+  const stream = await ignoreFailures(["not-found", "refused", "server-error"], node.stream(pkiCrl(mount, id), call));
   const dates = stream && (await readCrlDates(stream.body));
   if (dates === undefined) return [];
   const crl = { kind: "crl", subject: mount, name, at: dates.nextUpdate } as const;

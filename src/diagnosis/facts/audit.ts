@@ -5,12 +5,12 @@ import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
-import { defineFact, followSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
+import { defineFact, updateSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
 import { SLOW_REQUEST_MS } from "../limits.ts";
 import type { AuditedRead, NativeSample } from "../reads.ts";
 
 /** How the leader responds to a small read that it must audit first. */
-export type Auditing = {
+export type AuditingStatus = {
   readonly leader: string;
   /**
    * - `answered`: promptly.
@@ -23,7 +23,7 @@ export type Auditing = {
   readonly answer: "answered" | "slow" | "waits" | "late" | "never" | "refused";
 };
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /** HashiCorp's Vault waits 10 s for a device, once for the request and once for the response. A busy node is faster. */
 export const DEVICE_MS = 8000;
@@ -31,14 +31,14 @@ export const DEVICE_MS = 8000;
 const RECENT_MS = 60_000;
 
 /** Whether the leader can write its audit log. It responds to no request before that is written. */
-export const auditing = defineFact<Auditing>({
+export const auditing = defineFact<AuditingStatus>({
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   read: async (reads, before) => {
     const { cluster, clock, slowly } = reads;
     const { name: leader } = await reads.active();
     const result = await reads.auditedRead();
     const healthMs = (await reads.everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
-    const toAuditing = (read: AuditedRead): Auditing => {
+    const toAuditing = (read: AuditedRead): AuditingStatus => {
       const answer = classifyAuditedRead(read);
       if (answer === "slow") ruleOutSlowNode(leader, read.ms, healthMs);
       return { leader, answer };
@@ -60,7 +60,7 @@ function ruleOutSlowNode(leader: string, auditedMs: number, healthMs: number): v
 }
 
 /** True if the read waits the way it does for a blocked device. */
-export function isBlocked({ answer }: Auditing): boolean {
+export function isBlocked({ answer }: AuditingStatus): boolean {
   return answer === "waits" || answer === "late" || answer === "never";
 }
 
@@ -69,7 +69,7 @@ export function isBlocked({ answer }: Auditing): boolean {
  * device can write, and does not respond if one blocks, which a proxy turns into 504. A 503 is an overloaded node or a
  * locked namespace, and a 502 is a proxy's.
  */
-export function auditSign(error: unknown): "refused" | "never" | undefined {
+export function classifyAuditError(error: unknown): "refused" | "never" | undefined {
   if (!(error instanceof FailureError)) return undefined;
   const statusCode = statusCodeOf(error) ?? 500;
   if (error.reason === "timeout" || statusCode === 504) return "never";
@@ -77,22 +77,22 @@ export function auditSign(error: unknown): "refused" | "never" | undefined {
 }
 
 export async function readAudited(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
-  const begunAt = clock.now();
+  const startedAt = clock.now();
   const result = await node.read(tokenLookupSelf, call).then(
     () => ({}),
-    (error: unknown) => ({ failure: toFailure(error), sign: auditSign(error) }),
+    (error: unknown) => ({ failure: toFailure(error), sign: classifyAuditError(error) }),
   );
-  return { ...result, ms: clock.now() - begunAt };
+  return { ...result, ms: clock.now() - startedAt };
 }
 
-function classifyAuditedRead({ failure, sign, ms }: AuditedRead): Auditing["answer"] {
+function classifyAuditedRead({ failure, sign, ms }: AuditedRead): AuditingStatus["answer"] {
   if (failure === undefined) return ms >= DEVICE_MS ? "late" : ms >= SLOW_REQUEST_MS.page ? "slow" : "answered";
   if (sign === undefined) throw new FailureError(failure);
   return sign;
 }
 
 /** An audit device and its counters on this leader. */
-type AuditedBy = {
+type AuditDeviceCounters = {
   /** As `vault audit list` shows it: `file/`. */
   readonly path: string;
   /** Requests written since the leader's process started; undefined if the leader never wrote to this device. */
@@ -104,7 +104,7 @@ type AuditedBy = {
 /** The counters of the leader's audit devices. */
 export type AuditDevices = {
   readonly leader: string;
-  readonly devices: readonly AuditedBy[];
+  readonly devices: readonly AuditDeviceCounters[];
   /** Failed writes of all devices together; undefined before the first failure, and on OpenBao. */
   readonly failures: number | undefined;
   /** The failed writes of the current incident. */
@@ -123,7 +123,7 @@ const MANY_REQUESTS = 10;
 /** Every poll is itself audited, so a device that still fails shows up again at the next poll. */
 const SAME_LOSS_MS = 90_000;
 
-/** What each audit device writes, by the leader's own counters. */
+/** The writes of each audit device, by the leader's own counters. */
 export const auditDevices = defineFact<AuditDevices>({
   policy: [
     { path: "sys/audit", capabilities: ["read", "sudo"] },
@@ -135,7 +135,10 @@ export const auditDevices = defineFact<AuditDevices>({
     const { name: leader } = await reads.active();
     const [listed, samples] = await Promise.all([listDevices(reads, before), readCounters(reads)]);
     const isFiltered = listed.length > 0 && samples.every(({ name }) => !name.startsWith("audit_"));
-    return { ...followDevices({ leader, listed, samples, at: reads.observation.at }, before?.value), isFiltered };
+    return {
+      ...updateDeviceCounters({ leader, listed, samples, at: reads.observation.at }, before?.value),
+      isFiltered,
+    };
   },
   isFirst: ({ isFirst = false, devices, failures = 0 }) => {
     const written = devices.map((device) => device.written ?? 0);
@@ -146,7 +149,7 @@ export const auditDevices = defineFact<AuditDevices>({
 /** While a device blocks, this request times out. The list rarely changes, so the previous one is used then. */
 async function listDevices(reads: FactReads, before: Dated<AuditDevices> | undefined): Promise<readonly AuditDevice[]> {
   const active = await reads.active();
-  return await active.read(sysAudit, callBudget(reads, SHARE)).catch((error: unknown) => {
+  return await active.read(sysAudit, callBudget(reads, DEADLINE_SHARE)).catch((error: unknown) => {
     if (before === undefined || !isTimeout(toFailure(error))) throw error;
     return before.value.devices.map(({ path }) => ({ path, type: "" }));
   });
@@ -162,7 +165,7 @@ async function readCounters({ native, slowNative, slowly }: FactReads): Promise<
   }
 }
 
-type Counted = {
+type AuditCounterInput = {
   readonly leader: string;
   readonly listed: readonly AuditDevice[];
   readonly samples: readonly NativeSample[];
@@ -173,7 +176,10 @@ type Counted = {
  * Compares each device's counter with the previous poll. All devices write the same requests, so one whose counter
  * stands still while others grow is not writing.
  */
-export function followDevices({ leader, listed, samples, at }: Counted, before?: AuditDevices): AuditDevices {
+export function updateDeviceCounters(
+  { leader, listed, samples, at }: AuditCounterInput,
+  before?: AuditDevices,
+): AuditDevices {
   const last = before?.leader === leader ? before : undefined;
   const valueOf = (wanted: string): number | undefined => samples.find(({ name }) => name === wanted)?.value;
   const counted = listed
@@ -195,7 +201,7 @@ export function followDevices({ leader, listed, samples, at }: Counted, before?:
     })),
     failures,
     ...(last === undefined ? { isFirst: true } : {}),
-    lost: followSurge(last?.lost, last === undefined ? 0 : (failures ?? 0) - (last.failures ?? 0), {
+    lost: updateSurge(last?.lost, last === undefined ? 0 : (failures ?? 0) - (last.failures ?? 0), {
       at,
       gapMs: SAME_LOSS_MS,
     }),

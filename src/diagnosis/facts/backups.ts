@@ -53,11 +53,16 @@ export const backups = defineFact<readonly ListedDestination[]>({
 export function toListedDestination({ destination, intervalMs, state }: BackupWatch): ListedDestination {
   const { listing, failure } = state();
   if (failure !== undefined) return { destination, intervalMs, found: { why: failure.message } };
-  return { destination, intervalMs, found: listing === undefined ? undefined : foundIn(listing) };
+  return { destination, intervalMs, found: listing === undefined ? undefined : summarizeListing(listing) };
 }
 
 /** The part of a listing that the problems need. */
-export function foundIn({ newest, brokenSince = [], ignored, report }: BackupListing): ListedDestination["found"] {
+export function summarizeListing({
+  newest,
+  brokenSince = [],
+  ignored,
+  report,
+}: BackupListing): ListedDestination["found"] {
   if (report !== undefined)
     return { newestAt: typeof report.lastSuccess === "number" ? report.lastSuccess : undefined, broken: [], report };
   return {

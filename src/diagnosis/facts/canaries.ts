@@ -15,7 +15,7 @@ export type CanaryResult = {
   readonly failures: number;
 };
 
-const SHARE = 0.55;
+const DEADLINE_SHARE = 0.55;
 
 /** Before the next try if a failure is to be confirmed, or a run waits for its end. */
 const SOON_MS = 2000;
@@ -44,13 +44,13 @@ async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResu
     if (last !== undefined && cacheAge(last.at, observation.at) < 2 * canary.intervalMs) return last;
     throw refusal(`cannot try the canary ${canary.name}: this command does not log in; add --login`);
   }
-  const { signal, timeoutMs } = callBudget(reads, SHARE);
-  const begunAt = clock.now();
+  const { signal, timeoutMs } = callBudget(reads, DEADLINE_SHARE);
+  const startedAt = clock.now();
   const { path, error } = await canary.request({
     timeoutMs,
     signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
   });
-  const tried = { name: canary.name, path, at: observation.at, tookMs: clock.now() - begunAt };
+  const tried = { name: canary.name, path, at: observation.at, tookMs: clock.now() - startedAt };
   return error === undefined
     ? { ...tried, failures: 0 }
     : { ...tried, failure: toFailure(error).message, failures: failures + 1 };

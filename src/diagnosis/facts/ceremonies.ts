@@ -15,7 +15,7 @@ import {
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import { hasRecoveryKeys } from "./seal.ts";
 
 /** Generating a root token, new key shares, or new recovery keys (auto-unseal only). */
@@ -34,14 +34,14 @@ type Ceremony = Endpoint<CeremonyStatus>;
 type OpenCeremony = { readonly name: CeremonyName; readonly progress: number; readonly required: number };
 
 /** Leaves time for a second call, because an old OpenBao has only the older path. */
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 
 /** Read from the active node, because standbys do not know about ceremonies. */
 export const ceremonies = defineFact<readonly OpenCeremony[]>({
   policy: ceremonyPolicy(["root-token", "rekey", "recovery-rekey"]),
   read: async (reads) => {
     const active = await reads.active();
-    const budget = callBudget(reads, SHARE);
+    const budget = callBudget(reads, DEADLINE_SHARE);
     const { version = "" } = viewOf(reads.observation.nodes, active.name)?.status ?? {};
     const product = await reads.cluster.product(budget);
     const server = { product, version, hasRecoveryKeys: hasRecoveryKeys(reads.observation, active.name) };
@@ -54,7 +54,7 @@ export const ceremonies = defineFact<readonly OpenCeremony[]>({
 
 export type Server = { readonly product: Product; readonly version: string; readonly hasRecoveryKeys: boolean };
 
-/** What the token must permit to see these ceremonies on both products. */
+/** The policy rules needed to see these ceremonies on both products. */
 export function ceremonyPolicy(names: readonly CeremonyName[]): readonly PolicyRule[] {
   return names.flatMap((name) => Object.values(ENDPOINTS[name])).map(({ path }) => ({ path, capabilities: ["read"] }));
 }

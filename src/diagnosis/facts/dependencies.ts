@@ -8,13 +8,19 @@ import { callBudget } from "../call-budget.ts";
 import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
 import { urgencyOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
-import { dueTurns, NEW_SCHEDULE, payFor, type ReadSchedule, type Turn } from "../clients/read-schedule.ts";
+import {
+  selectDueReads,
+  NEW_SCHEDULE,
+  advanceSchedule,
+  type ReadSchedule,
+  type ScheduledRead,
+} from "../clients/read-schedule.ts";
 import { readTokenExpiry } from "../clients/tokens.ts";
 import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 
-/** What one read found. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
-type Found = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };
+/** The result of one read. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
+type DependencyResult = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };
 
 /** The subject of one scheduled read: the dates of a PKI mount or of a token, or whether a mount responds. */
 export type Dependency = {
@@ -27,7 +33,7 @@ export type Dependency = {
   readonly changedAt?: Timestamp | undefined;
   readonly triedAt?: Timestamp | undefined;
   /** The last read that worked. */
-  readonly found?: (Found & { readonly at: Timestamp }) | undefined;
+  readonly found?: (DependencyResult & { readonly at: Timestamp }) | undefined;
   /** Why the last read failed. */
   readonly unread?: string | undefined;
 };
@@ -44,7 +50,7 @@ export type Dependencies = {
 type Reader = Pick<VaultNode, "read" | "stream">;
 
 const MOUNT_COUNT = "core_mount_table_num_entries";
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const MINUTE_MS = 60_000;
 const EVERY_MS = { urgent: MINUTE_MS / 2, warned: 5 * MINUTE_MS, token: 10 * MINUTE_MS, usual: 60 * MINUTE_MS };
 
@@ -57,18 +63,18 @@ export const dependencies = defineFact<Dependencies>({
   native: [MOUNT_COUNT],
   read: async (reads, before) => {
     const node = await reads.active();
-    const call = callBudget(reads, SHARE);
+    const call = callBudget(reads, DEADLINE_SHARE);
     const deadlineAt = reads.clock.now() + call.timeoutMs;
     // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next poll.
-    const signalling = signalOf(reads, node.name, before?.value.signal);
-    const last = before?.value ?? (await listFirst(reads, node, call, signalling));
+    const pendingSignal = signalOf(reads, node.name, before?.value.signal);
+    const last = before?.value ?? (await listFirst(reads, node, call, pendingSignal));
     const known = { ...last, all: withTokens(reads, last.all) };
-    return { ...(await takeTurns(reads, known, { node, call }, deadlineAt)), signal: await signalling };
+    return { ...(await runDueReads(reads, known, { node, call }, deadlineAt)), signal: await pendingSignal };
   },
   isOptional: () => true,
 });
 
-/** A new leader loads every plugin anew. */
+/** A new leader loads every plugin again. */
 async function signalOf({ native, observation }: FactReads, leader: string, before = ""): Promise<string> {
   const counts = await native().then(
     (samples) => samples.filter(({ name }) => name === MOUNT_COUNT).reduce((sum, { value }) => sum + value, 0),
@@ -77,10 +83,10 @@ async function signalOf({ native, observation }: FactReads, leader: string, befo
   return `${counts} ${viewOf(observation.nodes, leader)?.status?.leader?.activeTime ?? leader}`;
 }
 
-async function listFirst(reads: FactReads, node: Reader, call: CallOptions, signalling: Promise<string>) {
+async function listFirst(reads: FactReads, node: Reader, call: CallOptions, pendingSignal: Promise<string>) {
   const { at } = reads.observation;
   const all = await listMounts({ node, call }, undefined, at);
-  const signal = await signalling;
+  const signal = await pendingSignal;
   return { all, rota: NEW_SCHEDULE, listed: { at, signal }, signal };
 }
 
@@ -113,7 +119,7 @@ function withTokens({ cluster }: FactReads, all: readonly Dependency[]): readonl
   return [...tokens, ...all.filter(({ kind }) => kind !== "token")];
 }
 
-async function takeTurns(
+async function runDueReads(
   reads: FactReads,
   known: Dependencies,
   context: ReadContext,
@@ -122,16 +128,21 @@ async function takeTurns(
   const { clock, observation, isFresh = false } = reads;
   const hasChanged = known.signal !== known.listed.signal;
   const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
-  const turns = [listing, ...known.all.map((of) => ({ ...turnOf(reads, of), of }))];
+  const candidates = [listing, ...known.all.map((of) => ({ ...toScheduledRead(reads, of), of }))];
   const lastStart = deadlineAt - (context.call.timeoutMs ?? 0) / 2;
   let now = known;
-  for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, observation.at, isFresh)) {
+  for (const due of selectDueReads<ScheduledRead & { readonly of?: Dependency }>(
+    candidates,
+    known.rota,
+    observation.at,
+    isFresh,
+  )) {
     if (clock.now() > lastStart) break;
     const { node, requests } = metered(context.node, () => deadlineAt - clock.now());
-    const read = turn.of && (await readOne(reads, turn.of, { ...context, node }));
+    const read = due.of && (await readOne(reads, due.of, { ...context, node }));
     if (read === undefined) now = await listAgain(reads, now, { ...context, node });
-    else now = { ...now, all: now.all.map((each) => (each === turn.of ? read : each)) };
-    now = { ...now, rota: payFor(now.rota, turn, requests(), observation.at) };
+    else now = { ...now, all: now.all.map((each) => (each === due.of ? read : each)) };
+    now = { ...now, rota: advanceSchedule(now.rota, due, requests(), observation.at) };
   }
   return now;
 }
@@ -143,12 +154,12 @@ async function listAgain(reads: FactReads, known: Dependencies, context: ReadCon
   return { ...known, all, listed: { at, signal: known.signal } };
 }
 
-function turnOf(reads: FactReads, dependency: Dependency): Turn {
+function toScheduledRead(reads: FactReads, dependency: Dependency): ScheduledRead {
   const { kind, changedAt, triedAt: lastAt, found, unread } = dependency;
   const usualMs = kind === "token" ? EVERY_MS.token : EVERY_MS.usual;
   const settledMs = changedAt === undefined || lastAt === undefined ? usualMs : lastAt - changedAt;
   if (settledMs < usualMs) return { lastAt, everyMs: Math.max(EVERY_MS.urgent, settledMs), isUrgent: true };
-  const concern = unread === undefined ? concernOf(reads, found) : "none";
+  const concern = unread === undefined ? readPriorityOf(reads, found) : "none";
   if (concern === "urgent" || isSuspect(reads, dependency)) return { lastAt, everyMs: EVERY_MS.urgent, isUrgent: true };
   // Nothing else shows that a plugin was reloaded.
   if (found?.fault !== undefined) return { lastAt, everyMs: MINUTE_MS, isUrgent: true };
@@ -156,8 +167,11 @@ function turnOf(reads: FactReads, dependency: Dependency): Turn {
   return { lastAt, everyMs: usualMs, isUrgent: false };
 }
 
-/** A date is read again before it counts as nearer: it may have been renewed since. */
-function concernOf({ observation, thresholds }: FactReads, found: Dependency["found"]): "urgent" | "warned" | "none" {
+/** An expiry date is read again before its urgency rises: it may have been renewed since. */
+function readPriorityOf(
+  { observation, thresholds }: FactReads,
+  found: Dependency["found"],
+): "urgent" | "warned" | "none" {
   if (found === undefined) return "none";
   const days = thresholds?.clientExpiryDays ?? ALERT_THRESHOLDS.clientExpiryDays;
   const urgencies = (found.expiries ?? []).map((each) => [
@@ -193,7 +207,7 @@ async function find(
   { cluster, observation }: FactReads,
   { kind, subject, found }: Dependency,
   context: ReadContext,
-): Promise<Found> {
+): Promise<DependencyResult> {
   if (kind === "pki") return await readPkiMount({ ...context, mount: subject });
   if (kind === "mount") {
     const fault = await probeMount(context.node, subject, context.call);

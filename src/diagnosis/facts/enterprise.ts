@@ -7,7 +7,7 @@ import { defineFact, type FactReads } from "../fact.ts";
 import type { NativeSample } from "../reads.ts";
 import { hasRecoveryKeys } from "./seal.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /** True if the server is not Vault Enterprise, so that its features do not apply. False if no node responds. */
 function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
@@ -31,12 +31,12 @@ export const license = defineFact<License>({
   collector: "license",
   read: async (reads) => {
     if (isOtherEdition(reads)) return {};
-    const [active, budget] = [await reads.active(), callBudget(reads, SHARE)];
-    const [status, said] = await Promise.all([
+    const [active, budget] = [await reads.active(), callBudget(reads, DEADLINE_SHARE)];
+    const [status, fromHealth] = await Promise.all([
       active.read(licenseStatus, budget).catch(toFailure),
       active.read(healthLicense, budget),
     ]);
-    const open = { expiresAt: inMs(said?.expiresAtSeconds), isTerminated: said?.terminated };
+    const open = { expiresAt: inMs(fromHealth?.expiresAtSeconds), isTerminated: fromHealth?.terminated };
     if ("reason" in status && open.expiresAt === undefined) throw new FailureError(status);
     if ("reason" in status) return { ...open, unread: status.message };
     return {
@@ -56,7 +56,7 @@ export const replication = defineFact<readonly (Replication & { readonly name: s
   collector: "replication",
   read: async (reads) => {
     if (isOtherEdition(reads)) return [];
-    const { dr, performance } = await (await reads.active()).read(replicationStatus, callBudget(reads, SHARE));
+    const { dr, performance } = await (await reads.active()).read(replicationStatus, callBudget(reads, DEADLINE_SHARE));
     return [...(dr ? [{ name: "dr", ...dr }] : []), ...(performance ? [{ name: "performance", ...performance }] : [])];
   },
 });
@@ -94,7 +94,7 @@ export const failingSeals = defineFact<readonly string[]>({
     const active = await reads.active();
     if (!hasRecoveryKeys(reads.observation, active.name)) return [];
     try {
-      const { backends } = await active.read(sealBackendStatus, callBudget(reads, SHARE));
+      const { backends } = await active.read(sealBackendStatus, callBudget(reads, DEADLINE_SHARE));
       const failing = backends.filter(({ healthy }) => !healthy).map(({ name }) => name);
       return failing.length < backends.length ? failing : [];
     } catch (error) {

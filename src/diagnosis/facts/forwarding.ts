@@ -6,7 +6,7 @@ import { isResponsive } from "../heartbeats.ts";
 import type { NodeView } from "../observation.ts";
 import { LAST_CONTACT_MS, members } from "./members.ts";
 
-const SHARE = 0.15;
+const DEADLINE_SHARE = 0.15;
 
 const NOT_FORWARDED: ReadonlySet<string> = new Set(["standby", "no-leader", "timeout", "server-error"]);
 
@@ -17,8 +17,8 @@ const NOT_FORWARDED: ReadonlySet<string> = new Set(["standby", "no-leader", "tim
 export const notForwarding = defineFact<readonly string[]>({
   policy: members.policy,
   read: async (reads) => {
-    const { lead, nodes, entry } = reads.observation;
-    if (lead.by !== "itself" || entry?.hidesNodes === true) return [];
+    const { leaderStatus, nodes, entry } = reads.observation;
+    if (leaderStatus.by !== "itself" || entry?.hidesNodes === true) return [];
     const standbys = nodes.filter(isOurStandby);
     const allReportConnection = standbys.every(({ status }) => status?.health?.haConnectionHealthy !== undefined);
     const unheard = allReportConnection ? [] : await findUnheard(reads);
@@ -41,7 +41,7 @@ async function findUnheard(reads: FactReads): Promise<readonly (string | undefin
 
 /** A standby that cannot forward redirects, or lets the request hang. Any other failure proves nothing, and is thrown. */
 async function forwards(reads: FactReads, name: string): Promise<boolean> {
-  const [standby, call] = [reads.cluster.node(name), callBudget(reads, SHARE)];
+  const [standby, call] = [reads.cluster.node(name), callBudget(reads, DEADLINE_SHARE)];
   try {
     return await standby.read(forwardedCall, call);
   } catch (error) {

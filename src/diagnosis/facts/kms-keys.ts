@@ -32,7 +32,11 @@ export function isUnread({ condition }: KeyReport): boolean {
   return UNREAD.has(condition);
 }
 
-export function doubtOfKeys({ last }: { readonly last: { readonly kmsKeys?: Dated<KmsKeys> } }): string | undefined {
+export function explainUnreadKeys({
+  last,
+}: {
+  readonly last: { readonly kmsKeys?: Dated<KmsKeys> };
+}): string | undefined {
   return last.kmsKeys?.value.unread;
 }
 

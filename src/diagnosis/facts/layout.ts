@@ -16,17 +16,17 @@ type Layout = {
   readonly survey?: Survey | undefined;
 };
 
-const SHARE = 0.3;
+const DEADLINE_SHARE = 0.3;
 
 export const layout = defineFact<Layout>({
   policy: [],
   read: async (reads, before) => {
-    const { nodes, lead } = reads.observation;
+    const { nodes, leaderStatus } = reads.observation;
     const storage = storageOf(nodes) ?? before?.value.storage;
     const known = { storage, survey: reads.cluster.oneAddress?.survey() };
-    if (lead.by === "itself" || storage !== "raft") return known;
+    if (leaderStatus.by === "itself" || storage !== "raft") return known;
     const standbys = nodes.filter(({ status }) => status?.health?.hasVaultOnlyKeys === false);
-    const members = await readMembersOfStandbys(reads, standbys, callBudget(reads, SHARE));
+    const members = await readMembersOfStandbys(reads, standbys, callBudget(reads, DEADLINE_SHARE));
     return { ...known, members: members ?? before?.value.members };
   },
 });

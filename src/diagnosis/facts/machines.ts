@@ -7,7 +7,7 @@ import { maskForeignNodes } from "../observation.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
 import type { Reads } from "../reads.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /** Limits the series of a node: a machine that also runs containers may have hundreds of mounts. */
 export const MAX_DISKS = 20;
@@ -42,7 +42,7 @@ async function fetchMachines(reads: Reads, probes: readonly NodeProbe[]): Promis
   const active = await reads.active().catch(toFailure);
   const leader = "reason" in active ? [] : [{ node: active, state: "active" } as const];
   const standbys = probes.filter(({ state }) => state === "standby");
-  const hosts = await readHosts([...leader, ...standbys], callBudget(reads, SHARE));
+  const hosts = await readHosts([...leader, ...standbys], callBudget(reads, DEADLINE_SHARE));
   return {
     machines: hosts.flatMap(({ node, info }) =>
       info === undefined ? [] : [{ ...info, node: node.name, disks: info.disks.slice(0, MAX_DISKS) }],

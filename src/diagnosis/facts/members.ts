@@ -6,7 +6,7 @@ import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import { FOLLOWER_LAG } from "../limits.ts";
 import type { NodeView } from "../observation.ts";
 import type { NodeProgress } from "./progress.ts";
@@ -23,7 +23,7 @@ export type Member = AutopilotReport & {
 };
 
 /** Leaves time to find the leader and then query it once before the deadline. */
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 /** Raft's members with their health. Empty if the cluster uses another storage. */
 export const members = defineFact<readonly Member[]>({
@@ -44,7 +44,7 @@ export const members = defineFact<readonly Member[]>({
 });
 
 async function readMembers(active: VaultNode, reads: FactReads): Promise<readonly Member[]> {
-  const budget = callBudget(reads, SHARE);
+  const budget = callBudget(reads, DEADLINE_SHARE);
   const [{ servers }, autopilot] = await Promise.all([active.raftConfiguration(budget), active.autopilotState(budget)]);
   return toMembers(reads, servers, autopilot);
 }
@@ -75,7 +75,7 @@ export function toMembers(
  */
 export type MemberHealth = "healthy" | "doubtful" | "lost";
 
-/** What autopilot reports about a member, up to 10 s late. */
+/** Autopilot's report on a member, up to 10 s late. */
 export type AutopilotReport = {
   /** Undefined if autopilot has never heard of the member. */
   readonly healthy: boolean | undefined;
@@ -87,7 +87,7 @@ export type AutopilotReport = {
   readonly lag?: { readonly index: number; readonly leaderIndex: number } | undefined;
 };
 
-/** What the node reports itself. Both are undefined for a member that is not a configured node. */
+/** The node's own report. Both are undefined for a member that is not a configured node. */
 type NodeSelfReport = { readonly isUnsealed?: boolean | undefined; readonly progress: NodeProgress | undefined };
 
 /** Autopilot's default for `last_contact_threshold`. */
@@ -97,7 +97,7 @@ export const LAST_CONTACT_MS = 10_000;
  * The longest time without contact from a live standby, with room to spare: it reports every 5 s, and autopilot checks
  * every 10 s.
  */
-const UNHEARD_MS = 30_000;
+const MAX_NO_CONTACT_MS = 30_000;
 
 /** A standby applies a write a moment after the leader, and two polls may both fall into that moment. */
 const STALLED_MS = 5000;
@@ -140,8 +140,8 @@ function isLost(
 ): boolean {
   if (own === undefined) return healthy !== true;
   const { standsSince = at, movedAt = 0 } = own;
-  const isUnheard = healthy === false && lastContactMs > UNHEARD_MS;
-  return at - standsSince >= STALLED_MS || (isUnheard && at - movedAt > UNHEARD_MS);
+  const isUnheard = healthy === false && lastContactMs > MAX_NO_CONTACT_MS;
+  return at - standsSince >= STALLED_MS || (isUnheard && at - movedAt > MAX_NO_CONTACT_MS);
 }
 
 /**
@@ -175,17 +175,17 @@ export const addresses = defineFact<Addresses>({
   read: async (reads, before) => {
     const { nodes, at } = reads.observation;
     const active = await reads.active();
-    const { servers } = await active.raftConfiguration(callBudget(reads, SHARE));
+    const { servers } = await active.raftConfiguration(callBudget(reads, DEADLINE_SHARE));
     const last = before?.value;
-    if (last !== undefined && at - last.askedAt < ADDRESS_CACHE_MS && areWhereTheyWere(nodes, servers, last))
+    if (last !== undefined && at - last.askedAt < ADDRESS_CACHE_MS && areAddressesUnchanged(nodes, servers, last))
       return last;
-    const haNodes = await active.read(sysHaStatus, callBudget(reads, SHARE));
+    const haNodes = await active.read(sysHaStatus, callBudget(reads, DEADLINE_SHARE));
     const heard = haNodes.map(({ clusterAddress }) => hostAndPort(clusterAddress));
     return { heard, own: { ...last?.own, ...nameAddresses(nodes, haNodes) }, askedAt: at };
   },
 });
 
-function areWhereTheyWere(
+function areAddressesUnchanged(
   nodes: readonly NodeView[],
   servers: readonly RaftServer[],
   { own, heard = [] }: Addresses,

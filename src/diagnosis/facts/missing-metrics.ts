@@ -3,7 +3,7 @@
  * cluster. No endpoint shows the filter. A metric counts as missing if others show that its event has happened.
  */
 import { defineFact, type UnknownReason } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** Sums the samples whose names match; undefined if there is none. */

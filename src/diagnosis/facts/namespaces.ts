@@ -8,7 +8,7 @@ import {
 } from "../../vault/endpoints/namespaces.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
-import { leaderOf, viewOf } from "../lead.ts";
+import { leaderOf, viewOf } from "../leader-status.ts";
 import { product } from "./server.ts";
 
 /** `path` starts at the root namespace. `askedAt` is absent until the present leader was queried. */
@@ -28,10 +28,10 @@ export type Namespaces = {
   readonly all: readonly Namespace[];
 };
 
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 /** Limits the requests of one poll, for namespaces that are new, that were sealed, and that were unsealed. */
 const MAX_PER_POLL = { new: 200, sealed: 20, unsealed: 5 };
-/** Lists are audited, so the known namespaces take turns at one this often, which finds new ones. */
+/** Lists are audited, so only one known namespace is listed per interval, round robin, to find new ones. */
 const LIST_EVERY_MS = 60_000;
 const SEALS = ["namespace_seal_namespace_count", "namespace_unseal_namespace_count"];
 
@@ -41,12 +41,12 @@ export const namespaces = defineFact<Namespaces>({
   native: SEALS,
   read: async (reads, before) => {
     if ((await product.read(reads, undefined)) === "vault") return { tenure: "", all: [] };
-    if (before !== undefined && isStillWithout(before.value, reads)) return before.value;
+    if (before !== undefined && stillHasNoNamespaces(before.value, reads)) return before.value;
     const { name } = await reads.active();
     const tenure = `${name} ${viewOf(reads.observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value;
     const seals = (await countSeals(reads)) ?? last?.seals;
-    const known = recall(last, { tenure, seals }, namespacePath(reads.cluster.namespace));
+    const known = knownNamespaces(last, { tenure, seals }, namespacePath(reads.cluster.namespace));
     return { tenure, seals, all: await refresh(reads, known) };
   },
   isFirst: ({ all }) =>
@@ -58,9 +58,9 @@ function hasNone({ all }: Namespaces): boolean {
   return all.every(({ path }) => path === "");
 }
 
-function isStillWithout(before: Namespaces, { observation }: FactReads): boolean {
+function stillHasNoNamespaces(before: Namespaces, { observation }: FactReads): boolean {
   const age = cacheAge(before.all[0]?.askedAt ?? 0, observation.at);
-  return hasNone(before) && (age < LIST_EVERY_MS || leaderOf(observation.lead) === undefined);
+  return hasNone(before) && (age < LIST_EVERY_MS || leaderOf(observation.leaderStatus) === undefined);
 }
 
 async function countSeals({ native }: FactReads): Promise<string | undefined> {
@@ -68,7 +68,7 @@ async function countSeals({ native }: FactReads): Promise<string | undefined> {
   return samples && SEALS.map((wanted) => samples.find(({ name }) => name === wanted)?.value).join(" ");
 }
 
-function recall(
+function knownNamespaces(
   before: Namespaces | undefined,
   { tenure, seals }: Omit<Namespaces, "all">,
   own: string,
@@ -82,15 +82,15 @@ function recall(
 async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<readonly Namespace[]> {
   const { clock, observation } = reads;
   const known = new Map(before.map((each) => [each.path, each]));
-  const turn = nextToList(before, observation.at);
-  const due = [...new Set([...turn, ...dueOf(before)])];
-  const deadlineAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
+  const toList = nextToList(before, observation.at);
+  const due = [...new Set([...toList, ...selectDue(before)])];
+  const deadlineAt = clock.now() + callBudget(reads, DEADLINE_SHARE).timeoutMs;
   for (let requests = 0; requests < MAX_PER_POLL.new && clock.now() <= deadlineAt; requests++) {
     const path = due.shift();
     if (path === undefined) break;
     const last = known.get(path);
     if (last === undefined) continue;
-    if (!turn.includes(path) && (await isStillOpen(reads, last))) {
+    if (!toList.includes(path) && (await isStillUnsealed(reads, last))) {
       known.set(path, { ...last, askedAt: observation.at });
       continue;
     }
@@ -113,13 +113,13 @@ function nextToList(all: readonly Namespace[], at: Timestamp): readonly string[]
 }
 
 /** Costs no audited request. False also if only a list can tell. */
-async function isStillOpen(reads: FactReads, { path, isSealed, askedAt }: Namespace): Promise<boolean> {
+async function isStillUnsealed(reads: FactReads, { path, isSealed, askedAt }: Namespace): Promise<boolean> {
   if (askedAt === undefined || isSealed === true) return false;
-  return path === "" || (await isUnsealedNamespace(await reads.active(), path, callBudget(reads, SHARE)));
+  return path === "" || (await isUnsealedNamespace(await reads.active(), path, callBudget(reads, DEADLINE_SHARE)));
 }
 
 /** Known namespaces are checked round robin, so a thousand of them cost no more per poll than five. */
-function dueOf(all: readonly Namespace[]): string[] {
+function selectDue(all: readonly Namespace[]): string[] {
   const oldestFirst = all.toSorted((left, right) => (left.askedAt ?? 0) - (right.askedAt ?? 0));
   const groups = Object.groupBy(oldestFirst, ({ askedAt, isSealed }) => {
     if (askedAt === undefined) return "new";
@@ -143,7 +143,11 @@ async function probeNamespace(
 ): Promise<{ isSealed: boolean; children: readonly string[] }> {
   const own = namespacePath(reads.cluster.namespace);
   try {
-    const children = await listNamespaces(await reads.active(), path.slice(own.length), callBudget(reads, SHARE));
+    const children = await listNamespaces(
+      await reads.active(),
+      path.slice(own.length),
+      callBudget(reads, DEADLINE_SHARE),
+    );
     return { isSealed: false, children: children.map((child) => own + child) };
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

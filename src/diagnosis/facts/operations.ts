@@ -2,7 +2,7 @@ import { z } from "zod";
 import { toFailure } from "../../lib/failure.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import type { NodeView } from "../observation.ts";
 import type { RecordedRun } from "../recorded-run.ts";
 
@@ -44,23 +44,23 @@ const UPGRADING: ReadonlySet<string> = new Set(["upgrade", "rollback-upgrade"]);
 /** Another process, with another clock, may have recorded a run. */
 const OVERLAP_MS = 600_000;
 
-/** What people did to the cluster through sealwatch, as far as it still matters. */
+/** The operations that people ran on the cluster through sealwatch, as far as they still matter. */
 export const operations = defineFact<Operations>({
   policy: [],
   read: async ({ observation, runs }, before) => {
     const last = before?.value ?? NONE;
-    const since = isAllOpen(observation) ? observation.at : Math.min(last.readAt, observation.at);
+    const since = areAllUnsealed(observation) ? observation.at : Math.min(last.readAt, observation.at);
     try {
-      return followOperations(observation, (await runs?.(since - OVERLAP_MS)) ?? [], last);
+      return updateOperations(observation, (await runs?.(since - OVERLAP_MS)) ?? [], last);
     } catch (error) {
-      const ended = last.seals.filter((seal) => isUnsealedAgain(seal, observation, true));
-      const seals = last.seals.filter((seal) => !ended.includes(seal));
-      return { ...last, seals, lifted: [...last.lifted, ...ended.map(idOf)], unread: toFailure(error).message };
+      const endedSeals = last.seals.filter((seal) => isUnsealedAgain(seal, observation, true));
+      const seals = last.seals.filter((seal) => !endedSeals.includes(seal));
+      return { ...last, seals, lifted: [...last.lifted, ...endedSeals.map(idOf)], unread: toFailure(error).message };
     }
   },
 });
 
-function followOperations(
+function updateOperations(
   observation: ObservationWithLeader,
   runs: readonly RecordedRun[],
   last: Operations,
@@ -118,18 +118,19 @@ function hasLifted(run: RecordedRun, seal: Seal): boolean {
  * the call has missed, while the run is still at work on it.
  */
 function isUnsealedAgain({ node, until }: Seal, observation: ObservationWithLeader, isRunOpen: boolean): boolean {
-  const { at, nodes, lead } = observation;
+  const { at, nodes, leaderStatus } = observation;
   if (at < until) return false;
-  if (node !== undefined) return isAllOpen(observation) || nodes.some((view) => view.name === node && isOpen(view));
-  if (lead.by !== "itself") return false;
-  const electedAt = leadsSince({ leader: viewOf(nodes, lead.node)?.status?.leader }) ?? 0;
-  return !isRunOpen || electedAt > until || isAllOpen(observation);
+  if (node !== undefined)
+    return areAllUnsealed(observation) || nodes.some((view) => view.name === node && isNodeUnsealed(view));
+  if (leaderStatus.by !== "itself") return false;
+  const electedAt = leadsSince({ leader: viewOf(nodes, leaderStatus.node)?.status?.leader }) ?? 0;
+  return !isRunOpen || electedAt > until || areAllUnsealed(observation);
 }
 
-export function isOpen({ status }: NodeView): boolean {
+export function isNodeUnsealed({ status }: NodeView): boolean {
   return status?.state === "active" || status?.state === "standby" || status?.state === "unsealed";
 }
 
-export function isAllOpen({ nodes, lead, expectedNodes }: ObservationWithLeader): boolean {
-  return lead.by === "itself" && nodes.length >= expectedNodes && nodes.every(isOpen);
+export function areAllUnsealed({ nodes, leaderStatus, expectedNodes }: ObservationWithLeader): boolean {
+  return leaderStatus.by === "itself" && nodes.length >= expectedNodes && nodes.every(isNodeUnsealed);
 }

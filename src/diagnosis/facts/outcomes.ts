@@ -4,22 +4,22 @@ import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import { sysInFlightReq } from "../../vault/endpoints/server.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import { keyOf, OUTCOME_METRICS, readGrowth, type Totals } from "../outcomes/counters.ts";
-import { followClients, type ClientOutcomes } from "../outcomes/follow.ts";
+import { updateClientOutcomes, type ClientOutcomes } from "../outcomes/client-outcomes.ts";
 import type { Period } from "../outcomes/period.ts";
 import {
   countOld,
   explainedInFlight,
-  FEWEST_WAITING,
+  MIN_WAITING,
   findHanging,
-  followTimes,
-  type Hanging,
+  updateMountTimes,
+  type HangingRequests,
   type MountTime,
 } from "../outcomes/waits.ts";
 import type { NativeSample } from "../reads.ts";
 
-/** How the leader's clients fare. Mounts are named by `keyOf`. */
+/** The successes and failures of client requests on the leader. Mounts are named by `keyOf`. */
 export type Outcomes = ClientOutcomes & {
   /** The leader, and since when it leads. */
   readonly tenure: string;
@@ -34,7 +34,7 @@ export type Outcomes = ClientOutcomes & {
 };
 
 type Waits = {
-  readonly hanging: Readonly<Record<string, Hanging>>;
+  readonly hanging: Readonly<Record<string, HangingRequests>>;
   /** So many requests in flight were found harmless, such as subscriptions to events. */
   readonly harmless: number;
   /** The last read that found nothing, and how many requests were in flight then. */
@@ -44,13 +44,13 @@ type Waits = {
 };
 
 const IN_FLIGHT = "core_in_flight_requests";
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 
 /** A runbook polls every few seconds, and a share of so few requests is chance. */
-const SHORTEST_STEP_MS = 9000;
+const MIN_STEP_MS = 9000;
 
-/** What has grown over a longer gap may have grown at any time. */
-const LONGEST_STEP_MS = 300_000;
+/** Counter growth over a longer gap cannot be dated. */
+const MAX_STEP_MS = 300_000;
 
 /** Limits the audited reads on a cluster whose requests in flight often look suspicious, unless they double. */
 const REREAD_AFTER_MS = 300_000;
@@ -79,7 +79,7 @@ export const outcomes = defineFact<Outcomes>({
     const tenure = `${name} ${viewOf(reads.observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const readAt = reusedFrom ?? reads.observation.at;
     if (last?.tenure === tenure && isTooSoon(last, readAt)) return last;
-    const now = await followOutcomes(reads, last, { tenure, samples, readAt });
+    const now = await updateOutcomes(reads, last, { tenure, samples, readAt });
     return { ...now, paths: await lookUpPaths(reads, now) };
   },
   isFirst: ({ watchedSince, readAt, mounts, refusals }) =>
@@ -87,9 +87,13 @@ export const outcomes = defineFact<Outcomes>({
     [refusals, ...Object.values(mounts).map(({ outage }) => outage)].some(({ usual }) => usual.failed >= 10),
 });
 
-type Reading = Pick<Outcomes, "tenure" | "readAt"> & { readonly samples: readonly NativeSample[] };
+type MetricsSnapshot = Pick<Outcomes, "tenure" | "readAt"> & { readonly samples: readonly NativeSample[] };
 
-async function followOutcomes(reads: FactReads, last: Outcomes | undefined, reading: Reading): Promise<Outcomes> {
+async function updateOutcomes(
+  reads: FactReads,
+  last: Outcomes | undefined,
+  reading: MetricsSnapshot,
+): Promise<Outcomes> {
   const { tenure, samples, readAt } = reading;
   const recent = ifRecent(last, readAt);
   const base = recent?.tenure === tenure ? recent : undefined;
@@ -98,19 +102,19 @@ async function followOutcomes(reads: FactReads, last: Outcomes | undefined, read
   const { times, paths, readAt: lastAt } = last ?? { times: {}, paths: {}, readAt };
   const period = { ...span, to: readAt, gapMs: readAt - lastAt, growth, refusingNodes: countRefusingNodes(reads) };
   return {
-    ...followClients(last, period),
+    ...updateClientOutcomes(last, period),
     tenure,
     totals,
     readAt,
     watchedSince: recent?.watchedSince ?? readAt,
-    times: followTimes(times, period),
-    waits: await followWaits(reads, base?.waits ?? NO_WAITS, { period, samples }),
+    times: updateMountTimes(times, period),
+    waits: await updateWaits(reads, base?.waits ?? NO_WAITS, { period, samples }),
     paths,
   };
 }
 
 function ifRecent(last: Outcomes | undefined, at: Timestamp): Outcomes | undefined {
-  return last !== undefined && Math.abs(at - last.readAt) < LONGEST_STEP_MS ? last : undefined;
+  return last !== undefined && Math.abs(at - last.readAt) < MAX_STEP_MS ? last : undefined;
 }
 
 function countRefusingNodes({ observation: { nodes } }: FactReads): number {
@@ -121,31 +125,31 @@ function countRefusingNodes({ observation: { nodes } }: FactReads): number {
 
 /** The metrics page may also be older than the last one, because polls share it. A terminal's second poll is not too soon. */
 function isTooSoon({ readAt, watchedSince }: Outcomes, at: Timestamp): boolean {
-  return at - readAt > -LONGEST_STEP_MS && at - readAt < (watchedSince === readAt ? 1000 : SHORTEST_STEP_MS);
+  return at - readAt > -MAX_STEP_MS && at - readAt < (watchedSince === readAt ? 1000 : MIN_STEP_MS);
 }
 
 /** Without high availability no node says so, and an hour is assumed. */
-function ledSince({ observation: { lead, at } }: FactReads): Timestamp {
-  return (lead.by === "itself" ? lead.since : undefined) ?? at - 3_600_000;
+function ledSince({ observation: { leaderStatus, at } }: FactReads): Timestamp {
+  return (leaderStatus.by === "itself" ? leaderStatus.since : undefined) ?? at - 3_600_000;
 }
 
 /** A request is counted and timed only when it ends, so those that hang show only among the requests in flight. */
-async function followWaits(
+async function updateWaits(
   reads: FactReads,
   before: Waits,
-  { period, samples }: { readonly period: Period } & Pick<Reading, "samples">,
+  { period, samples }: { readonly period: Period } & Pick<MetricsSnapshot, "samples">,
 ): Promise<Waits> {
   const inFlight = samples.find(({ name }) => name === IN_FLIGHT)?.value ?? 0;
   const harmless = Math.min(before.harmless, inFlight);
-  const isCrowded = inFlight >= harmless + FEWEST_WAITING + 2 * explainedInFlight(period);
+  const isCrowded = inFlight >= harmless + MIN_WAITING + 2 * explainedInFlight(period);
   const asked = { at: period.to, inFlight };
   const isDue = isCrowded && before.isCrowded === true && mayReadAgain(before, asked);
   if (!isDue && Object.keys(before.hanging).length === 0) return { ...before, harmless, isCrowded };
   try {
-    const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, SHARE));
+    const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, DEADLINE_SHARE));
     const hanging = findHanging(requests, new Set(period.growth.mounts.keys()));
     if (Object.keys(hanging).length > 0) return { hanging, harmless };
-    // The last of a hang is not held against the next one.
+    // The requests that remain from one hang do not count towards the next.
     return isDue ? { hanging, harmless: countOld(requests), isCrowded, asked } : NO_WAITS;
   } catch (error) {
     // An older policy lacks the path. The mount is then found slow when its requests end.
@@ -173,7 +177,9 @@ async function lookUpPaths(reads: FactReads, now: Outcomes): Promise<Outcomes["p
   const tables = [sysMounts, ...(unnamed.some((key) => key.startsWith("auth_")) ? [sysAuthMethods] : [])];
   try {
     const active = await reads.active();
-    const listed = await Promise.all(tables.map(async (table) => await active.read(table, callBudget(reads, SHARE))));
+    const listed = await Promise.all(
+      tables.map(async (table) => await active.read(table, callBudget(reads, DEADLINE_SHARE))),
+    );
     const found = new Map(listed.flat().map(({ path }) => [keyOf(path), path]));
     const guessed = unnamed.map((key) => [key, guessPath(key)] as const);
     return { ...paths, ...Object.fromEntries([...guessed, ...[...found].filter(([key]) => key.includes("_"))]) };

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** A node's process when it last led. Standbys are not queried, because Vault's would only redirect. */
@@ -43,26 +43,29 @@ export const processes = defineFact<Processes>({
   read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { status, clockSkewSeconds = 0 } = viewOf(observation.nodes, leader) ?? {};
-    const seen = {
+    const state = {
       leader,
       samples,
       version: status?.version ?? "",
       at: observation.at,
       skewMs: clockSkewSeconds * 1000,
     };
-    return followProcesses(seen, before?.value);
+    return updateProcesses(state, before?.value);
   },
   whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),
 });
 
-type Reading = Pick<Process, "version"> & {
+type ProcessSnapshot = Pick<Process, "version"> & {
   readonly leader: string;
   readonly samples: readonly NativeSample[];
   readonly at: Timestamp;
   readonly skewMs: number;
 };
 
-export function followProcesses({ leader, samples, version, at, skewMs }: Reading, before?: Processes): Processes {
+export function updateProcesses(
+  { leader, samples, version, at, skewMs }: ProcessSnapshot,
+  before?: Processes,
+): Processes {
   const [started, residentBytes, openFiles, maxFiles] = NAMES.map(
     (wanted) => samples.find(({ name, host }) => name === wanted && host === undefined)?.value,
   );

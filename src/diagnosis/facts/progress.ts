@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact, type Dated } from "../fact.ts";
-import { viewOf, type Lead } from "../lead.ts";
+import { viewOf, type LeaderStatus } from "../leader-status.ts";
 import type { Observation } from "../observation.ts";
 
 export type Progress = {
@@ -21,14 +21,14 @@ export type NodeProgress = {
 /** Whether each node receives the leader's writes. Needs no token. */
 export const progress = defineFact<Progress>({
   policy: [],
-  read: async ({ observation }, before) => await Promise.resolve(followProgress(observation, before)),
+  read: async ({ observation }, before) => await Promise.resolve(updateProgress(observation, before)),
 });
 
-export function followProgress(
-  { nodes, lead, at }: Observation & { readonly lead: Lead },
+export function updateProgress(
+  { nodes, leaderStatus, at }: Observation & { readonly leaderStatus: LeaderStatus },
   before: Dated<Progress> | undefined,
 ): Progress {
-  const leaderIndex = committedIndexOf({ nodes, lead });
+  const leaderIndex = committedIndexOf({ nodes, leaderStatus });
   const entries = nodes.flatMap(({ name, membership, status }) => {
     const index = status?.leader?.raftAppliedIndex;
     if (membership === "stranger" || index === undefined) return [];
@@ -43,9 +43,11 @@ export function followProgress(
 /** Undefined unless the leader itself reports it. */
 export function committedIndexOf({
   nodes,
-  lead,
-}: Pick<Observation, "nodes"> & { readonly lead: Lead }): number | undefined {
-  return lead.by === "itself" ? viewOf(nodes, lead.node)?.status?.leader?.raftCommittedIndex : undefined;
+  leaderStatus,
+}: Pick<Observation, "nodes"> & { readonly leaderStatus: LeaderStatus }): number | undefined {
+  return leaderStatus.by === "itself"
+    ? viewOf(nodes, leaderStatus.node)?.status?.leader?.raftCommittedIndex
+    : undefined;
 }
 
 /** Updates a node's progress between two polls, from the index that it reports now. */
@@ -67,8 +69,8 @@ function isBehind(index: number, leaderIndex: number | undefined): boolean {
   return leaderIndex !== undefined && index < leaderIndex;
 }
 
-/** What happens in raft while no node is active. */
-type Leaderless = {
+/** Raft's activity while no node is active. */
+type LeaderlessState = {
   /** The node that was last active; undefined if none has been seen. */
   readonly lastLeader: string | undefined;
   /** Whether another node has been elected since then without becoming active. */
@@ -93,45 +95,53 @@ const PAUSE_MS = 10_000;
 const LATER_PAUSE_MS = 30_000;
 
 /** Polls that are further apart say nothing about the time in between. */
-const LONGEST_GAP_MS = 5 * 60_000;
+const MAX_GAP_MS = 5 * 60_000;
 
 /** Needs neither a token nor a leader. */
-export const leaderless = defineFact<Leaderless>({
+export const leaderless = defineFact<LeaderlessState>({
   policy: [],
-  read: async ({ observation }, before) => await Promise.resolve(followLeaderless(observation, before)),
+  read: async ({ observation }, before) => await Promise.resolve(updateLeaderless(observation, before)),
 });
 
-export function followLeaderless(
-  { nodes, lead, at }: Observation & { readonly lead: Lead },
-  before: Dated<Leaderless> | undefined,
-): Leaderless {
+export function updateLeaderless(
+  { nodes, leaderStatus, at }: Observation & { readonly leaderStatus: LeaderStatus },
+  before: Dated<LeaderlessState> | undefined,
+): LeaderlessState {
   const last = before?.value;
   const committed = highestIndex(nodes);
   // A standby names a newly elected leader while it still hears the old one, so an unresponsive node does not count as
   // leading. A leader that we cannot reach does count: it moves the index too.
-  const servedAt = lastServed(lead, last, { committed, at });
-  if ("node" in lead && (servedAt !== undefined || viewOf(nodes, lead.node)?.contact !== "silent")) {
-    const led = { lastLeader: lead.node, wasReplaced: false, isLed: true };
+  const servedAt = lastServed(leaderStatus, last, { committed, at });
+  if ("node" in leaderStatus && (servedAt !== undefined || viewOf(nodes, leaderStatus.node)?.contact !== "silent")) {
+    const led = { lastLeader: leaderStatus.node, wasReplaced: false, isLed: true };
     return { ...led, committed, growsSince: undefined, grewAt: at, servedAt };
   }
-  return followUnled(lead, last, { committed, at });
+  return updateWithoutLeader(leaderStatus, last, { committed, at });
 }
 
-type Reading = { readonly committed: number; readonly at: Timestamp };
+type IndexSample = { readonly committed: number; readonly at: Timestamp };
 
-function followUnled(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Leaderless {
+function updateWithoutLeader(
+  lead: LeaderStatus,
+  last: LeaderlessState | undefined,
+  { committed, at }: IndexSample,
+): LeaderlessState {
   const wasReplaced = isReplaced(last, lead);
   const now = { lastLeader: last?.lastLeader, wasReplaced, committed, isLed: false, growsSince: undefined, grewAt: at };
   // While the standbys still name the node that led, the index grows by its writes, and not by elections.
   if (last === undefined || last.isLed || (lead.by === "others" && !wasReplaced)) return now;
-  const isSameStory = at - last.grewAt < LONGEST_GAP_MS;
+  const isSameStory = at - last.grewAt < MAX_GAP_MS;
   if (committed > last.committed) return { ...now, growsSince: (isSameStory ? last.growsSince : undefined) ?? at };
   // The node with the highest index may have stopped responding, so keep the previous index.
-  return { ...last, wasReplaced, growsSince: goesOn(last, at) ? last.growsSince : undefined };
+  return { ...last, wasReplaced, growsSince: isStillGrowing(last, at) ? last.growsSince : undefined };
 }
 
 /** Without a token, the proof is a leader that responds through a standby while its writes are committed. */
-function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Timestamp | undefined {
+function lastServed(
+  lead: LeaderStatus,
+  last: LeaderlessState | undefined,
+  { committed, at }: IndexSample,
+): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;
   // At the first poll that finds it unresponsive, the index may have grown before that.
@@ -140,11 +150,11 @@ function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }:
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
 }
 
-function goesOn({ growsSince, grewAt }: Leaderless, at: Timestamp): boolean {
+function isStillGrowing({ growsSince, grewAt }: LeaderlessState, at: Timestamp): boolean {
   return at - grewAt < (grewAt === growsSince ? PAUSE_MS : LATER_PAUSE_MS);
 }
 
-function isReplaced(last: Leaderless | undefined, lead: Lead): boolean {
+function isReplaced(last: LeaderlessState | undefined, lead: LeaderStatus): boolean {
   return last?.wasReplaced === true || (lead.by === "others" && lead.node !== last?.lastLeader);
 }
 

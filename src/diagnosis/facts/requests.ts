@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { rateLimitQuotas } from "../../vault/endpoints/quotas.ts";
 import { callBudget } from "../call-budget.ts";
-import { defineFact, followSurge, type Dated, type Surge } from "../fact.ts";
+import { defineFact, updateSurge, type Dated, type Surge } from "../fact.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** The leader's totals of responses and of server errors at one moment. */
@@ -18,7 +18,7 @@ export type ResponseWindow = {
 };
 
 /** Fewer server errors may be one client's mistake. */
-export const FEWEST_ERRORS = 10;
+export const MIN_ERRORS = 10;
 
 const CODES = "core_response_status_code";
 const SPAN_MS = 60_000;
@@ -42,7 +42,7 @@ export const answers = defineFact<ResponseWindow>({
     const last = comparable(before, { leader, at: observation.at, gapMs: RESPONSES_GAP_MS });
     return updateResponseWindow(leader, { at: observation.at, all: count(codes), failed: count(failed) }, last);
   },
-  isFirst: ({ now, from }) => now.at === from.at && now.failed >= FEWEST_ERRORS,
+  isFirst: ({ now, from }) => now.at === from.at && now.failed >= MIN_ERRORS,
 });
 
 /** Moves the window on. A new leader or a restarted process starts a new one, because its counters start at 0. */
@@ -53,7 +53,7 @@ export function updateResponseWindow(leader: string, now: ResponseCount, before?
 }
 
 /** The rate limit quotas, and how many requests each has refused on this leader. */
-type Limits = {
+type RateLimitViolations = {
   readonly leader: string;
   readonly names: readonly string[];
   readonly refused: Readonly<Record<string, number>>;
@@ -61,14 +61,14 @@ type Limits = {
   readonly lately: Readonly<Record<string, Surge>>;
 };
 
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 const VIOLATIONS = "quota_rate_limit_violation";
 
 /** A limit can block an address for minutes, and we only see the counter once it lets us in again. */
 const LIMIT_GAP_MS = 600_000;
 
 /** Which rate limits refuse requests, by the leader's own counters. */
-export const limits = defineFact<Limits>({
+export const limits = defineFact<RateLimitViolations>({
   policy: [
     { path: "sys/quotas/rate-limit/", capabilities: ["list"] },
     { path: "sys/metrics", capabilities: ["read"] },
@@ -78,14 +78,17 @@ export const limits = defineFact<Limits>({
   read: async (reads, before) => {
     const { at } = reads.observation;
     const { name: leader, read } = await reads.active();
-    const [names, samples] = await Promise.all([read(rateLimitQuotas, callBudget(reads, SHARE)), reads.native()]);
+    const [names, samples] = await Promise.all([
+      read(rateLimitQuotas, callBudget(reads, DEADLINE_SHARE)),
+      reads.native(),
+    ]);
     const last = comparable(before, { leader, at, gapMs: LIMIT_GAP_MS });
     const refused: Record<string, number> = {};
     for (const { name, labels, value } of samples)
       if (name === VIOLATIONS) refused[labels["name"] ?? ""] = (refused[labels["name"] ?? ""] ?? 0) + value;
     const lately = Object.entries(refused).flatMap(([name, count]) => {
       const more = last === undefined ? 0 : count - (last.refused[name] ?? 0);
-      const surge = followSurge(last?.lately[name], more, { at, gapMs: LIMIT_GAP_MS });
+      const surge = updateSurge(last?.lately[name], more, { at, gapMs: LIMIT_GAP_MS });
       return surge === undefined ? [] : [[name, surge] as const];
     });
     return { leader, names, refused, lately: Object.fromEntries(lately) };
@@ -113,7 +116,7 @@ export const MANY_TOKENS = 1000;
  * expiry or a call together with their children, or by a call without them. The difference is the children.
  */
 const REVOKED_TOTAL = "expire_revoke_by_token_count";
-const ALONE = ["token_revoke_tree_count", "token_revoke_count"];
+const REVOKED_DIRECTLY = ["token_revoke_tree_count", "token_revoke_count"];
 const LEASES = "expire_num_leases";
 
 /** Applications feel the effects for a while after the revocations have ended. */
@@ -122,14 +125,14 @@ const REVOCATION_GAP_MS = 600_000;
 /** How many tokens are revoked along with their parent, by the leader's own counters. */
 export const revocations = defineFact<Revocations>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [REVOKED_TOTAL, ...ALONE, LEASES],
+  native: [REVOKED_TOTAL, ...REVOKED_DIRECTLY, LEASES],
   comparesCounters: true,
   read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { children, leases } = countRevocations(samples);
     const last = comparable(before, { leader, at: observation.at, gapMs: REVOCATION_GAP_MS });
     const more = last === undefined ? 0 : children - last.children;
-    const lately = followSurge(last?.lately, more, { at: observation.at, gapMs: REVOCATION_GAP_MS });
+    const lately = updateSurge(last?.lately, more, { at: observation.at, gapMs: REVOCATION_GAP_MS });
     return { leader, children, lately, leases, ...(last === undefined ? { isFirst: true } : {}) };
   },
   isFirst: ({ isFirst = false, children }) => isFirst && children >= MANY_TOKENS,
@@ -145,7 +148,7 @@ function comparable<T extends { readonly leader: string }>(
 
 export function countRevocations(samples: readonly NativeSample[]): Pick<Revocations, "children" | "leases"> {
   const leases = samples.find(({ name }) => name === LEASES)?.value;
-  return { children: sumOf(samples, [REVOKED_TOTAL]) - sumOf(samples, ALONE), leases };
+  return { children: sumOf(samples, [REVOKED_TOTAL]) - sumOf(samples, REVOKED_DIRECTLY), leases };
 }
 
 /** Vault omits a counter that was never incremented. */

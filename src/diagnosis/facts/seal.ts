@@ -5,7 +5,7 @@ import { sealBackendStatus, type SealBackendStatus } from "../../vault/endpoints
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import type { Observation, NodeView, NodeStatus } from "../observation.ts";
 import type { NativeSample } from "../reads.ts";
 
@@ -24,14 +24,14 @@ type Shares = Readonly<
 /** The unseal progress of each sealed node, by name. Needs no token. */
 export const shares = defineFact<Shares>({
   policy: [],
-  read: async ({ observation }, before) => await Promise.resolve(followShares(observation, before)),
+  read: async ({ observation }, before) => await Promise.resolve(updateShares(observation, before)),
 });
 
 /** After a longer gap between polls the node may have restarted, which also resets the count. */
-const LONGEST_GAP_MS = 5 * 60_000;
+const MAX_GAP_MS = 5 * 60_000;
 
-export function followShares({ nodes, at }: Observation, before: Dated<Shares> | undefined): Shares {
-  const earlier = before !== undefined && at - before.at <= LONGEST_GAP_MS ? before.value : {};
+export function updateShares({ nodes, at }: Observation, before: Dated<Shares> | undefined): Shares {
+  const earlier = before !== undefined && at - before.at <= MAX_GAP_MS ? before.value : {};
   return Object.fromEntries(
     nodes.flatMap((node) => {
       const count = countOf(node, earlier[node.name], at);
@@ -56,18 +56,18 @@ function countOf({ contact, status }: NodeView, last: Count | undefined, at: Tim
  * Whether the leader can use the KMS or HSM that unseals it. Vault tests that every 10 minutes, and every minute while
  * it fails.
  */
-type KeyService = {
+type KmsStatus = {
   readonly leader: string;
   readonly isUsable: boolean;
   /** Only set while it is not usable. */
   readonly lastUsedAt: Timestamp | undefined;
 };
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const UNREACHABLE = "seal_unreachable_time";
 
-/** A cluster with Shamir key shares has no key service, and counts as usable. */
-export const keyService = defineFact<KeyService>({
+/** A cluster with Shamir key shares has no KMS, and counts as usable. */
+export const keyService = defineFact<KmsStatus>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [UNREACHABLE],
   read: async (reads) => {
@@ -89,11 +89,11 @@ export function hasRecoveryKeys({ nodes }: Observation, node: string): boolean {
   });
 }
 
-type Usability = Omit<KeyService, "leader">;
+type Usability = Omit<KmsStatus, "leader">;
 
 /** Undefined for OpenBao, and for HashiCorp's Vault before 1.15. */
 async function readStatus(reads: FactReads, active: VaultNode): Promise<Usability | undefined> {
-  const budget = callBudget(reads, SHARE);
+  const budget = callBudget(reads, DEADLINE_SHARE);
   if ((await reads.cluster.product(budget)) !== "vault") return undefined;
   try {
     const status = await active.read(sealBackendStatus, budget);
@@ -125,9 +125,9 @@ export function canUnseal({ healthy, backends }: SealBackendStatus): boolean {
 const READ_APART_MS = 5000;
 
 /**
- * How long the leader has been unable to reach its key service. Two series report an outage that is over, and are
- * ignored: that of each single seal, and what a node noted when it led before. The leader counts from the start of its
- * lead at the earliest, so a longer outage is of that kind.
+ * How long the leader has been unable to reach its KMS. Two series report an outage that is over, and are ignored: that
+ * of each single seal, and what a node noted when it led before. The leader counts from the start of its lead at the
+ * earliest, so a longer outage is of that kind.
  */
 export function unreachableMs(
   samples: readonly NativeSample[],

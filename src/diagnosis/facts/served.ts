@@ -1,6 +1,6 @@
 import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 
 /**
  * The leader's committed raft index. It is unknown without a leader, so that its last value and time outlive the
@@ -8,8 +8,9 @@ import { viewOf } from "../lead.ts";
  */
 export const servedIndex = defineFact<number>({
   policy: [],
-  read: async ({ observation: { nodes, lead } }) => {
-    const index = lead.by === "itself" ? viewOf(nodes, lead.node)?.status?.leader?.raftCommittedIndex : undefined;
+  read: async ({ observation: { nodes, leaderStatus } }) => {
+    const index =
+      leaderStatus.by === "itself" ? viewOf(nodes, leaderStatus.node)?.status?.leader?.raftCommittedIndex : undefined;
     if (index !== undefined) return index;
     throw new FailureError({ reason: "no-leader", retryable: true, message: "no leader reports its raft index" });
   },

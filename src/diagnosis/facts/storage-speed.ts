@@ -32,14 +32,19 @@ export const storageSpeed = defineFact<StorageSpeed | null>({
       const message = `cannot time the storage of ${leader}: its metrics have no vault_${TIMERS.read}; see that no telemetry prefix_filter hides it`;
       throw new FailureError({ reason: "not-found", retryable: false, message });
     }
-    const follow = (kind: keyof typeof TIMERS): Timing =>
-      followTimer(samples, TIMERS[kind], last?.[kind], observation.at);
-    return { leader, write: follow("write"), read: follow("read") };
+    const update = (kind: keyof typeof TIMERS): Timing =>
+      updateTiming(samples, TIMERS[kind], last?.[kind], observation.at);
+    return { leader, write: update("write"), read: update("read") };
   },
 });
 
 /** Without an earlier poll, the server's own median of the last seconds stands in. */
-function followTimer(samples: readonly NativeSample[], timer: string, last: Timing | undefined, at: Timestamp): Timing {
+function updateTiming(
+  samples: readonly NativeSample[],
+  timer: string,
+  last: Timing | undefined,
+  at: Timestamp,
+): Timing {
   const [count = 0, sumMs = 0] = ["count", "sum"].map(
     (part) => samples.find(({ name }) => name === `${timer}_${part}`)?.value,
   );

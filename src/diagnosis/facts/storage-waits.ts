@@ -5,7 +5,7 @@ import { defineFact } from "../fact.ts";
 import { storageOf } from "../observation.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
 
-const SHARE = 0.2;
+const DEADLINE_SHARE = 0.2;
 
 /** A storage that takes longer for a few reads is as good as down. */
 const SLOWEST_MS = 10_000;
@@ -32,7 +32,9 @@ export const storageWaits = defineFact<StorageWaits>({
       refusals.some(({ reason }) => reason === "timeout"),
     );
     const results = await Promise.allSettled(
-      waiting.map(async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, SHARE))),
+      waiting.map(
+        async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, DEADLINE_SHARE)),
+      ),
     );
     const nodes = waiting.filter((_, index) => results[index]?.status === "fulfilled").map(({ name }) => name);
     if (nodes.length < 2) return { storage, nodes, isLockSlow: isLockSlow(await reads.everyProbe()) };

@@ -4,7 +4,7 @@ import { sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const LEASES = "expire_num_leases";
 
 /** When the key that encrypts storage was made. */
@@ -12,7 +12,7 @@ export const keyringSince = defineFact<Timestamp>({
   policy: [],
   collector: "keyring",
   read: async (reads) => {
-    const { installedAtSeconds } = await (await reads.active()).read(sysKeyStatus, callBudget(reads, SHARE));
+    const { installedAtSeconds } = await (await reads.active()).read(sysKeyStatus, callBudget(reads, DEADLINE_SHARE));
     return 1000 * (installedAtSeconds ?? missing("the age of the encryption key: sys/key-status has no install time"));
   },
 });
@@ -32,7 +32,7 @@ export const irrevocable = defineFact<readonly number[]>({
   native: ["expire_num_irrevocable_leases"],
   collector: "leases",
   read: async (reads) =>
-    Object.values((await (await reads.active()).irrevocableLeases(callBudget(reads, SHARE))).byMountAccessor),
+    Object.values((await (await reads.active()).irrevocableLeases(callBudget(reads, DEADLINE_SHARE))).byMountAccessor),
 });
 
 function missing(what: string): never {

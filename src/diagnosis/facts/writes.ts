@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import { storageOf } from "../observation.ts";
 
 /** The progress of the leader's writes. */
@@ -34,17 +34,17 @@ export const SLOWEST_WRITE_MS = 5000;
 /** If two polls are closer together, a healthy write may begin between them and not have ended yet. */
 const MIN_POLL_GAP_MS = 1500;
 
-const BEGUN = "raft_apply";
+const STARTED_METRIC = "raft_apply";
 const COMMITTED_METRIC = "raft_commitTime_count";
 /** Its quantiles only have samples if a write ended within the last 10 s. */
 const RECENT_COMMITS_METRIC = "raft_commitTime";
 /** Vault updates it every 10 s. */
-const UNDER_WAY = "core_in_flight_requests";
+const IN_FLIGHT_METRIC = "core_in_flight_requests";
 
 /** Whether the leader's writes finish, by raft's counters. Null with other storage. */
 export const writes = defineFact<Writes | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [BEGUN, COMMITTED_METRIC, RECENT_COMMITS_METRIC, UNDER_WAY],
+  native: [STARTED_METRIC, COMMITTED_METRIC, RECENT_COMMITS_METRIC, IN_FLIGHT_METRIC],
   comparesCounters: true,
   read: async (reads, last) => {
     if ((storageOf(reads.observation.nodes) ?? "raft") !== "raft") return null;
@@ -55,7 +55,11 @@ export const writes = defineFact<Writes | null>({
       return { ...(await countWrites(leader, reads, before)), applied };
     } catch (error) {
       // Stuck writes hold locks, and sooner or later `sys/metrics` needs one of them.
-      if (before !== undefined && stillWait(before.value, { leader, applied }) && toFailure(error).reason === "timeout")
+      if (
+        before !== undefined &&
+        areStillPending(before.value, { leader, applied }) &&
+        toFailure(error).reason === "timeout"
+      )
         return before.value;
       throw error;
     }
@@ -63,7 +67,7 @@ export const writes = defineFact<Writes | null>({
   isFirst: (value) => value?.isFirst === true,
 });
 
-function stillWait(last: Writes, { leader, applied }: Pick<Writes, "leader" | "applied">): boolean {
+function areStillPending(last: Writes, { leader, applied }: Pick<Writes, "leader" | "applied">): boolean {
   return last.waitingSince !== undefined && last.leader === leader && applied !== undefined && last.applied === applied;
 }
 
@@ -73,16 +77,19 @@ async function countWrites(
   before: Dated<Writes> | undefined,
 ): Promise<Writes> {
   const samples = await native();
-  const [begun, ended, recentCommits, underWay] = [BEGUN, COMMITTED_METRIC, RECENT_COMMITS_METRIC, UNDER_WAY].map(
-    (name) => samples.find((sample) => sample.name === name)?.value,
-  );
+  const [begun, ended, recentCommits, underWay] = [
+    STARTED_METRIC,
+    COMMITTED_METRIC,
+    RECENT_COMMITS_METRIC,
+    IN_FLIGHT_METRIC,
+  ].map((name) => samples.find((sample) => sample.name === name)?.value);
   if (begun === undefined || ended === undefined) {
-    const message = `cannot see the writes of ${leader}: its metrics have no vault_${BEGUN}; see that no telemetry prefix_filter hides it`;
+    const message = `cannot see the writes of ${leader}: its metrics have no vault_${STARTED_METRIC}; see that no telemetry prefix_filter hides it`;
     throw new FailureError({ reason: "not-found", retryable: false, message });
   }
   const ledSince = viewOf(observation.nodes, leader)?.status?.leader?.activeTime;
-  const updated = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
-  const isFirst = !isCountedOn(updated, before?.value) && recentCommits === undefined && underWay !== 0;
+  const updated = updateWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
+  const isFirst = !isSameCounter(updated, before?.value) && recentCommits === undefined && underWay !== 0;
   return isFirst ? { ...updated, isFirst } : updated;
 }
 
@@ -92,10 +99,10 @@ type Counts = Pick<Writes, "leader" | "begun" | "ended" | "underWay" | "ledSince
  * Compares the counters with the last poll at which a write ended, not with the previous poll: a write that began
  * before that one may still be pending.
  */
-export function followWrites(now: Counts, before: Dated<Writes> | undefined, at: Timestamp): Writes {
+export function updateWrites(now: Counts, before: Dated<Writes> | undefined, at: Timestamp): Writes {
   const last = before?.value;
   const calm = { ...now, begunAtLastEnd: now.begun, waitingSince: undefined };
-  if (!isCountedOn(now, last)) return calm;
+  if (!isSameCounter(now, last)) return calm;
   if (now.ended > last.ended) {
     const unfinished = Math.max(0, now.begun - last.begun - (now.ended - last.ended));
     return now.ledSince === last.ledSince ? { ...calm, unfinished, endedAt: at } : calm;
@@ -113,6 +120,6 @@ function isFull({ underWay = 0 }: Counts, unfinished: number, quietMs: number): 
 }
 
 /** False for another leader, which has its own counters, and after a restart, which resets them. */
-function isCountedOn(now: Counts, last: Counts | undefined): last is Counts {
+function isSameCounter(now: Counts, last: Counts | undefined): last is Counts {
   return last !== undefined && last.leader === now.leader && now.begun >= last.begun && now.ended >= last.ended;
 }

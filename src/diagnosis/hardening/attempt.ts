@@ -1,9 +1,9 @@
 import { toFailure } from "../../lib/failure.ts";
 
 /** A value, or why it could not be read. */
-export type Read<T> = { readonly value: T } | { readonly why: string };
+export type ReadResult<T> = { readonly value: T } | { readonly why: string };
 
-export async function attempt<T>(pending: Promise<T>): Promise<Read<T>> {
+export async function attempt<T>(pending: Promise<T>): Promise<ReadResult<T>> {
   try {
     return { value: await pending };
   } catch (error) {

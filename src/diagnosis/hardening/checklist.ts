@@ -1,6 +1,6 @@
 import type { Backup } from "../../config/sections/backup/backup.ts";
 import { plain } from "../../lib/plain-text.ts";
-import type { Assessment, Destination, Evidence, Point } from "./point.ts";
+import type { Assessment, Destination, Evidence, HardeningPoint } from "./point.ts";
 import { auditDevices } from "./points/audit-devices.ts";
 import { autoUnseal } from "./points/auto-unseal.ts";
 import { mlock } from "./points/mlock.ts";
@@ -11,8 +11,8 @@ import { testedRestores } from "./points/tested-restores.ts";
 import { tls } from "./points/tls.ts";
 import { wildcardPolicies } from "./points/wildcard-policies.ts";
 
-/** In the order in which to mend them: the root token goes last, because the other steps may need it. */
-export const POINTS: readonly Point[] = [
+/** In the order in which to fix them: the root token goes last, because the other steps may need it. */
+export const POINTS: readonly HardeningPoint[] = [
   tls,
   auditDevices,
   wildcardPolicies,

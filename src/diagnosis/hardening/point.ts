@@ -8,10 +8,10 @@ import type { ClusterReading } from "./read.ts";
 export const POINT_STATES = ["good", "bad", "unknown", "not-applicable"] as const;
 export type PointState = (typeof POINT_STATES)[number];
 
-/** One thing to do. In `command`, the person sets the variables; in `config`, what stands in angle brackets. */
-export type Step = { readonly text: string; readonly command?: string; readonly config?: string };
+/** One step of a fix. The person sets the variables in `command`, and the values in angle brackets in `config`. */
+export type FixStep = { readonly text: string; readonly command?: string; readonly config?: string };
 
-export type Assessment = { readonly state: PointState; readonly seen: string; readonly mend: readonly Step[] };
+export type Assessment = { readonly state: PointState; readonly seen: string; readonly mend: readonly FixStep[] };
 
 export type Destination = ListedDestination & {
   /** A `report` comes from the maker of the backups, and shows no file. */
@@ -25,7 +25,7 @@ export type Evidence = ClusterReading & {
 };
 
 /** One point of the hardening checklist. Its evaluation is pure, and never rates unread data as good. */
-export type Point = {
+export type HardeningPoint = {
   /** The label `point`. */
   readonly name: string;
   readonly evaluate: (evidence: Evidence) => Assessment;
@@ -35,11 +35,11 @@ export function good(seen: string): Assessment {
   return { state: "good", seen, mend: [] };
 }
 
-export function bad(seen: string, mend: readonly Step[]): Assessment {
+export function bad(seen: string, mend: readonly FixStep[]): Assessment {
   return { state: "bad", seen, mend };
 }
 
-export function unknown(seen: string, mend: readonly Step[] = []): Assessment {
+export function unknown(seen: string, mend: readonly FixStep[] = []): Assessment {
   return { state: "unknown", seen, mend };
 }
 
@@ -47,8 +47,8 @@ export function notApplicable(seen: string): Assessment {
   return { state: "not-applicable", seen, mend: [] };
 }
 
-/** The product's command line. */
-export function programOf({ product }: Evidence): "bao" | "vault" {
+/** The name of the product's CLI binary. */
+export function binaryOf({ product }: Evidence): "bao" | "vault" {
   return product === "openbao" ? "bao" : "vault";
 }
 
@@ -56,11 +56,11 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
 }
 
-/** So many tokens, policies or namespaces are named. */
-export const MOST_NAMED = 10;
+/** At most this many tokens, policies or namespaces are named. */
+export const MAX_NAMED = 10;
 
 export function listed(items: readonly string[]): string {
-  return shortList(items, MOST_NAMED);
+  return shortList(items, MAX_NAMED);
 }
 
 export type NodeAssessment = readonly [state: "good" | "bad" | "unknown", seen: string];
@@ -69,7 +69,7 @@ export type NodeAssessment = readonly [state: "good" | "bad" | "unknown", seen: 
 export function evaluateNodes(
   { nodes, expectedNodes }: Evidence,
   evaluate: (node: NodeReading) => NodeAssessment,
-  mend: readonly Step[],
+  mend: readonly FixStep[],
 ): Assessment {
   const results = nodes.map((node) => ({ name: node.name, result: evaluate(node) }));
   const states = new Set(results.map(({ result: [state] }) => state));

@@ -1,4 +1,4 @@
-/** What one policy allows on one path pattern. */
+/** The capabilities that one policy grants on one path pattern. */
 export type Grant = { readonly path: string; readonly capabilities: readonly string[] };
 
 /** A key may occur several times, in JSON too, so an object is a list of entries. */

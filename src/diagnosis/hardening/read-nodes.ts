@@ -6,25 +6,25 @@ import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
 import { isUnsealed } from "../node-state.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
-import type { Read } from "./attempt.ts";
+import type { ReadResult } from "./attempt.ts";
 
 export type NodeReading = {
   readonly name: string;
   readonly address: string;
-  readonly seal: Read<Pick<SysSealStatus, "type" | "recoverySeal" | "migration" | "initialized" | "storageType">>;
-  readonly settings: Read<SecuritySettings>;
-  readonly swapBytes: Read<number>;
+  readonly seal: ReadResult<Pick<SysSealStatus, "type" | "recoverySeal" | "migration" | "initialized" | "storageType">>;
+  readonly settings: ReadResult<SecuritySettings>;
+  readonly swapBytes: ReadResult<number>;
 };
 
 type NodeResponses = {
   readonly probe: NodeProbe;
-  readonly settings: Read<SecuritySettings>;
-  readonly host: Read<HostInfo>;
+  readonly settings: ReadResult<SecuritySettings>;
+  readonly host: ReadResult<HostInfo>;
 };
 
 const NOT_ITS_OWN = { why: "as a standby it does not report its own settings" };
 
-/** What each node says of itself. Never throws. */
+/** Reads each node's own state and settings. Never throws. */
 export async function readNodes(probes: readonly NodeProbe[], call: CallOptions): Promise<readonly NodeReading[]> {
   const all = await Promise.all(
     probes.map(async (probe): Promise<NodeResponses> => {
@@ -41,7 +41,7 @@ export async function readNodes(probes: readonly NodeProbe[], call: CallOptions)
   );
 }
 
-async function readEndpoint<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: CallOptions): Promise<Read<T>> {
+async function readEndpoint<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: CallOptions): Promise<ReadResult<T>> {
   const { node, state, failure } = probe;
   if (failure !== undefined || !isUnsealed(state)) return { why: failure?.message ?? `it is ${state}` };
   try {
@@ -84,6 +84,6 @@ function toReading({ probe: { node, seal, failure }, settings, host }: NodeRespo
   };
 }
 
-function swapOf({ memory }: HostInfo): Read<number> {
+function swapOf({ memory }: HostInfo): ReadResult<number> {
   return memory === undefined ? { why: "it cannot read its machine's memory" } : { value: memory.swapTotalBytes };
 }

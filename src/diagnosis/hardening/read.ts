@@ -10,12 +10,12 @@ import { childNamespaces } from "../../vault/endpoints/namespaces.ts";
 import { tokenAccessors, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
-import { attempt, type Read } from "./attempt.ts";
+import { attempt, type ReadResult } from "./attempt.ts";
 import { grantsOf, type Grant } from "./policy-grants.ts";
 import { readNodes, type NodeReading } from "./read-nodes.ts";
 import { walk, type WalkThrottle, type Walk } from "./walk.ts";
 
-/** What every point needs but `root-tokens`. */
+/** The policy rules for every point except `root-tokens`. */
 export const HARDENING_POLICY: readonly PolicyRule[] = [
   { path: "sys/audit", capabilities: ["read", "sudo"] },
   { path: "sys/config/state/sanitized", capabilities: ["read"] },
@@ -41,12 +41,12 @@ export type ClusterReading = {
   readonly product: Product;
   readonly expectedNodes: number;
   readonly nodes: readonly NodeReading[];
-  readonly auditDevices: Read<readonly AuditDevice[]>;
-  readonly rootTokens: Read<Walk<RootToken>>;
-  readonly policies: Read<Walk<Policy>>;
-  readonly namespaces: Read<readonly string[]>;
+  readonly auditDevices: ReadResult<readonly AuditDevice[]>;
+  readonly rootTokens: ReadResult<Walk<RootToken>>;
+  readonly policies: ReadResult<Walk<Policy>>;
+  readonly namespaces: ReadResult<readonly string[]>;
   /** Undefined unless the nodes are discovered in Kubernetes. */
-  readonly network: Read<PodNetwork> | undefined;
+  readonly network: ReadResult<PodNetwork> | undefined;
 };
 
 export type ReadOptions = WalkThrottle & {
@@ -72,7 +72,7 @@ const ACCESSOR_SHOWN = 8;
 export async function readCluster(options: ReadOptions): Promise<ClusterReading> {
   const { config, cluster, signal } = options;
   const call = { signal, timeoutMs: CALL_MS };
-  const onActive = async <T>(read: (node: VaultNode) => Promise<T>): Promise<Read<T>> =>
+  const onActive = async <T>(read: (node: VaultNode) => Promise<T>): Promise<ReadResult<T>> =>
     await attempt(options.active().then(read));
   const [product, nodes, auditDevices, namespaces, network] = await Promise.all([
     cluster.product(call).catch((): Product => "unknown"),

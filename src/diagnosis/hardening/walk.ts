@@ -19,7 +19,7 @@ export type WalkThrottle = Pick<HardeningLimits, "requestsPerSecond" | "maxReque
 };
 
 /** Ends a walk on a node that responds slowly, however many requests are left. */
-const LONGEST_MS = 30 * 60_000;
+const MAX_DURATION_MS = 30 * 60_000;
 
 /**
  * Reads one item at a time, with a pause between two, and ends at the first failure. An item that is gone since it was
@@ -36,7 +36,8 @@ export async function walk<T>(
   const cut = (cutShort: string): Walk<T> => ({ listed: keys.length, read, found, cutShort });
   for (const [index, key] of keys.entries()) {
     if (index === maxRequests) return cut(`exporter.hardening.maxRequests allows ${maxRequests}`);
-    if (clock.now() - startedAt > LONGEST_MS) return cut(`the scan stops after ${formatDuration(LONGEST_MS)}`);
+    if (clock.now() - startedAt > MAX_DURATION_MS)
+      return cut(`the scan stops after ${formatDuration(MAX_DURATION_MS)}`);
     if (index > 0) await wait(1000 / requestsPerSecond, timers, signal);
     if (signal.aborted) return cut("the walk was stopped");
     try {

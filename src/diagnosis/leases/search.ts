@@ -29,7 +29,7 @@ export type SearchOptions<Stop extends string> = {
   readonly atOnce?: number;
   /** Vault's own count of the leases in all namespaces. */
   readonly readTotal: () => Promise<number | undefined>;
-  /** What a mount held before. The largest comes last, so that the others are counted if it ends the search. */
+  /** A mount's previous lease count. The largest comes last, so that the others are counted if it ends the search. */
   readonly sizeOf?: (mount: string) => number;
   /** Called before each round of requests, and may wait. */
   readonly before: () => Promise<Stop | undefined>;

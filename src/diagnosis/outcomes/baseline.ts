@@ -1,7 +1,7 @@
 /* Compares successes and failures with their own recent past. */
 import type { Timestamp } from "../../lib/clock.ts";
 
-/** What happened between two readings of the leader's counters. */
+/** The successes and failures between two readings of the leader's counters. */
 export type Step = {
   readonly ok: number;
   readonly failed: number;
@@ -44,7 +44,7 @@ export type Rule = {
 const MEMORY_SECONDS = 1800;
 
 /** Outlasts an election, and the failover of a database. */
-const SHORTEST_STREAK_SECONDS = 45;
+const MIN_STREAK_SECONDS = 45;
 
 /** Failures that have not been confirmed by then are usual. */
 const UNCONFIRMED_SECONDS = 900;
@@ -94,12 +94,12 @@ export function resume(before: Baseline, { at, gapMs }: { readonly at: Timestamp
   return streak?.isConfirmed === true && at - streak.failedAt < GIVEN_UP_MS ? resumed : endStreak(resumed);
 }
 
-export function follow(before: Baseline, step: Step, rule: Rule): Baseline {
+export function updateBaseline(before: Baseline, step: Step, rule: Rule): Baseline {
   const { streak } = before;
   const isIdle = step.ok + step.failed === 0;
   const goesOn = isIdle ? streak !== undefined && step.to - streak.failedAt < GIVEN_UP_MS : isBad(before, step, rule);
   if (!goesOn) return learn(endStreak(before), step);
-  const longer = lengthen(before, step, rule);
+  const longer = extendStreak(before, step, rule);
   const next = { ...before, streak: longer, succeededAt: step.ok > 0 ? step.to : before.succeededAt };
   return longer.isConfirmed || longer.seconds < UNCONFIRMED_SECONDS ? next : endStreak(next);
 }
@@ -124,7 +124,7 @@ function isBad({ usual, streak }: Baseline, step: Step, { drop }: Rule): boolean
   return step.failed > 0 && 1 - failedShare(step) <= (1 - failedShare(usual)) * (1 - needed);
 }
 
-function lengthen(before: Baseline, step: Step, rule: Rule): Streak {
+function extendStreak(before: Baseline, step: Step, rule: Rule): Streak {
   const { usual, streak = beginStreak(before, step) } = before;
   const tally = add(streak, tallyOf(step, step.failed), 1);
   const longer = { ...streak, ...tally, failedAt: step.failed > 0 ? step.to : streak.failedAt };
@@ -140,7 +140,7 @@ function lengthen(before: Baseline, step: Step, rule: Rule): Streak {
 const JITTER_MS = 2000;
 
 export function hasLasted(milliseconds: number): boolean {
-  return milliseconds >= SHORTEST_STREAK_SECONDS * 1000 - JITTER_MS;
+  return milliseconds >= MIN_STREAK_SECONDS * 1000 - JITTER_MS;
 }
 
 function beginStreak({ succeededAt = 0, pauseSeconds }: Baseline, { from, to, tookMs = 0 }: Step): Streak {

@@ -22,16 +22,16 @@ export const OUTCOME_METRICS: readonly string[] = [
 /** The value of each series, by its name and labels. */
 export type Totals = Readonly<Record<string, number>>;
 
-/** What a mount's successes are. */
-export type Product = "logins" | "credentials" | "certificates";
+/** The kind of thing that a mount issues on success. */
+export type MountOutput = "logins" | "credentials" | "certificates";
 
-/** What the metrics say about a mount, apart from numbers. PKI's do not have its path. */
-export type MountKind = { readonly gives: Product; readonly type: string; readonly path?: string | undefined };
+/** A mount's properties according to the metrics. PKI's metrics lack its path. */
+export type MountKind = { readonly gives: MountOutput; readonly type: string; readonly path?: string | undefined };
 
 /** `ms` is the time of all `requests`. `tries` are the reads and updates. */
 export type MountGrowth = { requests: number; ms: number; updates: number; tries: number; ok: number; errors: number };
 
-/** What the leader has counted between two readings. Mounts are named by `keyOf`. */
+/** The growth of the leader's counters between two readings. Mounts are named by `keyOf`. */
 export type Growth = {
   readonly mounts: ReadonlyMap<string, MountGrowth>;
   readonly kinds: ReadonlyMap<string, MountKind>;
@@ -49,7 +49,10 @@ const ROUTE = /^route_(create|delete|list|patch|read|update)_(.+)__(count|sum)$/
 const PKI = /^(?<key>.+)_(?:issue|sign)_(?<part>count|failure)$/u;
 const OTHER =
   /^(?:core_handle_(?:login_)?request_count|core_response_status_code|quota_rate_limit_violation|database_.+_error)$/u;
-const GIVEN: Readonly<Record<string, Product>> = { token_creation: "logins", secret_lease_creation: "credentials" };
+const OUTPUT_BY_METRIC: Readonly<Record<string, MountOutput>> = {
+  token_creation: "logins",
+  secret_lease_creation: "credentials",
+};
 
 /** How a mount's path appears in the name of a metric: `auth/k8s-eu/` is `auth_k8s_eu`. */
 export function keyOf(path: string): string {
@@ -81,7 +84,7 @@ export function readGrowth(samples: readonly NativeSample[], before: Totals = {}
 }
 
 function isCounted(name: string): boolean {
-  return PKI.test(name) || OTHER.test(name) || Object.hasOwn(GIVEN, name);
+  return PKI.test(name) || OTHER.test(name) || Object.hasOwn(OUTPUT_BY_METRIC, name);
 }
 
 function addRoute(mounts: Map<string, MountGrowth>, [, verb, key = "", part]: RegExpExecArray, value: number): void {
@@ -98,7 +101,7 @@ function addRoute(mounts: Map<string, MountGrowth>, [, verb, key = "", part]: Re
 function addResults(mounts: ReadonlyMap<string, MountGrowth>, grown: readonly NativeSample[]): Growth["kinds"] {
   const kinds = new Map<string, MountKind>();
   for (const sample of grown) {
-    const result = givenBy(sample) ?? issuedBy(sample);
+    const result = creationResultOf(sample) ?? pkiResultOf(sample);
     const mount = result && mounts.get(result.key);
     if (result === undefined || mount === undefined) continue;
     kinds.set(result.key, result.kind);
@@ -108,19 +111,19 @@ function addResults(mounts: ReadonlyMap<string, MountGrowth>, grown: readonly Na
   return kinds;
 }
 
-type Result = { readonly key: string; readonly kind: MountKind; readonly ok: number; readonly errors: number };
+type MountResult = { readonly key: string; readonly kind: MountKind; readonly ok: number; readonly errors: number };
 
 /** The token store also looks up and renews, so its requests are no attempts to get a token. */
-function givenBy({ name, labels, value }: NativeSample): Result | undefined {
+function creationResultOf({ name, labels, value }: NativeSample): MountResult | undefined {
   const { mount_point: mount = "", namespace = "root", auth_method: method, secret_engine: engine } = labels;
-  const [gives, type = ""] = [GIVEN[name], method ?? engine];
+  const [gives, type = ""] = [OUTPUT_BY_METRIC[name], method ?? engine];
   if (gives === undefined || mount === "" || ["token", "ns_token", "pki"].includes(type)) return undefined;
   const path = namespace === "root" || namespace === "" ? mount : `${namespace}/${mount}`;
   return { key: keyOf(path), kind: { gives, type, path }, ok: value, errors: 0 };
 }
 
 /** PKI times every call, and counts the failed ones too. */
-function issuedBy({ name, value }: NativeSample): Result | undefined {
+function pkiResultOf({ name, value }: NativeSample): MountResult | undefined {
   const { key, part } = PKI.exec(name)?.groups ?? {};
   if (key === undefined) return undefined;
   const kind = { gives: "certificates", type: "pki" } as const;

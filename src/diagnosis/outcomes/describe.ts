@@ -3,25 +3,25 @@ import type { Finding } from "../problem.ts";
 import { failedShare, perSecond, type Baseline, type Streak } from "./baseline.ts";
 
 /** Limits alerts and series. A fault that hits more mounts than this is not theirs. */
-const MOST_MOUNTS = 20;
+const MAX_MOUNTS = 20;
 
 /** A streak is confirmed after 45 s at the earliest. */
 const WATCHED_ENOUGH_MS = 60_000;
 
-/** Those that began first. */
-export function fewest(findings: readonly Finding[]): readonly Finding[] {
-  return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MOST_MOUNTS);
+/** Keeps the findings that began first. */
+export function limitFindings(findings: readonly Finding[]): readonly Finding[] {
+  return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MAX_MOUNTS);
 }
 
 /** Failures that began before sealwatch did cannot be distinguished from chance yet. */
-export function tooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
+export function explainTooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
   if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
   const isFailing = baselines.some(({ streak }) => streak?.since === outcomes.watchedSince && streak.failed >= 3);
   return isFailing ? "requests fail right now, and it takes a minute to rule out a brief spike" : undefined;
 }
 
 /** "52 % of 480 requests, usually 1 %" */
-export function shares(streak: Streak, { usual }: Baseline, what: string): string {
+export function describeFailureShare(streak: Streak, { usual }: Baseline, what: string): string {
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const all = Math.round(streak.ok + streak.failed);
   return `${percent(failedShare(streak))} of ${all} ${what}, usually ${percent(failedShare(usual))}`;

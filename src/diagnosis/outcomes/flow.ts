@@ -39,33 +39,33 @@ const JITTER_SECONDS = 600;
 const CHANCE_JITTERS = 2.7;
 
 /** Until then the jitter says too little. */
-const LEAST_SECONDS = 25;
+const MIN_SECONDS = 25;
 
-const LEAST_DROP = 0.05;
-const LEAST_MISSING = 30;
+const MIN_DROP = 0.05;
+const MIN_MISSING = 30;
 
 /** OpenBao's leader sees only its share of the refusals, which for so few requests may be none. */
-const MOST_UNEXPLAINED = 15;
+const MAX_UNEXPLAINED = 15;
 
 const NO_LOSS = { seconds: 0, missing: 0, failed: 0, unexplained: 0, isConfirmed: false };
 
 export const NO_FLOW: Flow = { rate: 0, lastRate: 0, jitter: 0, failureRate: 0, seconds: 0 };
 
 /** `leastFailed`: how many failures must be seen for each missing request. */
-export function followFlow(before: Flow, step: Step, leastFailed: number): Flow {
+export function updateFlow(before: Flow, step: Step, leastFailed: number): Flow {
   const { rate, lastRate, jitter, failureRate, loss } = before;
   const seconds = (step.to - step.from) / 1000;
   if (seconds <= 0) return before;
   const missing = rate * seconds - step.ok;
   const failed = step.failed - failureRate * seconds;
-  const chance = Math.max(CHANCE_JITTERS * jitter, LEAST_DROP * rate) * seconds;
+  const chance = Math.max(CHANCE_JITTERS * jitter, MIN_DROP * rate) * seconds;
   const last = { ...NO_LOSS, since: step.from, ...loss };
   // A confirmed loss needs only half, so that it does not flap at the threshold.
   const needed = last.isConfirmed ? 0.5 : 1;
   const unexplained = Math.max(0, last.unexplained + missing - failed / (needed * leastFailed));
-  const isLost = missing > needed * chance && unexplained <= MOST_UNEXPLAINED;
+  const isLost = missing > needed * chance && unexplained <= MAX_UNEXPLAINED;
   // If they had stopped before the failures began, their clients had simply finished.
-  const wasUsual = before.seconds >= LEAST_SECONDS && (rate - lastRate) * seconds <= chance;
+  const wasUsual = before.seconds >= MIN_SECONDS && (rate - lastRate) * seconds <= chance;
   if (!isLost || !(wasUsual || loss !== undefined)) return learn(before, step, seconds);
   const sums = { seconds: last.seconds + seconds, missing: last.missing + missing, failed: last.failed + failed };
   const longer = { ...last, ...sums, unexplained };
@@ -73,7 +73,7 @@ export function followFlow(before: Flow, step: Step, leastFailed: number): Flow 
 }
 
 function confirms({ unexplained, missing, seconds }: Loss): boolean {
-  return unexplained === 0 && missing >= LEAST_MISSING && hasLasted(seconds * 1000);
+  return unexplained === 0 && missing >= MIN_MISSING && hasLasted(seconds * 1000);
 }
 
 /** The loss, if it is a problem. */

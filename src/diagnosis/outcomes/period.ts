@@ -1,4 +1,4 @@
-import { baselineOf, follow, NO_BASELINE, resume, type Baseline, type Rule, type Step } from "./baseline.ts";
+import { baselineOf, updateBaseline, NO_BASELINE, resume, type Baseline, type Rule, type Step } from "./baseline.ts";
 import type { Growth } from "./counters.ts";
 
 /** The time between two readings of the leader's counters. */
@@ -14,9 +14,13 @@ export type Period = Pick<Step, "from" | "to"> & {
 
 type StepCounts = Pick<Step, "ok" | "failed" | "tookMs"> & { readonly rule: Rule };
 
-export function advance(before: Baseline | undefined, { rule, ...counted }: StepCounts, period: Period): Baseline {
+export function advanceBaseline(
+  before: Baseline | undefined,
+  { rule, ...counted }: StepCounts,
+  period: Period,
+): Baseline {
   const { from, to, isPast, gapMs } = period;
   const step = { ...counted, from, to };
-  if (!isPast) return follow(before ?? NO_BASELINE, step, rule);
+  if (!isPast) return updateBaseline(before ?? NO_BASELINE, step, rule);
   return before === undefined ? baselineOf(step) : resume(before, { at: to, gapMs });
 }

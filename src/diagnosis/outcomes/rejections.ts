@@ -1,8 +1,8 @@
 /* Failures that no mount counts: requests that reach none, and client errors of those that give out nothing, like KV. */
 import { perSecond, surge, type Baseline } from "./baseline.ts";
 import type { Growth } from "./counters.ts";
-import { followFlow, NO_FLOW, resumeFlow, type Flow } from "./flow.ts";
-import { advance, type Period } from "./period.ts";
+import { updateFlow, NO_FLOW, resumeFlow, type Flow } from "./flow.ts";
+import { advanceBaseline, type Period } from "./period.ts";
 
 export type Rejections = {
   /** Requests that ended without reaching a mount. */
@@ -19,8 +19,8 @@ export type Rejections = {
   readonly answered: Flow;
 };
 
-/** What the mounts that count their successes have already accounted for. */
-type Counted = { readonly unrouted: number; readonly inVain: number };
+/** The failures that are already attributed to mounts that count their successes. */
+type AttributedFailures = { readonly unrouted: number; readonly inVain: number };
 
 const SURGE = surge(0.1);
 const UNUSED_RATE = 0.01;
@@ -32,26 +32,26 @@ export function countUnrouted({ mounts, handled, codes }: Growth): number {
   return Math.max(0, Math.min(handled - routed, most));
 }
 
-export function followRejections(before: Partial<Rejections>, counted: Counted, period: Period): Rejections {
+export function updateRejections(before: Partial<Rejections>, counted: AttributedFailures, period: Period): Rejections {
   const { growth, isPast } = period;
   // A request that a quota rejects is not even handled.
   const throttled = [...growth.throttled.values()].reduce((sum, count) => sum + count, 0);
   const refused = counted.unrouted + throttled;
   const routed = growth.handled - counted.unrouted;
   return {
-    refusals: advance(before.refusals, { ok: routed, failed: refused, rule: SURGE }, period),
+    refusals: advanceBaseline(before.refusals, { ok: routed, failed: refused, rule: SURGE }, period),
     refused: (before.refused ?? 0) + (isPast ? 0 : refused),
     quotas:
       isPast || refused === 0 ? (before.quotas ?? []) : blameQuotas(before.refusals, { ...counted, refused }, period),
-    flows: followFlows(before.flows ?? {}, refused, period),
-    ...followClientErrors(before, { ...counted, routed, refused }, period),
+    flows: updateFlows(before.flows ?? {}, refused, period),
+    ...updateClientErrors(before, { ...counted, routed, refused }, period),
   };
 }
 
 /** A quota may always reject some requests. It is the cause only if other refusals do not explain the rise. */
 function blameQuotas(
   usually: Baseline | undefined,
-  { unrouted, refused }: Counted & { readonly refused: number },
+  { unrouted, refused }: AttributedFailures & { readonly refused: number },
   { growth, from, to }: Period,
 ): readonly string[] {
   const { failed = 0, seconds = 0 } = usually?.usual ?? {};
@@ -60,7 +60,7 @@ function blameQuotas(
   return rejecting.toSorted(([, left], [, right]) => right - left).map(([name]) => name);
 }
 
-function followFlows(before: Rejections["flows"], failed: number, period: Period): Rejections["flows"] {
+function updateFlows(before: Rejections["flows"], failed: number, period: Period): Rejections["flows"] {
   const { growth, from, to, isPast, gapMs, refusingNodes } = period;
   const known = new Map(Object.entries(before));
   // Each of OpenBao's nodes refuses its own share, but the leader misses every write and login.
@@ -68,14 +68,14 @@ function followFlows(before: Rejections["flows"], failed: number, period: Period
   const flows = [...new Set([...known.keys(), ...growth.mounts.keys()])].map((key) => {
     const last = known.get(key) ?? NO_FLOW;
     const ok = growth.mounts.get(key)?.requests ?? 0;
-    return [key, isPast ? resumeFlow(last, gapMs) : followFlow(last, { ok, failed, from, to }, leastFailed)] as const;
+    return [key, isPast ? resumeFlow(last, gapMs) : updateFlow(last, { ok, failed, from, to }, leastFailed)] as const;
   });
   return Object.fromEntries(flows.filter(([, { rate }]) => rate >= UNUSED_RATE));
 }
 
-function followClientErrors(
+function updateClientErrors(
   { invalid: lastInvalid, answered = NO_FLOW }: Partial<Rejections>,
-  { unrouted, inVain, routed, refused }: Counted & Readonly<Record<"routed" | "refused", number>>,
+  { unrouted, inVain, routed, refused }: AttributedFailures & Readonly<Record<"routed" | "refused", number>>,
   period: Period,
 ): Pick<Rejections, "invalid" | "answered"> {
   const { growth, from, to, isPast, gapMs } = period;
@@ -86,7 +86,7 @@ function followClientErrors(
   // sealwatch's own reads of `sys/` come in bursts.
   const ok = Math.max(0, routed + refused - failed - (growth.mounts.get("sys")?.requests ?? 0));
   return {
-    invalid: advance(lastInvalid, { ok: routed - invalid, failed: invalid, rule: SURGE }, period),
-    answered: isPast ? resumeFlow(answered, gapMs) : followFlow(answered, { ok, failed, from, to }, 0.6),
+    invalid: advanceBaseline(lastInvalid, { ok: routed - invalid, failed: invalid, rule: SURGE }, period),
+    answered: isPast ? resumeFlow(answered, gapMs) : updateFlow(answered, { ok, failed, from, to }, 0.6),
   };
 }

@@ -4,16 +4,16 @@ import type { InFlightRequest } from "../../vault/endpoints/server.ts";
 import { keyOf, type MountGrowth } from "./counters.ts";
 import type { Period } from "./period.ts";
 
-type Spent = { readonly requests: number; readonly ms: number };
+type TimeSpent = { readonly requests: number; readonly ms: number };
 
 /** `slow` has the requests that have ended since the mount became slow. They are never learned as usual. */
 export type MountTime = {
-  readonly usual: Spent;
-  readonly slow?: Spent & { readonly since: Timestamp; readonly until: Timestamp };
+  readonly usual: TimeSpent;
+  readonly slow?: TimeSpent & { readonly since: Timestamp; readonly until: Timestamp };
 };
 
 /** A mount's requests that have been in flight for too long. */
-export type Hanging = { readonly requests: number; readonly oldestMs: number };
+export type HangingRequests = { readonly requests: number; readonly oldestMs: number };
 
 const SLOW_MS = 1000;
 const TIMES_USUAL = 10;
@@ -25,14 +25,14 @@ const REMEMBERED_REQUESTS = 1000;
 const UNUSED_MS = 300_000;
 
 /** Fewer may be chance, such as one large key that is being generated. */
-export const FEWEST_WAITING = 3;
+export const MIN_WAITING = 3;
 
 export const HANGS_MS = 10_000;
 
 /** Snapshots, logs and profiles take their time. A proxy may leave its subscription to events open for days. */
 const SYSTEM = /(?:^|_)sys$/u;
 
-export function followTimes(
+export function updateMountTimes(
   before: Readonly<Record<string, MountTime>>,
   period: Period,
 ): Readonly<Record<string, MountTime>> {
@@ -40,7 +40,7 @@ export function followTimes(
   const times = [...growth.mounts].flatMap(([key, grown]) => {
     if (SYSTEM.test(key)) return [];
     const last = Object.hasOwn(before, key) ? before[key] : undefined;
-    if (!isPast) return [[key, followTime(last, grown, period)]];
+    if (!isPast) return [[key, updateMountTime(last, grown, period)]];
     return [[key, { usual: last?.usual ?? remember({ requests: 0, ms: 0 }, grown) }]];
   });
   // A new leader has no series for a mount until its first request there has ended.
@@ -48,7 +48,7 @@ export function followTimes(
   return Object.fromEntries(isPast ? [...times, ...slow] : [...slow, ...times]) as Record<string, MountTime>;
 }
 
-function followTime(before: MountTime | undefined, grown: MountGrowth, { from, to }: Period): MountTime {
+function updateMountTime(before: MountTime | undefined, grown: MountGrowth, { from, to }: Period): MountTime {
   const { usual = { requests: 0, ms: 0 }, slow } = before ?? {};
   if (grown.requests === 0) return slow !== undefined && to - slow.until < UNUSED_MS ? { usual, slow } : { usual };
   if (usual.requests === 0 || meanMs(grown) < Math.max(SLOW_MS, TIMES_USUAL * meanMs(usual)))
@@ -57,13 +57,13 @@ function followTime(before: MountTime | undefined, grown: MountGrowth, { from, t
   return { usual, slow: { requests: requests + grown.requests, ms: ms + grown.ms, since, until: to } };
 }
 
-function remember(usual: Spent, grown: Spent): Spent {
+function remember(usual: TimeSpent, grown: TimeSpent): TimeSpent {
   const requests = usual.requests + grown.requests;
   const weight = Math.min(1, REMEMBERED_REQUESTS / requests);
   return { requests: requests * weight, ms: (usual.ms + grown.ms) * weight };
 }
 
-export function meanMs({ requests, ms }: Spent): number {
+export function meanMs({ requests, ms }: TimeSpent): number {
   return requests === 0 ? 0 : ms / requests;
 }
 
@@ -73,7 +73,9 @@ export function explainedInFlight({ growth, from, to }: Period): number {
 }
 
 /** Ages are by the node's own clock: our request is the newest. */
-function oldOf(requests: readonly InFlightRequest[]): readonly { readonly path: string; readonly ms: number }[] {
+function findOldRequests(
+  requests: readonly InFlightRequest[],
+): readonly { readonly path: string; readonly ms: number }[] {
   const now = requests.reduce((latest, { startedAtSeconds = 0 }) => Math.max(latest, startedAtSeconds), 0);
   return requests
     .map(({ path, startedAtSeconds = now }) => ({ path, ms: (now - startedAtSeconds) * 1000 }))
@@ -81,14 +83,17 @@ function oldOf(requests: readonly InFlightRequest[]): readonly { readonly path: 
 }
 
 export function countOld(requests: readonly InFlightRequest[]): number {
-  return oldOf(requests).length;
+  return findOldRequests(requests).length;
 }
 
 /** Groups by the longest of the known mounts that fits. */
-export function findHanging(requests: readonly InFlightRequest[], keys: ReadonlySet<string>): Record<string, Hanging> {
-  const hanging = [...Map.groupBy(oldOf(requests), ({ path }) => keyOfRequest(path, keys))]
-    .filter(([key, waiting]) => !SYSTEM.test(key) && waiting.length >= FEWEST_WAITING)
-    .map(([key, waiting]): [string, Hanging] => [
+export function findHanging(
+  requests: readonly InFlightRequest[],
+  keys: ReadonlySet<string>,
+): Record<string, HangingRequests> {
+  const hanging = [...Map.groupBy(findOldRequests(requests), ({ path }) => keyOfRequest(path, keys))]
+    .filter(([key, waiting]) => !SYSTEM.test(key) && waiting.length >= MIN_WAITING)
+    .map(([key, waiting]): [string, HangingRequests] => [
       key,
       { requests: waiting.length, oldestMs: waiting.reduce((oldest, { ms }) => Math.max(oldest, ms), 0) },
     ]);

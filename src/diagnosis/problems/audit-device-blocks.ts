@@ -1,5 +1,5 @@
 import { idleDevices, isBlocked } from "../facts/audit.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { defineProblem, type ClusterState } from "../problem.ts";
 import { hangsAtHealth } from "../unresponsive-leader.ts";
 import { findStorageErrors, hasSlowReads } from "../storage-errors.ts";
 
@@ -29,11 +29,11 @@ export const auditDeviceBlocks = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 60_000,
   needs: ["auditing"],
-  doubt: (seen) => (waitsForStorage(seen) ? "requests wait for the storage; fix that first" : undefined),
-  find: (seen) => {
-    const { auditing, last, nodes } = seen;
+  doubt: (state) => (waitsForStorage(state) ? "requests wait for the storage; fix that first" : undefined),
+  find: (state) => {
+    const { auditing, last, nodes } = state;
     const { leader } = auditing;
-    if (!isBlocked(auditing) || waitsForStorage(seen)) return [];
+    if (!isBlocked(auditing) || waitsForStorage(state)) return [];
     // `sys/health` is not audited. If that hangs too, the whole node hangs.
     if (hangsAtHealth(nodes, leader)) return [];
     const devices = last.auditDevices === undefined ? [] : idleDevices(last.auditDevices.value, FEW_REQUESTS);
@@ -41,7 +41,7 @@ export const auditDeviceBlocks = defineProblem({
   },
 });
 
-function waitsForStorage(seen: Seen): boolean {
-  const { auditing } = seen.facts;
-  return "value" in auditing && isBlocked(auditing.value) && (hasSlowReads(seen) || findStorageErrors(seen).isOutage);
+function waitsForStorage(state: ClusterState): boolean {
+  const { auditing } = state.facts;
+  return "value" in auditing && isBlocked(auditing.value) && (hasSlowReads(state) || findStorageErrors(state).isOutage);
 }

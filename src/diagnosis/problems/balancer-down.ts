@@ -1,5 +1,5 @@
-import { isLed } from "../lead.ts";
-import { claimOf } from "../observation.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
+import { reportedClusterId } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const balancerDown = defineProblem({
@@ -10,15 +10,15 @@ export const balancerDown = defineProblem({
   runbook: "diagnose",
   alert: "VaultBalancerDown",
   settlesMs: 60_000,
-  find: ({ last, lead, nodes }) =>
-    (isLed(lead) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
+  find: ({ last, leaderStatus, nodes }) =>
+    (hasConfirmedLeader(leaderStatus) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
       if (view.contact !== "answers")
         return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
       const { state } = view.status;
       const ours = nodes.flatMap(({ membership, status }) =>
-        membership === "ours" && status !== undefined ? [claimOf(status)] : [],
+        membership === "ours" && status !== undefined ? [reportedClusterId(status)] : [],
       );
-      if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.status)))
+      if (ours.length > 0 && ![undefined, ...ours].includes(reportedClusterId(view.status)))
         return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];
       return ["sealed", "uninitialized", "removed"].includes(state)
         ? [{ node: view.name, detail: `the node behind it is ${state}` }]

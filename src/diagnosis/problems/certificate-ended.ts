@@ -1,4 +1,4 @@
-import { endOf, withFlaw } from "../certificates.ts";
+import { formatNotAfter, findCertificatesWithFlaw } from "../certificates.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Clients that verify the certificate fail, including sealwatch, while the cluster itself is healthy. */
@@ -24,9 +24,11 @@ export const certificateEnded = defineProblem({
   runbook: "certificate-expiry",
   settlesMs: 0,
   find: ({ nodes, last, at }) =>
-    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "ended", at).map(({ name, certificate }) => ({
-      node: name,
-      detail: `on ${endOf(certificate)} UTC`,
-      since: certificate.chainNotAfter,
-    })),
+    findCertificatesWithFlaw([...nodes, ...(last.balancers?.value ?? [])], "ended", at).map(
+      ({ name, certificate }) => ({
+        node: name,
+        detail: `on ${formatNotAfter(certificate)} UTC`,
+        since: certificate.chainNotAfter,
+      }),
+    ),
 });

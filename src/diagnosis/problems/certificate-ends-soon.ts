@@ -1,5 +1,5 @@
 import { formatDuration } from "../../lib/duration.ts";
-import { endOf, withFlaw } from "../certificates.ts";
+import { formatNotAfter, findCertificatesWithFlaw } from "../certificates.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Often the file has been renewed, but the process still serves the old certificate. */
@@ -21,8 +21,10 @@ export const certificateEndsSoon = defineProblem({
   runbook: "certificate-expiry",
   settlesMs: 0,
   find: ({ nodes, last, at }) =>
-    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "ends-soon", at).map(({ name, certificate }) => ({
-      node: name,
-      detail: `on ${endOf(certificate)} UTC, in ${formatDuration(certificate.chainNotAfter - at)}`,
-    })),
+    findCertificatesWithFlaw([...nodes, ...(last.balancers?.value ?? [])], "ends-soon", at).map(
+      ({ name, certificate }) => ({
+        node: name,
+        detail: `on ${formatNotAfter(certificate)} UTC, in ${formatDuration(certificate.chainNotAfter - at)}`,
+      }),
+    ),
 });

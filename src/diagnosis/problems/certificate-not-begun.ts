@@ -1,7 +1,7 @@
-import { beginOf, withFlaw } from "../certificates.ts";
+import { formatNotBefore, findCertificatesWithFlaw } from "../certificates.ts";
 import { defineProblem } from "../problem.ts";
 
-/** Either the clock of sealwatch is behind, or that of the authority was ahead; sealwatch cannot tell which. */
+/** Either the clock of sealwatch is behind, or that of the CA was ahead; sealwatch cannot tell which. */
 export const certificateNotBegun = defineProblem({
   name: "certificate-not-begun",
   severity: "warning",
@@ -15,8 +15,10 @@ export const certificateNotBegun = defineProblem({
   alert: "VaultCertificateNotBegun",
   settlesMs: 0,
   find: ({ nodes, last, at }) =>
-    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "not-begun", at).map(({ name, certificate }) => ({
-      node: name,
-      detail: `it is valid from ${beginOf(certificate)} UTC`,
-    })),
+    findCertificatesWithFlaw([...nodes, ...(last.balancers?.value ?? [])], "not-begun", at).map(
+      ({ name, certificate }) => ({
+        node: name,
+        detail: `it is valid from ${formatNotBefore(certificate)} UTC`,
+      }),
+    ),
 });

@@ -1,4 +1,4 @@
-import { withFlaw } from "../certificates.ts";
+import { findCertificatesWithFlaw } from "../certificates.ts";
 import { defineProblem } from "../problem.ts";
 
 /** The certificate may be right for all other clients, which use another name for the node. */
@@ -13,5 +13,7 @@ export const certificateOtherName = defineProblem({
   alert: "VaultCertificateOtherName",
   settlesMs: 0,
   find: ({ nodes, last, at }) =>
-    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "other-name", at).map(({ name }) => ({ node: name })),
+    findCertificatesWithFlaw([...nodes, ...(last.balancers?.value ?? [])], "other-name", at).map(({ name }) => ({
+      node: name,
+    })),
 });

@@ -1,7 +1,7 @@
-import { withFlaw } from "../certificates.ts";
+import { findCertificatesWithFlaw } from "../certificates.ts";
 import { defineProblem } from "../problem.ts";
 
-/** Usually the servers got certificates from a new authority, and sealwatch still trusts only the old one. */
+/** Usually the servers got certificates from a new CA, and sealwatch still trusts only the old one. */
 export const certificateUnknownAuthority = defineProblem({
   name: "certificate-unknown-authority",
   severity: "warning",
@@ -13,5 +13,7 @@ export const certificateUnknownAuthority = defineProblem({
   alert: "VaultCertificateUnknownAuthority",
   settlesMs: 0,
   find: ({ nodes, last, at }) =>
-    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "unknown-authority", at).map(({ name }) => ({ node: name })),
+    findCertificatesWithFlaw([...nodes, ...(last.balancers?.value ?? [])], "unknown-authority", at).map(({ name }) => ({
+      node: name,
+    })),
 });

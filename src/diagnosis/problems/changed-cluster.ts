@@ -1,4 +1,4 @@
-import { claimOf } from "../observation.ts";
+import { reportedClusterId } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const changedCluster = defineProblem({
@@ -19,7 +19,7 @@ export const changedCluster = defineProblem({
   find: ({ formerId, nodes }) => {
     if (formerId === undefined) return [];
     const [id] = nodes.flatMap(({ membership, status }) =>
-      membership === "ours" && status !== undefined ? [claimOf(status)] : [],
+      membership === "ours" && status !== undefined ? [reportedClusterId(status)] : [],
     );
     return [{ detail: `its id was ${formerId} and is ${id}` }];
   },

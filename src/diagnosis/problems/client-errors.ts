@@ -3,7 +3,7 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed, perSecond } from "../outcomes/baseline.ts";
 import { confirmedLoss } from "../outcomes/flow.ts";
-import { formatRate, shares, tooEarly } from "../outcomes/describe.ts";
+import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Such as a deleted secret, a KV store that was upgraded under its clients, or a transit key whose version was retired. */
@@ -20,13 +20,13 @@ export const clientErrors = defineProblem({
   // Only a product that has `answers` counts status codes.
   needs: ["outcomes", "answers"],
   metrics: REQUEST_METRICS,
-  doubt: ({ last: { outcomes } }) => outcomes && tooEarly(outcomes.value, [outcomes.value.invalid]),
+  doubt: ({ last: { outcomes } }) => outcomes && explainTooEarly(outcomes.value, [outcomes.value.invalid]),
   find: ({ outcomes }) => {
     const { invalid, answered } = outcomes;
     const [streak, loss] = [confirmed(invalid), confirmedLoss(answered)];
     if (streak !== undefined) {
       const where = suspects(outcomes, perSecond(streak.failed, streak.seconds));
-      return [{ since: streak.since, detail: `400 for ${shares(streak, invalid, "requests")}${where}` }];
+      return [{ since: streak.since, detail: `400 for ${describeFailureShare(streak, invalid, "requests")}${where}` }];
     }
     if (loss === undefined) return [];
     const rate = perSecond(loss.failed, loss.seconds);

@@ -3,8 +3,8 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
-import { formatRate, shares, tooEarly } from "../outcomes/describe.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
+import { defineProblem, type ClusterState } from "../problem.ts";
 
 const BY_QUOTA = {
   says: "A rate limit quota of {cluster} rejects far more requests than usual.",
@@ -25,7 +25,7 @@ export const clientsRefused = defineProblem({
   settlesMs: 60_000,
   needs: ["outcomes"],
   metrics: REQUEST_METRICS,
-  doubt: ({ last: { outcomes } }) => outcomes && tooEarly(outcomes.value, [outcomes.value.refusals]),
+  doubt: ({ last: { outcomes } }) => outcomes && explainTooEarly(outcomes.value, [outcomes.value.refusals]),
   find: ({ outcomes, last }) => {
     if (lacksRoutes(last)) return [];
     const { refusals, quotas } = outcomes;
@@ -35,7 +35,7 @@ export const clientsRefused = defineProblem({
     if (streak === undefined && first === undefined) return [];
     const details = [
       ...(quotas.length === 0 ? [] : [`it is ${shortList(quotas)}`]),
-      ...(streak === undefined ? [] : [shares(streak, refusals, "requests")]),
+      ...(streak === undefined ? [] : [describeFailureShare(streak, refusals, "requests")]),
       ...(first === undefined ? [] : [`requests that reach ${first.mount} fell ${first.fall}`]),
       ...(losses.length < 2 ? [] : [`also at ${shortList(losses.slice(1).map(({ mount }) => mount))}`]),
     ];
@@ -46,7 +46,7 @@ export const clientsRefused = defineProblem({
 });
 
 /** A request whose route a telemetry filter hides looks refused. */
-function lacksRoutes({ missingMetrics }: Seen["last"]): boolean {
+function lacksRoutes({ missingMetrics }: ClusterState["last"]): boolean {
   return missingMetrics?.value.missing.some((name) => name.startsWith("route.")) === true;
 }
 

@@ -1,4 +1,4 @@
-import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { EXPIRY_HELP } from "../clients/expiry.ts";
 import { defineProblem } from "../problem.ts";
 
@@ -11,6 +11,6 @@ export const crlExpires = defineProblem({
   alert: "VaultCrlExpiresSoon",
   settlesMs: 0,
   needs: ["dependencies"],
-  doubt: (seen) => doubtOfDates(seen, ["pki"]),
-  find: (seen) => findExpiring(seen, ["crl"], "soon"),
+  doubt: (state) => explainUnknownDates(state, ["pki"]),
+  find: (state) => findExpiring(state, ["crl"], "soon"),
 });

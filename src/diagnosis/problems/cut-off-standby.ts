@@ -1,11 +1,11 @@
-import { isLed } from "../lead.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
+import { defineProblem, type ClusterState } from "../problem.ts";
 
-const LATELY_MS = 30_000;
+const RECENT_MS = 30_000;
 
 /**
  * HashiCorp's standbys report it with status 474. OpenBao's do not: one that gets no data is `stalled-standby`. If raft
- * has a wrong address for the node, `misplaced-member` says so and has the cure.
+ * has a wrong address for the node, `misplaced-member` says so and has the fix.
  */
 export const cutOffStandby = defineProblem({
   name: "cut-off-standby",
@@ -20,20 +20,20 @@ export const cutOffStandby = defineProblem({
   alert: "VaultStandbyCutOff",
   // After a long time without a leader, a standby only retries every two minutes.
   settlesMs: 180_000,
-  find: (seen) => {
-    const { nodes, lead } = seen;
-    if (!isLed(lead)) return [];
+  find: (state) => {
+    const { nodes, leaderStatus } = state;
+    if (!hasConfirmedLeader(leaderStatus)) return [];
     return nodes.flatMap(({ name, membership, status }) => {
-      const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(seen, name);
+      const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(state, name);
       return membership !== "stranger" && status?.state === "standby" && isCutOff
-        ? [{ node: name, detail: `${lead.node} leads` }]
+        ? [{ node: name, detail: `${leaderStatus.node} leads` }]
         : [];
     });
   },
 });
 
-function isCutOneWay({ facts: { notForwarding }, last, at }: Seen, name: string): boolean {
+function isCutOneWay({ facts: { notForwarding }, last, at }: ClusterState, name: string): boolean {
   const { movedAt = 0, standsSince } = last.progress?.value.nodes[name] ?? {};
-  const getsData = standsSince === undefined && at - movedAt < LATELY_MS;
+  const getsData = standsSince === undefined && at - movedAt < RECENT_MS;
   return getsData && "value" in notForwarding && notForwarding.value.includes(name);
 }

@@ -1,5 +1,5 @@
-import { isOpen } from "../facts/operations.ts";
-import { timeOf } from "../on-purpose.ts";
+import { isNodeUnsealed } from "../facts/operations.ts";
+import { timeOf } from "../intentional-seal.ts";
 import { defineProblem } from "../problem.ts";
 
 const KEEP = { remove: "that gives up the lost writes, which only the cluster's owner may decide" };
@@ -30,7 +30,7 @@ export const dataRolledBack = defineProblem({
       lostFrom === undefined
         ? ""
         : `; lost: what was written between ${timeOf(lostFrom, at)} and ${timeOf(rollback.at, at)}`;
-    const isExposed = nodes.some((node) => staleNodes.includes(node.name) && isOpen(node));
+    const isExposed = nodes.some((node) => staleNodes.includes(node.name) && isNodeUnsealed(node));
     return holders.map(({ name }) => ({
       node: name,
       since: rollback.at,

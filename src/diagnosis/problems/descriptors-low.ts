@@ -1,6 +1,6 @@
 import { defineProblem } from "../problem.ts";
 
-const MOST_USED = 0.8;
+const MAX_USED = 0.8;
 
 /** At the limit it is `unreachable-leader`. */
 export const descriptorsLow = defineProblem({
@@ -15,6 +15,6 @@ export const descriptorsLow = defineProblem({
   needs: ["processes"],
   find: ({ processes: { leader, byNode } }) => {
     const { openFiles = 0, maxFiles = Infinity } = byNode[leader] ?? {};
-    return openFiles > maxFiles * MOST_USED ? [{ node: leader, detail: `${openFiles} of ${maxFiles} are open` }] : [];
+    return openFiles > maxFiles * MAX_USED ? [{ node: leader, detail: `${openFiles} of ${maxFiles} are open` }] : [];
   },
 });

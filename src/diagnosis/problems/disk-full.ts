@@ -14,8 +14,8 @@ export const diskFull = defineProblem({
   needs: ["machines"],
   explains: ["disk-low"],
   doubt: ({ last }) => last.machines?.value.failure,
-  find: (seen) => {
-    const { diskFullPercent, diskFullFreeGibibytes } = thresholdsOf(seen);
-    return fullDisks(seen.machines, diskFullPercent, diskFullFreeGibibytes * 2 ** 30);
+  find: (state) => {
+    const { diskFullPercent, diskFullFreeGibibytes } = thresholdsOf(state);
+    return fullDisks(state.machines, diskFullPercent, diskFullFreeGibibytes * 2 ** 30);
   },
 });

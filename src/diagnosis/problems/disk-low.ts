@@ -13,5 +13,5 @@ export const diskLow = defineProblem({
   settlesMs: 0,
   needs: ["machines"],
   doubt: ({ last }) => last.machines?.value.failure,
-  find: (seen) => fullDisks(seen.machines, thresholdsOf(seen).diskLowPercent),
+  find: (state) => fullDisks(state.machines, thresholdsOf(state).diskLowPercent),
 });

@@ -1,4 +1,4 @@
-import { claimOf } from "../observation.ts";
+import { reportedClusterId } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Clients that a load balancer sends to this node get another cluster's responses. */
@@ -21,7 +21,7 @@ export const foreignNode = defineProblem({
   find: ({ nodes }) =>
     nodes.flatMap(({ name, membership, status }) =>
       membership === "stranger" && status !== undefined
-        ? [{ node: name, detail: `it names cluster id ${claimOf(status)}` }]
+        ? [{ node: name, detail: `it names cluster id ${reportedClusterId(status)}` }]
         : [],
     ),
 });

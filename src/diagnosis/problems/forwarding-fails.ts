@@ -1,5 +1,5 @@
 import { isOurStandby } from "../facts/forwarding.ts";
-import { leaderOf } from "../lead.ts";
+import { leaderOf } from "../leader-status.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Raft goes on, because the leader opens its connections itself. One standby alone may be at fault itself. */
@@ -17,8 +17,8 @@ export const forwardingFails = defineProblem({
   // After a long time without a leader, a standby only retries every two minutes.
   settlesMs: 180_000,
   needs: ["notForwarding"],
-  find: ({ notForwarding, nodes, lead }) =>
+  find: ({ notForwarding, nodes, leaderStatus }) =>
     notForwarding.length >= 2 && notForwarding.length === nodes.filter(isOurStandby).length
-      ? [{ detail: `${leaderOf(lead) ?? "another node"} is active; tried through ${notForwarding.join(", ")}` }]
+      ? [{ detail: `${leaderOf(leaderStatus) ?? "another node"} is active; tried through ${notForwarding.join(", ")}` }]
       : [],
 });

@@ -1,5 +1,5 @@
 import { isBlocked } from "../facts/audit.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { defineProblem, type ClusterState } from "../problem.ts";
 import { findUnresponsiveLeader, hangsAtHealth } from "../unresponsive-leader.ts";
 import { waitingForSlowStorage } from "../storage-errors.ts";
 
@@ -26,20 +26,20 @@ export const hangingLeader = defineProblem({
   // HashiCorp's standbys keep reporting a lost leader for 12 s.
   settlesMs: 30_000,
   needs: ["leaderless"],
-  find: (seen) => {
-    const { lead, nodes } = seen;
-    if (lead.by === "itself" && waitingForSlowStorage(seen).includes(lead.node)) return [];
-    if (lead.by === "itself" && hangsAtHealth(nodes, lead.node) && letsReadWait(seen))
-      return [{ node: lead.node, detail: "it claims to be active, but answers neither sys/health nor a read" }];
-    const unresponsive = findUnresponsiveLeader(seen);
-    if (unresponsive?.does !== "hangs" || lead.by !== "others") return [];
-    const { hearing, naming } = lead;
+  find: (state) => {
+    const { leaderStatus, nodes } = state;
+    if (leaderStatus.by === "itself" && waitingForSlowStorage(state).includes(leaderStatus.node)) return [];
+    if (leaderStatus.by === "itself" && hangsAtHealth(nodes, leaderStatus.node) && isAuditedReadBlocked(state))
+      return [{ node: leaderStatus.node, detail: "it claims to be active, but answers neither sys/health nor a read" }];
+    const unresponsive = findUnresponsiveLeader(state);
+    if (unresponsive?.does !== "hangs" || leaderStatus.by !== "others") return [];
+    const { hearing, naming } = leaderStatus;
     const detail =
       hearing.length > 0 ? `its heartbeat is heard by ${hearing.join(", ")}` : `it is followed by ${naming.join(", ")}`;
     return [{ node: unresponsive.node, detail }];
   },
 });
 
-function letsReadWait({ facts: { auditing } }: Seen): boolean {
+function isAuditedReadBlocked({ facts: { auditing } }: ClusterState): boolean {
   return "value" in auditing && isBlocked(auditing.value);
 }

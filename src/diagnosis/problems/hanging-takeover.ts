@@ -33,12 +33,12 @@ export const hangingTakeover = defineProblem({
   // A node that stepped down is unresponsive too, until its requests have finished.
   settlesMs: 60_000,
   needs: ["leaderless"],
-  find: (seen) => {
-    const unresponsive = findUnresponsiveLeader(seen);
-    if (unresponsive?.does !== "takes-over" || seen.lead.by !== "others") return [];
-    const named = `it is named as leader by ${seen.lead.naming.join(", ")}`;
+  find: (state) => {
+    const unresponsive = findUnresponsiveLeader(state);
+    if (unresponsive?.does !== "takes-over" || state.leaderStatus.by !== "others") return [];
+    const named = `it is named as leader by ${state.leaderStatus.naming.join(", ")}`;
     return [
-      { node: unresponsive.node, detail: seen.leaderless.lastLeader === undefined ? `${named}; ${DOUBT}` : named },
+      { node: unresponsive.node, detail: state.leaderless.lastLeader === undefined ? `${named}; ${DOUBT}` : named },
     ];
   },
 });

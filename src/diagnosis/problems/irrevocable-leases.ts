@@ -10,8 +10,8 @@ export const irrevocableLeases = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["irrevocable"],
-  find: (seen) =>
-    seen.irrevocable.some((count) => count > thresholdsOf(seen).irrevocableLeases)
-      ? [{ detail: `${seen.irrevocable.reduce((sum, count) => sum + count, 0)} irrevocable` }]
+  find: (state) =>
+    state.irrevocable.some((count) => count > thresholdsOf(state).irrevocableLeases)
+      ? [{ detail: `${state.irrevocable.reduce((sum, count) => sum + count, 0)} irrevocable` }]
       : [],
 });

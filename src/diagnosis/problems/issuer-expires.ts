@@ -1,4 +1,4 @@
-import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { EXPIRY_HELP } from "../clients/expiry.ts";
 import { defineProblem } from "../problem.ts";
 
@@ -12,6 +12,6 @@ export const issuerExpires = defineProblem({
   alert: "VaultIssuerExpiresSoon",
   settlesMs: 0,
   needs: ["dependencies"],
-  doubt: (seen) => doubtOfDates(seen, ["pki"]),
-  find: (seen) => findExpiring(seen, ["issuer", "role"], "soon"),
+  doubt: (state) => explainUnknownDates(state, ["pki"]),
+  find: (state) => findExpiring(state, ["issuer", "role"], "soon"),
 });

@@ -12,8 +12,8 @@ export const keyringOld = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["keyringSince"],
-  find: (seen) => {
-    const days = (seen.at - seen.keyringSince) / DAY_MS;
-    return days > thresholdsOf(seen).keyringAgeDays ? [{ detail: `${Math.floor(days)} days old` }] : [];
+  find: (state) => {
+    const days = (state.at - state.keyringSince) / DAY_MS;
+    return days > thresholdsOf(state).keyringAgeDays ? [{ detail: `${Math.floor(days)} days old` }] : [];
   },
 });

@@ -1,6 +1,6 @@
 import { DAY_MS } from "../../lib/alert-thresholds.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { doubtOfKeys } from "../facts/kms-keys.ts";
+import { explainUnreadKeys } from "../facts/kms-keys.ts";
 import { defineProblem, thresholdsOf } from "../problem.ts";
 
 export const kmsKeyExpires = defineProblem({
@@ -14,10 +14,10 @@ export const kmsKeyExpires = defineProblem({
   alert: "VaultKmsKeyExpiresSoon",
   settlesMs: 0,
   needs: ["kmsKeys"],
-  doubt: doubtOfKeys,
-  find: (seen) => {
-    const soon = seen.at + thresholdsOf(seen).kmsKeyExpiryDays * DAY_MS;
-    const details = seen.kmsKeys.keys.flatMap(({ name, condition, expiresAt = Infinity }) =>
+  doubt: explainUnreadKeys,
+  find: (state) => {
+    const soon = state.at + thresholdsOf(state).kmsKeyExpiryDays * DAY_MS;
+    const details = state.kmsKeys.keys.flatMap(({ name, condition, expiresAt = Infinity }) =>
       condition === "enabled" && expiresAt < soon ? [`${name} on ${formatMinute(expiresAt)} UTC`] : [],
     );
     return details.length === 0 ? [] : [{ detail: details.join(", ") }];

@@ -1,4 +1,4 @@
-import { doubtOfKeys, keyFindings } from "../facts/kms-keys.ts";
+import { explainUnreadKeys, keyFindings } from "../facts/kms-keys.ts";
 import { defineProblem } from "../problem.ts";
 
 export const kmsKeyPendingDeletion = defineProblem({
@@ -14,7 +14,7 @@ export const kmsKeyPendingDeletion = defineProblem({
   needs: ["kmsKeys"],
   forbids: { restart: "a node that restarts now cannot unseal" },
   forbidsAt: "every-node",
-  doubt: doubtOfKeys,
+  doubt: explainUnreadKeys,
   find: ({ kmsKeys: { keys, unread } }) =>
     keyFindings(
       keys.filter(({ condition }) => condition === "pending-deletion"),

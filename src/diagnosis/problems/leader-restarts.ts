@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 
 /** Restarting every node in turn, each while it leads, shows two at most. */
-const FEWEST = 3;
+const MIN_RESTARTS = 3;
 
 const OVER_MS = 600_000;
 
@@ -17,9 +17,9 @@ export const leaderRestarts = defineProblem({
   settlesMs: 0,
   needs: ["processes"],
   find: ({ processes: { restarts }, at }) => {
-    if (restarts.length < FEWEST || restarts.every((restart) => at - restart.at >= OVER_MS)) return [];
+    if (restarts.length < MIN_RESTARTS || restarts.every((restart) => at - restart.at >= OVER_MS)) return [];
     const nodes = [...new Set(restarts.map(({ node }) => node))].toSorted().join(", ");
-    const sizes = restarts.slice(-FEWEST).flatMap(({ residentBytes }) => residentBytes ?? []);
+    const sizes = restarts.slice(-MIN_RESTARTS).flatMap(({ residentBytes }) => residentBytes ?? []);
     const memory =
       sizes.length === 0 ? "" : `; last seen with ${sizes.map((bytes) => Math.round(bytes / 1e6)).join(", ")} MB`;
     return [{ since: restarts[0]?.at, detail: `${restarts.length} restarts of ${nodes}${memory}` }];

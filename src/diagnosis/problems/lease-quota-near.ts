@@ -10,9 +10,9 @@ export const leaseQuotaNear = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["leaseQuotas"],
-  find: (seen) => {
-    const details = seen.leaseQuotas
-      .filter(({ held, limit }) => (100 * held) / limit > thresholdsOf(seen).leaseQuotaPercent)
+  find: (state) => {
+    const details = state.leaseQuotas
+      .filter(({ held, limit }) => (100 * held) / limit > thresholdsOf(state).leaseQuotaPercent)
       .map(({ quota, held, limit }) => `${quota}: ${held} of ${limit}`);
     return details.length === 0 ? [] : [{ detail: details.join("; ") }];
   },

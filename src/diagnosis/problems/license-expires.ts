@@ -13,9 +13,9 @@ export const licenseExpires = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["license"],
-  find: (seen) => {
-    const { expiresAt = Infinity } = seen.license;
-    return expiresAt - seen.at < thresholdsOf(seen).licenseWarningDays * DAY_MS
+  find: (state) => {
+    const { expiresAt = Infinity } = state.license;
+    return expiresAt - state.at < thresholdsOf(state).licenseWarningDays * DAY_MS
       ? [{ detail: `on ${formatMinute(expiresAt)} UTC` }]
       : [];
   },

@@ -14,11 +14,11 @@ export const licenseTerminates = defineProblem({
   needs: ["license"],
   explains: ["license-expires"],
   doubt: ({ last }) => last.license?.value.unread,
-  find: (seen) => {
-    const { terminatesAt = Infinity, isTerminated = false } = seen.license;
-    if (isTerminated || terminatesAt <= seen.at)
+  find: (state) => {
+    const { terminatesAt = Infinity, isTerminated = false } = state.license;
+    if (isTerminated || terminatesAt <= state.at)
       return [{ detail: "it has terminated", forbids: { restart: "no node starts with a terminated licence" } }];
-    return terminatesAt - seen.at < thresholdsOf(seen).licenseCriticalDays * DAY_MS
+    return terminatesAt - state.at < thresholdsOf(state).licenseCriticalDays * DAY_MS
       ? [{ detail: `on ${formatMinute(terminatesAt)} UTC` }]
       : [];
   },

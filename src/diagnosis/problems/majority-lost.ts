@@ -1,7 +1,7 @@
-import { isLed } from "../lead.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
 import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
-import { topologyOf, votersThatAre, canElect } from "../topology.ts";
+import { topologyOf, votersInState, canElect } from "../topology.ts";
 
 /** A node only counts as lost if it is not running or reports having no data. An unresponsive one may just be busy. */
 export const majorityLost = defineProblem({
@@ -21,11 +21,17 @@ export const majorityLost = defineProblem({
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
-  find: (seen) => {
-    const topology = topologyOf(seen);
-    const out = votersThatAre(topology, "stopped", ...WITHOUT_DATA);
-    const left = votersThatAre(topology, "unsealed", "unreachable", "sealed", "waiting");
-    if (isLed(seen.lead) || seen.entry?.hidesNodes === true || out.length === 0 || canElect(topology, left)) return [];
+  find: (state) => {
+    const topology = topologyOf(state);
+    const out = votersInState(topology, "stopped", ...WITHOUT_DATA);
+    const left = votersInState(topology, "unsealed", "unreachable", "sealed", "waiting");
+    if (
+      hasConfirmedLeader(state.leaderStatus) ||
+      state.entry?.hidesNodes === true ||
+      out.length === 0 ||
+      canElect(topology, left)
+    )
+      return [];
     return [{ detail: `needed: ${topology.needed}; not running, or without data: ${out.join(", ")}` }];
   },
 });

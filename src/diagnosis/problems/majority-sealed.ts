@@ -1,6 +1,6 @@
-import { isLed } from "../lead.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
 import { defineProblem } from "../problem.ts";
-import { topologyOf, votersThatAre, canElect } from "../topology.ts";
+import { topologyOf, votersInState, canElect } from "../topology.ts";
 
 export const majoritySealed = defineProblem({
   name: "majority-sealed",
@@ -29,13 +29,14 @@ export const majoritySealed = defineProblem({
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
-  find: (seen) => {
-    const topology = topologyOf(seen);
-    const sealed = votersThatAre(topology, "sealed", "waiting");
+  find: (state) => {
+    const topology = topologyOf(state);
+    const sealed = votersInState(topology, "sealed", "waiting");
     // A node that does not respond may still vote, unless the others show that nobody leads.
-    const isCertain = seen.lead.by === "nobody" && topology.recovery === "unseal";
-    const able = isCertain ? votersThatAre(topology, "unsealed") : votersThatAre(topology, "unsealed", "unreachable");
-    if (isLed(seen.lead) || canElect(topology, able) || !canElect(topology, [...able, ...sealed])) return [];
+    const isCertain = state.leaderStatus.by === "nobody" && topology.recovery === "unseal";
+    const able = isCertain ? votersInState(topology, "unsealed") : votersInState(topology, "unsealed", "unreachable");
+    if (hasConfirmedLeader(state.leaderStatus) || canElect(topology, able) || !canElect(topology, [...able, ...sealed]))
+      return [];
     return [{ detail: `${topology.needed - able.length} more must be unsealed, of ${sealed.join(", ")}` }];
   },
 });

@@ -10,5 +10,5 @@ export const manyLeases = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["leaseCount"],
-  find: (seen) => (seen.leaseCount > thresholdsOf(seen).leases ? [{ detail: `${seen.leaseCount} leases` }] : []),
+  find: (state) => (state.leaseCount > thresholdsOf(state).leases ? [{ detail: `${state.leaseCount} leases` }] : []),
 });

@@ -11,10 +11,10 @@ export const memoryLow = defineProblem({
   settlesMs: 900_000,
   needs: ["machines"],
   doubt: ({ last }) => last.machines?.value.failure,
-  find: (seen) =>
-    seen.machines.machines.flatMap(({ node, memory }) => {
+  find: (state) =>
+    state.machines.machines.flatMap(({ node, memory }) => {
       if (memory === undefined) return [];
       const used = 100 - (100 * memory.availableBytes) / memory.totalBytes;
-      return used > thresholdsOf(seen).memoryUsedPercent ? [{ node, detail: `${Math.round(used)} % in use` }] : [];
+      return used > thresholdsOf(state).memoryUsedPercent ? [{ node, detail: `${Math.round(used)} % in use` }] : [];
     }),
 });

@@ -1,7 +1,7 @@
 import { hostAndPort, isSameHost } from "../../lib/raft.ts";
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import type { NodeView } from "../observation.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { defineProblem, type ClusterState } from "../problem.ts";
 
 /** The node's `cluster_addr` has changed since it joined, or a second process uses the same node id. */
 export const misplacedMember = defineProblem({
@@ -24,9 +24,9 @@ export const misplacedMember = defineProblem({
   alert: "VaultMemberMisplaced",
   settlesMs: 60_000,
   needs: ["members"],
-  find: (seen) => {
-    const own = ownAddresses(seen);
-    return seen.members.flatMap(({ node, address }) => {
+  find: (state) => {
+    const own = ownAddresses(state);
+    return state.members.flatMap(({ node, address }) => {
       const reported = node === undefined ? undefined : own[node];
       if (node === undefined || reported === undefined || !isElsewhere(address, reported)) return [];
       return [{ node, detail: `raft has ${address}, the node itself ${reported}` }];
@@ -38,8 +38,8 @@ export const misplacedMember = defineProblem({
  * The cluster addresses of unsealed nodes. Only the leader reports its own without a token. The others come from
  * `sys/ha-status`, which lists a node only while the leader hears from it, so the last known value counts too.
  */
-function ownAddresses({ nodes, lead, last }: Seen): Readonly<Record<string, string>> {
-  const leader = lead.by === "itself" ? viewOf(nodes, lead.node) : undefined;
+function ownAddresses({ nodes, leaderStatus, last }: ClusterState): Readonly<Record<string, string>> {
+  const leader = leaderStatus.by === "itself" ? viewOf(nodes, leaderStatus.node) : undefined;
   const address = leader?.status?.leader?.leaderClusterAddress ?? "";
   const reported = {
     ...last.addresses?.value.own,

@@ -1,7 +1,7 @@
 import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
-import { fewest, shares } from "../outcomes/describe.ts";
+import { limitFindings, describeFailureShare } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
 /** One role of several fails, or clients that rarely send requests keep retrying. */
@@ -17,11 +17,17 @@ export const mountDegraded = defineProblem({
   metrics: [...REQUEST_METRICS, "token", "token.creation", "secret.lease.creation"],
   needs: ["outcomes"],
   find: ({ outcomes }) =>
-    fewest(
+    limitFindings(
       Object.entries(outcomes.mounts).flatMap(([key, { outage, errors }]) => {
         const streak = confirmed(errors);
         if (streak === undefined || confirmed(outage) !== undefined) return [];
-        return [{ mount: pathOf(outcomes, key), since: streak.since, detail: shares(streak, errors, "requests") }];
+        return [
+          {
+            mount: pathOf(outcomes, key),
+            since: streak.since,
+            detail: describeFailureShare(streak, errors, "requests"),
+          },
+        ];
       }),
     ),
 });

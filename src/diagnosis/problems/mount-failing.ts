@@ -2,11 +2,11 @@ import { formatMinute } from "../../lib/iso-time.ts";
 import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
-import type { Product } from "../outcomes/counters.ts";
-import { fewest, tooEarly, usualRate } from "../outcomes/describe.ts";
+import type { MountOutput } from "../outcomes/counters.ts";
+import { limitFindings, explainTooEarly, usualRate } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
-const ATTEMPTS: Readonly<Record<Product, string>> = {
+const ATTEMPTS: Readonly<Record<MountOutput, string>> = {
   logins: "logins",
   credentials: "requests for credentials",
   certificates: "requests for certificates",
@@ -27,12 +27,12 @@ export const mountFailing = defineProblem({
   metrics: [...REQUEST_METRICS, "token", "token.creation", "secret.lease.creation"],
   needs: ["outcomes"],
   doubt: ({ last: { outcomes } }) =>
-    tooEarly(
+    explainTooEarly(
       outcomes?.value,
       Object.values(outcomes?.value.mounts ?? {}).map(({ outage }) => outage),
     ),
   find: ({ outcomes }) =>
-    fewest(
+    limitFindings(
       Object.entries(outcomes.mounts).flatMap(([key, { outage, gives }]) => {
         const streak = confirmed(outage);
         if (streak === undefined) return [];

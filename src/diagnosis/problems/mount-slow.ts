@@ -2,11 +2,11 @@ import { formatDuration } from "../../lib/duration.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { keyOf } from "../outcomes/counters.ts";
-import { FEWEST_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
-import { fewest } from "../outcomes/describe.ts";
-import { defineProblem, type Finding, type Seen } from "../problem.ts";
+import { MIN_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
+import { limitFindings } from "../outcomes/describe.ts";
+import { defineProblem, type Finding, type ClusterState } from "../problem.ts";
 
-const SHORTEST_MS = 40_000;
+const MIN_MS = 40_000;
 
 /** A leader gives up only when its requests have ended, and lets new ones wait until then. */
 const WHILE_HANGING = { "step-down": "every request would hang until those to {mount} have ended" };
@@ -26,15 +26,15 @@ export const mountSlow = defineProblem({
   settlesMs: 60_000,
   metrics: ["route.read", "route.update", "core.in_flight_requests"],
   needs: ["outcomes"],
-  find: (seen) => {
-    const hangs = hanging(seen.outcomes, seen);
+  find: (state) => {
+    const hangs = hanging(state.outcomes, state);
     const keys = new Set(hangs.map(({ mount = "" }) => keyOf(mount)));
-    return fewest([...hangs, ...slow(seen.outcomes).filter(({ mount = "" }) => !keys.has(keyOf(mount)))]);
+    return limitFindings([...hangs, ...slow(state.outcomes).filter(({ mount = "" }) => !keys.has(keyOf(mount)))]);
   },
 });
 
 /** `sys/in-flight-req` omits a namespace that came as a header, so a path may be that of several mounts. */
-function hanging(outcomes: Outcomes, { last, nodes }: Seen): readonly Finding[] {
+function hanging(outcomes: Outcomes, { last, nodes }: ClusterState): readonly Finding[] {
   const namespaces = (last.namespaces?.value.all ?? []).map(({ path }) => path).filter((path) => path !== "");
   // Vault Enterprise's are never listed, and OpenBao's only with the permission.
   const mayHaveUnlisted =
@@ -66,7 +66,7 @@ function hanging(outcomes: Outcomes, { last, nodes }: Seen): readonly Finding[] 
 function slow(outcomes: Outcomes): readonly Finding[] {
   return Object.entries(outcomes.times).flatMap(([key, { usual, slow: spent }]) => {
     if (spent === undefined) return [];
-    if (spent.requests < FEWEST_WAITING || spent.until - spent.since < SHORTEST_MS) return [];
+    if (spent.requests < MIN_WAITING || spent.until - spent.since < MIN_MS) return [];
     const mean = meanMs(spent);
     const detail = `${(mean / 1000).toFixed(1)} s on average, usually ${Math.ceil(meanMs(usual))} ms`;
     const hangsNow = mean >= HANGS_MS && spent.until === outcomes.readAt;

@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 
 /** Limits the alerts if a whole plugin directory is missing. */
-const MOST_FINDINGS = 20;
+const MAX_FINDINGS = 20;
 
 const UNFINISHED = {
   helps:
@@ -28,5 +28,5 @@ export const mountUnavailable = defineProblem({
           ? []
           : [{ mount: subject, detail: found.fault.says, ...(found.fault.kind === "half-disabled" && UNFINISHED) }],
       )
-      .slice(0, MOST_FINDINGS),
+      .slice(0, MAX_FINDINGS),
 });

@@ -13,9 +13,9 @@ export const noLeader = defineProblem({
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
   needs: ["leaderless"],
-  find: (seen) => {
-    if (seen.lead.by === "nobody") return [{}];
-    const unresponsive = findUnresponsiveLeader(seen);
+  find: (state) => {
+    if (state.leaderStatus.by === "nobody") return [{}];
+    const unresponsive = findUnresponsiveLeader(state);
     if (unresponsive?.does !== "may-be-dead") return [];
     return [
       {

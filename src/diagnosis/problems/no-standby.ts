@@ -4,7 +4,7 @@ import { topologyOf } from "../topology.ts";
 
 const BY_STORAGE = { helps: "The standbys wait for the slow storage: fix that first." };
 
-/** What `quorum-at-risk` is to raft. The nodes that are away have their own problems, with the way back. */
+/** The counterpart of `quorum-at-risk` without raft. Unavailable nodes have their own problems, which say how to recover them. */
 export const noStandby = defineProblem({
   name: "no-standby",
   severity: "warning",
@@ -15,10 +15,10 @@ export const noStandby = defineProblem({
   runbook: "diagnose",
   alert: "VaultNoStandby",
   settlesMs: 300_000,
-  find: (seen) => {
-    const { ha, voters, tolerance } = topologyOf(seen);
-    return ha === "lock" && voters > 1 && tolerance === 0 && seen.lead.by === "itself"
-      ? [{ node: seen.lead.node, ...(waitingForSlowStorage(seen).length > 0 && BY_STORAGE) }]
+  find: (state) => {
+    const { ha, voters, tolerance } = topologyOf(state);
+    return ha === "lock" && voters > 1 && tolerance === 0 && state.leaderStatus.by === "itself"
+      ? [{ node: state.leaderStatus.node, ...(waitingForSlowStorage(state).length > 0 && BY_STORAGE) }]
       : [];
   },
 });

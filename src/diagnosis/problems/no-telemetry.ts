@@ -1,4 +1,4 @@
-import { isLed } from "../lead.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
 import { defineProblem } from "../problem.ts";
 
 /** A default installation has no `telemetry` stanza, which leaves many problems unknown. */
@@ -13,8 +13,8 @@ export const noTelemetry = defineProblem({
   ],
   alert: "VaultTelemetryOff",
   settlesMs: 0,
-  find: ({ facts, lead }) => {
+  find: ({ facts, leaderStatus }) => {
     const isOff = Object.values(facts).some((fact) => "unknown" in fact && fact.unknown.reason === "disabled");
-    return isOff && isLed(lead) ? [{ node: lead.node }] : [];
+    return isOff && hasConfirmedLeader(leaderStatus) ? [{ node: leaderStatus.node }] : [];
   },
 });

@@ -13,8 +13,8 @@ export const nodeWithoutStorage = defineProblem({
   runbook: "diagnose",
   alert: "VaultNodeWithoutStorage",
   settlesMs: 120_000,
-  find: (seen) => {
-    const { failing, isOutage } = findStorageErrors(seen);
+  find: (state) => {
+    const { failing, isOutage } = findStorageErrors(state);
     return isOutage ? [] : failing.map(({ node, error }) => ({ node, detail: error }));
   },
 });

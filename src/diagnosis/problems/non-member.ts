@@ -1,5 +1,5 @@
 import { NON_MEMBER } from "../../lib/raft.ts";
-import { timeOf } from "../on-purpose.ts";
+import { timeOf } from "../intentional-seal.ts";
 import type { NodeView } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf } from "../topology.ts";
@@ -19,9 +19,9 @@ export const nonMember = defineProblem({
   explains: ["cut-off-standby", "stalled-standby", "stopped-node", "unasked-node", "unreached-node"],
   alert: "VaultNodeNotMember",
   settlesMs: 60_000,
-  doubt: (seen) => {
-    const { members } = seen.facts;
-    return "unknown" in members && topologyOf(seen).ha === "raft" ? members.unknown : undefined;
+  doubt: (state) => {
+    const { members } = state.facts;
+    return "unknown" in members && topologyOf(state).ha === "raft" ? members.unknown : undefined;
   },
   find: ({ nodes, last, at }) => {
     const { nonMembers = [], rollback } = last.raftHistory?.value ?? {};

@@ -1,7 +1,7 @@
 import type { CeremonyName } from "../facts/ceremonies.ts";
 import { defineProblem } from "../problem.ts";
 
-const MADE: Readonly<Record<CeremonyName, string>> = {
+const CEREMONY_LABELS: Readonly<Record<CeremonyName, string>> = {
   "root-token": "a root token",
   rekey: "new key shares",
   "recovery-rekey": "new recovery keys",
@@ -21,7 +21,7 @@ export const openCeremony = defineProblem({
   needs: ["ceremonies"],
   find: ({ ceremonies }) => {
     const details = ceremonies.map(
-      ({ name, progress, required }) => `${MADE[name]}: ${progress} of ${required} shares`,
+      ({ name, progress, required }) => `${CEREMONY_LABELS[name]}: ${progress} of ${required} shares`,
     );
     return details.length === 0 ? [] : [{ detail: details.join(", ") }];
   },

@@ -1,4 +1,4 @@
-import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { defineProblem } from "../problem.ts";
 
 export const pkiExpiryImminent = defineProblem({
@@ -11,6 +11,6 @@ export const pkiExpiryImminent = defineProblem({
   alert: "VaultPkiExpiryImminent",
   settlesMs: 0,
   needs: ["dependencies"],
-  doubt: (seen) => doubtOfDates(seen, ["pki"]),
-  find: (seen) => findExpiring(seen, ["issuer", "role", "crl"], "imminent"),
+  doubt: (state) => explainUnknownDates(state, ["pki"]),
+  find: (state) => findExpiring(state, ["issuer", "role", "crl"], "imminent"),
 });

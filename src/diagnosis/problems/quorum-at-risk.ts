@@ -19,14 +19,14 @@ export const quorumAtRisk = defineProblem({
   alert: "VaultQuorumAtRisk",
   settlesMs: 120_000,
   needs: ["members", "progress"],
-  find: (seen) => {
-    const { ha, seats, voters, needed } = topologyOf(seen);
-    const lost = seats.filter(({ voter, health }) => voter && health === "lost").map(({ name }) => name);
+  find: (state) => {
+    const { ha, members, voters, needed } = topologyOf(state);
+    const lost = members.filter(({ voter, health }) => voter && health === "lost").map(({ name }) => name);
     const left = voters - lost.length;
     if (ha !== "raft" || voters === needed || left > needed) return [];
-    const expected = seen.entry === undefined ? `, and ${seen.expectedNodes} nodes are expected` : "";
+    const expected = state.entry === undefined ? `, and ${state.expectedNodes} nodes are expected` : "";
     const detail = `${left} of ${voters} voters are healthy${expected}`;
-    const names = lost.filter((name) => seen.members.some(({ node }) => node === name));
+    const names = lost.filter((name) => state.members.some(({ node }) => node === name));
     if (names.length > 0) return names.map((node) => ({ node, detail }));
     // `lost-peer` only accepts configured nodes.
     return [{ detail: `${detail}; lost is ${lost.join(", ")}`, runbook: "diagnose" }];

@@ -15,8 +15,8 @@ export const refusingNode = defineProblem({
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,
-  find: (seen) =>
-    withWorkingStorage(seen).flatMap((node) =>
+  find: (state) =>
+    withWorkingStorage(state).flatMap((node) =>
       node.contact === "refuses-us" && node.refusals.every(({ reason }) => reason !== "rate-limited")
         ? [{ node: node.name, detail: node.why.message }]
         : [],

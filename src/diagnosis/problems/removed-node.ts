@@ -18,11 +18,11 @@ export const removedNode = defineProblem({
   runbook: "sealed-node",
   alert: "VaultNodeRemoved",
   settlesMs: 60_000,
-  find: (seen) =>
-    seen.nodes.flatMap(({ name, status }) => {
+  find: (state) =>
+    state.nodes.flatMap(({ name, status }) => {
       if (status?.state !== "removed") return [];
       // While catching up, the node saw an old log entry in which it is not a member.
-      const isListed = memberOf(seen, name) !== undefined;
+      const isListed = memberOf(state, name) !== undefined;
       return [
         isListed
           ? {

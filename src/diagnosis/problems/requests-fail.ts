@@ -1,7 +1,7 @@
-import { FEWEST_ERRORS } from "../facts/requests.ts";
+import { MIN_ERRORS } from "../facts/requests.ts";
 import { defineProblem } from "../problem.ts";
 
-const LEAST_SHARE = 0.02;
+const MIN_SHARE = 0.02;
 
 /** Health checks and existing tokens may work meanwhile, for example if only first logins fail. */
 export const requestsFail = defineProblem({
@@ -16,7 +16,7 @@ export const requestsFail = defineProblem({
   find: ({ answers: { leader, now, from } }) => {
     const failed = now.failed - from.failed;
     const share = failed / (now.all - from.all);
-    if (failed < FEWEST_ERRORS || share < LEAST_SHARE) return [];
+    if (failed < MIN_ERRORS || share < MIN_SHARE) return [];
     return [{ node: leader, detail: `${Math.round(share * 100)} % of the last ${now.all - from.all}` }];
   },
 });

@@ -1,7 +1,7 @@
 import { shortList } from "../../lib/short-list.ts";
 import { defineProblem } from "../problem.ts";
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 /** Unsealing the nodes does not unseal a namespace that has its own key shares. */
 export const sealedNamespace = defineProblem({
@@ -19,6 +19,6 @@ export const sealedNamespace = defineProblem({
       .filter(({ isSealed }) => isSealed === true)
       .map(({ path }) => path.slice(0, -1))
       .toSorted();
-    return names.length === 0 ? [] : [{ detail: shortList(names, MOST_NAMED) }];
+    return names.length === 0 ? [] : [{ detail: shortList(names, MAX_NAMED) }];
   },
 });

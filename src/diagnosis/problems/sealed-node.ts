@@ -2,7 +2,7 @@ import { isUnlisted } from "../membership.ts";
 import type { NodeStatus } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
-/** The node has its data, but needs key shares or its key service to use it. */
+/** The node has its data, but needs key shares or its KMS to use it. */
 export const sealedNode = defineProblem({
   name: "sealed-node",
   severity: "critical",
@@ -19,12 +19,12 @@ export const sealedNode = defineProblem({
   runbook: "sealed-node",
   alert: "VaultNodeSealed",
   settlesMs: 60_000,
-  find: (seen) =>
-    seen.nodes.flatMap(({ name, status }) => {
+  find: (state) =>
+    state.nodes.flatMap(({ name, status }) => {
       if (status?.state !== "sealed") return [];
       // A joining node is only listed once it is unsealed. A node that was removed while it was down is not listed
       // either, and does not know that it was removed.
-      const joins = isUnlisted(seen, name) ? "; the leader does not list it, so it is joining or was removed" : "";
+      const joins = isUnlisted(state, name) ? "; the leader does not list it, so it is joining or was removed" : "";
       return [{ node: name, detail: `${describeSeal(status)}${joins}` }];
     }),
 });

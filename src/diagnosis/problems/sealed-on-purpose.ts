@@ -1,5 +1,5 @@
-import { isAllOpen, type Seal } from "../facts/operations.ts";
-import { ON_PURPOSE, sealSentence, sealsInForce } from "../on-purpose.ts";
+import { areAllUnsealed, type Seal } from "../facts/operations.ts";
+import { SEALED_ON_PURPOSE, sealSentence, sealsInForce } from "../intentional-seal.ts";
 import { defineProblem, type Finding } from "../problem.ts";
 
 const NO_START = "Do not start or restart a node with auto-unseal.";
@@ -7,7 +7,7 @@ const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal
 
 /** Known from the recorded call, whichever runbook made it. */
 export const sealedOnPurpose = defineProblem({
-  name: ON_PURPOSE,
+  name: SEALED_ON_PURPOSE,
   severity: "critical",
   traits: { doctorRule: "sealed", failsDoctor: true },
   says: "Sealed on purpose. Do not unseal.",
@@ -17,12 +17,12 @@ export const sealedOnPurpose = defineProblem({
   alert: "VaultNodeSealed",
   hasOwnRule: true,
   settlesMs: 0,
-  doubt: (seen) => (isAllOpen(seen) ? undefined : seen.last.operations?.value.unread),
-  find: (seen) =>
-    sealsInForce(seen.last.operations?.value).map((seal) => ({
+  doubt: (state) => (areAllUnsealed(state) ? undefined : state.last.operations?.value.unread),
+  find: (state) =>
+    sealsInForce(state.last.operations?.value).map((seal) => ({
       ...(seal.node !== undefined && { node: seal.node }),
       since: seal.at,
-      says: sealSentence(seal, seen.at),
+      says: sealSentence(seal, state.at),
       ...adviceOn(seal),
     })),
 });

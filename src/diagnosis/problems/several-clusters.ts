@@ -1,4 +1,4 @@
-import { claimOf } from "../observation.ts";
+import { reportedClusterId } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 /** The nodes report different cluster ids, and neither a majority nor a known id shows which is ours. */
@@ -26,7 +26,7 @@ export const severalClusters = defineProblem({
   settlesMs: 60_000,
   find: ({ nodes }) => {
     const disputed = nodes.flatMap(({ name, membership, status }) =>
-      membership === "disputed" && status !== undefined ? [`${name} is of ${claimOf(status)}`] : [],
+      membership === "disputed" && status !== undefined ? [`${name} is of ${reportedClusterId(status)}`] : [],
     );
     return disputed.length === 0 ? [] : [{ detail: disputed.join(", ") }];
   },

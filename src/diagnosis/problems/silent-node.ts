@@ -11,6 +11,6 @@ export const silentNode = defineProblem({
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,
-  find: (seen) =>
-    withWorkingStorage(seen).flatMap(({ name, contact }) => (contact === "silent" ? [{ node: name }] : [])),
+  find: (state) =>
+    withWorkingStorage(state).flatMap(({ name, contact }) => (contact === "silent" ? [{ node: name }] : [])),
 });

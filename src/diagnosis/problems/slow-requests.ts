@@ -19,9 +19,9 @@ export const slowRequests = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 120_000,
   needs: ["auditing"],
-  find: (seen) => {
-    const { leader: node, answer } = seen.auditing;
-    if (hasSlowReads(seen)) return answer === "slow" || isBlocked(seen.auditing) ? [{ node, ...BY_STORAGE }] : [];
+  find: (state) => {
+    const { leader: node, answer } = state.auditing;
+    if (hasSlowReads(state)) return answer === "slow" || isBlocked(state.auditing) ? [{ node, ...BY_STORAGE }] : [];
     return answer === "slow" ? [{ node }] : [];
   },
 });

@@ -13,14 +13,14 @@ export const slowStorage = defineProblem({
   alert: "VaultStorageSlow",
   settlesMs: 300_000,
   doubt: ({ facts: { storageSpeed } }) => ("unknown" in storageSpeed ? storageSpeed.unknown : undefined),
-  find: (seen) => {
-    const { storageSpeed } = seen.facts;
+  find: (state) => {
+    const { storageSpeed } = state.facts;
     const slow = (["write", "read"] as const).flatMap((kind) => {
       const ms = "value" in storageSpeed ? storageSpeed.value?.[kind].recent?.ms : undefined;
       return ms !== undefined && ms >= SLOW_WRITE_MS.withoutRaft ? [`a ${kind} takes ${Math.round(ms)} ms`] : [];
     });
-    const waiting = waitingForSlowStorage(seen);
+    const waiting = waitingForSlowStorage(state);
     if (waiting.length > 0) slow.push(`status calls take seconds on ${waiting.join(", ")}`);
-    return slow.length === 0 ? [] : [{ detail: `${topologyOf(seen).storage}: ${slow.join(", ")}` }];
+    return slow.length === 0 ? [] : [{ detail: `${topologyOf(state).storage}: ${slow.join(", ")}` }];
   },
 });

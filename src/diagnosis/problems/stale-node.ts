@@ -20,9 +20,9 @@ export const staleNode = defineProblem({
   settlesMs: 30_000,
   // The node itself does not know, so without the leader's list it cannot be distinguished from a standby.
   needs: ["members"],
-  find: (seen) =>
-    seen.nodes.flatMap(({ name, status }) =>
-      status?.state === "standby" && status.health?.hasVaultOnlyKeys === false && isUnlisted(seen, name)
+  find: (state) =>
+    state.nodes.flatMap(({ name, status }) =>
+      status?.state === "standby" && status.health?.hasVaultOnlyKeys === false && isUnlisted(state, name)
         ? [{ node: name }]
         : [],
     ),

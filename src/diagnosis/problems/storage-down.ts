@@ -34,8 +34,8 @@ export const storageDown = defineProblem({
   runbook: "no-leader",
   alert: "VaultStorageDown",
   settlesMs: 30_000,
-  find: (seen) => {
-    const { failing, isOutage, onlyTimeouts = false } = findStorageErrors(seen);
+  find: (state) => {
+    const { failing, isOutage, onlyTimeouts = false } = findStorageErrors(state);
     const [clearest] = failing.toSorted((left, right) => left.error.length - right.error.length);
     return isOutage && clearest !== undefined
       ? [{ detail: `${clearest.node}: ${clearest.error}`, ...(onlyTimeouts && TIMES_OUT) }]

@@ -1,4 +1,4 @@
-import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { EXPIRY_HELP } from "../clients/expiry.ts";
 import { defineProblem } from "../problem.ts";
 
@@ -12,6 +12,6 @@ export const tokenExpiryImminent = defineProblem({
   alert: "VaultTokenExpiryImminent",
   settlesMs: 0,
   needs: ["dependencies"],
-  doubt: (seen) => doubtOfDates(seen, ["token"]),
-  find: (seen) => findExpiring(seen, ["token"], "imminent"),
+  doubt: (state) => explainUnknownDates(state, ["token"]),
+  find: (state) => findExpiring(state, ["token"], "imminent"),
 });

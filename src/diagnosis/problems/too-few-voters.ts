@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 
 /** With fewer voters, none can be lost. */
-const FEWEST = 3;
+const MIN_VOTERS = 3;
 
 /** A member was removed and not replaced. A cluster that is meant to have one or two nodes is not reported. */
 export const tooFewVoters = defineProblem({
@@ -26,7 +26,7 @@ export const tooFewVoters = defineProblem({
   find: ({ members, expectedNodes }) => {
     const voters = members.filter(({ voter }) => voter).map(({ id, node }) => node ?? id);
     const expectedVoters = expectedNodes - members.filter(({ staysNonVoter }) => staysNonVoter === true).length;
-    if (voters.length === 0 || voters.length >= FEWEST || expectedVoters < FEWEST) return [];
+    if (voters.length === 0 || voters.length >= MIN_VOTERS || expectedVoters < MIN_VOTERS) return [];
     return [{ detail: `${expectedNodes} nodes are expected; with a vote: ${voters.join(", ")}` }];
   },
 });

@@ -29,6 +29,8 @@ export const twoLeaders = defineProblem({
   ],
   alert: "VaultTwoLeaders",
   settlesMs: 60_000,
-  find: ({ lead }) =>
-    lead.by === "itself" && lead.rivals.length > 0 ? [{ detail: [lead.node, ...lead.rivals].join(", ") }] : [],
+  find: ({ leaderStatus }) =>
+    leaderStatus.by === "itself" && leaderStatus.rivals.length > 0
+      ? [{ detail: [leaderStatus.node, ...leaderStatus.rivals].join(", ") }]
+      : [],
 });

@@ -1,4 +1,4 @@
-import { isOwnSide } from "../observation.ts";
+import { isLocalFailure } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const unaskedNode = defineProblem({
@@ -13,6 +13,6 @@ export const unaskedNode = defineProblem({
   settlesMs: 300_000,
   find: ({ nodes }) =>
     nodes.flatMap((node) =>
-      node.contact === "unreached" && isOwnSide(node) ? [{ node: node.name, detail: node.why.message }] : [],
+      node.contact === "unreached" && isLocalFailure(node) ? [{ node: node.name, detail: node.why.message }] : [],
     ),
 });

@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 
-/** From outside it looks like `hanging-leader`, whose cure would cost a node that works. */
+/** From outside it looks like `hanging-leader`, whose fix would cost a node that works. */
 export const unreachableLeader = defineProblem({
   name: "unreachable-leader",
   severity: "critical",
@@ -19,10 +19,10 @@ export const unreachableLeader = defineProblem({
   alert: "VaultLeaderUnreachable",
   settlesMs: 30_000,
   needs: ["leaderless"],
-  find: (seen) => {
-    const unresponsive = findUnresponsiveLeader(seen);
+  find: (state) => {
+    const unresponsive = findUnresponsiveLeader(state);
     if (unresponsive?.does !== "serves") return [];
-    const { openFiles, maxFiles } = seen.last.processes?.value.byNode[unresponsive.node] ?? {};
+    const { openFiles, maxFiles } = state.last.processes?.value.byNode[unresponsive.node] ?? {};
     const detail = `it last had ${openFiles} of ${maxFiles} file descriptors open`;
     return [{ node: unresponsive.node, ...(openFiles !== undefined && maxFiles !== undefined && { detail }) }];
   },

@@ -1,9 +1,9 @@
-import { viewOf } from "../lead.ts";
+import { viewOf } from "../leader-status.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf, canElect } from "../topology.ts";
 
 /** A standby that got new data within this time has a leader. */
-const LATELY_MS = 30_000;
+const RECENT_MS = 30_000;
 
 /** Too few nodes respond to rule out a leader, and none of them hears one. */
 export const unseenLeader = defineProblem({
@@ -23,8 +23,8 @@ export const unseenLeader = defineProblem({
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
   needs: ["progress"],
-  find: (seen) => {
-    const { lead, nodes, progress, at } = seen;
+  find: (state) => {
+    const { leaderStatus, nodes, progress, at } = state;
     if (nodes.length === 0)
       return [
         {
@@ -32,17 +32,19 @@ export const unseenLeader = defineProblem({
             "no node is listed or was found: check clusters[].discovery, and on Kubernetes the StatefulSet's replicas",
         },
       ];
-    if (lead.by === "unknown") return [{}];
-    if (lead.by !== "others" || lead.hearing.length > 0) return [];
-    const contact = viewOf(nodes, lead.node)?.contact;
+    if (leaderStatus.by === "unknown") return [{}];
+    if (leaderStatus.by !== "others" || leaderStatus.hearing.length > 0) return [];
+    const contact = viewOf(nodes, leaderStatus.node)?.contact;
     if (contact === "silent") return [];
-    const naming = lead.naming.join(", ");
-    if (lead.naming.every((name) => viewOf(nodes, name)?.status?.health?.haConnectionHealthy === false))
-      return [{ detail: `${naming} do not hear ${lead.node}, which refuses sealwatch` }];
+    const naming = leaderStatus.naming.join(", ");
+    if (leaderStatus.naming.every((name) => viewOf(nodes, name)?.status?.health?.haConnectionHealthy === false))
+      return [{ detail: `${naming} do not hear ${leaderStatus.node}, which refuses sealwatch` }];
     // Standbys keep naming a dead leader, and a proxy may respond in its place. But a quorum of them would have elected
     // a new one, so this leader is alive.
-    if (contact === "refuses-us" && canElect(topologyOf(seen), lead.naming)) return [];
-    const getsData = (name: string): boolean => at - (progress.nodes[name]?.movedAt ?? 0) < LATELY_MS;
-    return lead.naming.some(getsData) ? [] : [{ detail: `${lead.node} cannot be asked, and is named by ${naming}` }];
+    if (contact === "refuses-us" && canElect(topologyOf(state), leaderStatus.naming)) return [];
+    const getsData = (name: string): boolean => at - (progress.nodes[name]?.movedAt ?? 0) < RECENT_MS;
+    return leaderStatus.naming.some(getsData)
+      ? []
+      : [{ detail: `${leaderStatus.node} cannot be asked, and is named by ${naming}` }];
   },
 });

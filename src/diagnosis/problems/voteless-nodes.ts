@@ -1,7 +1,7 @@
-import { isLed } from "../lead.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
 import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
-import { topologyOf, votersThatAre, canElect } from "../topology.ts";
+import { topologyOf, votersInState, canElect } from "../topology.ts";
 
 /** Permanent non-voters, or new nodes in the 10 s before raft gives them their vote. */
 export const votelessNodes = defineProblem({
@@ -22,12 +22,13 @@ export const votelessNodes = defineProblem({
   settlesMs: 30_000,
   find: (seen) => {
     const topology = topologyOf(seen);
-    const unsealed = topology.seats.filter(({ state }) => state === "unsealed");
-    if (isLed(seen.lead) || unsealed.length === 0 || unsealed.some(({ voter }) => voter)) return [];
-    if (canElect(topology, votersThatAre(topology, "unreachable"))) return [];
+    const unsealed = topology.members.filter(({ state }) => state === "unsealed");
+    if (hasConfirmedLeader(seen.leaderStatus) || unsealed.length === 0 || unsealed.some(({ voter }) => voter))
+      return [];
+    if (canElect(topology, votersInState(topology, "unreachable"))) return [];
     return [
       {
-        detail: `with a vote: ${votersThatAre(topology, "unreachable", "sealed", "waiting", "stopped", ...WITHOUT_DATA).join(", ")}`,
+        detail: `with a vote: ${votersInState(topology, "unreachable", "sealed", "waiting", "stopped", ...WITHOUT_DATA).join(", ")}`,
       },
     ];
   },

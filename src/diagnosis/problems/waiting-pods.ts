@@ -22,11 +22,11 @@ export const waitingPods = defineProblem({
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
-  find: (seen) => {
-    const { seats, recovery } = topologyOf(seen);
+  find: (state) => {
+    const { members, recovery } = topologyOf(state);
     const found = findWaitingPods(
-      seen,
-      seats.map(({ name }) => name),
+      state,
+      members.map(({ name }) => name),
     );
     if (found === undefined || recovery !== "unseal") return [];
     return [{ detail: `unseal ${found.sealed}; missing: ${found.waiting.join(", ")}` }];

@@ -129,8 +129,8 @@ function verifiedAt({ state }: BackupWatch): Extract<Verification, { result: "ve
   return verification?.result === "verified" ? verification : undefined;
 }
 
-/** What the size or the first and last bytes have shown, without a full read. */
-const OF_FLAW: Readonly<Record<Flaw, Result>> = {
+/** The results that follow from the size or the first and last bytes, without a full read. */
+const RESULT_BY_FLAW: Readonly<Record<Flaw, Result>> = {
   empty: "empty",
   "too-small": "truncated",
   "cut-off": "truncated",
@@ -140,5 +140,5 @@ const OF_FLAW: Readonly<Record<Flaw, Result>> = {
 
 function resultOf({ brokenSince: [broken] = [], verification }: VerifiedListing, now: Timestamp): Result | undefined {
   if (broken === undefined) return verification?.result;
-  return mayBeUnfinished(broken, now) ? "pending" : (broken.damage?.finding ?? OF_FLAW[broken.flaw]);
+  return mayBeUnfinished(broken, now) ? "pending" : (broken.damage?.finding ?? RESULT_BY_FLAW[broken.flaw]);
 }

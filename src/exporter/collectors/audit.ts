@@ -2,9 +2,9 @@ import { callBudget } from "../../diagnosis/call-budget.ts";
 import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
 import type { AuditedRead } from "../../diagnosis/reads.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
-import { gauge, orNoted, withSamples, withValue, type Collector, type Family } from "../collector.ts";
+import { gauge, awaitOrNoteFailure, withSamples, withValue, type Collector, type Family } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 const CHECK = "one small read with our token (auth/token/lookup-self) on the active node, which Vault audits first";
 const devices = gauge("sealwatch_audit_devices", "Audit devices; 0 when nothing is audited.");
@@ -29,8 +29,11 @@ export const audit: Collector = {
   ],
   async collect(context) {
     const active = await context.active();
-    const budget = callBudget(context, SHARE);
-    const [list, check] = await Promise.all([orNoted(context, active.read(sysAudit, budget)), context.auditedRead()]);
+    const budget = callBudget(context, DEADLINE_SHARE);
+    const [list, check] = await Promise.all([
+      awaitOrNoteFailure(context, active.read(sysAudit, budget)),
+      context.auditedRead(),
+    ]);
     if (check.failure !== undefined && isSuspected(check) === undefined) context.note(check.failure);
     return [...(list ? deviceFamilies(list) : []), ...checkFamilies(check)];
   },

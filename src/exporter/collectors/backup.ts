@@ -1,4 +1,4 @@
-import type { BackupListing, BackupReport, Doubt, Ignored } from "../../backup/listing.ts";
+import type { BackupListing, BackupReport, UnverifiedReason, Ignored } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
 import { DRILL_FAMILIES, drillFamilies } from "../backup/restore-drills.ts";
 import { VERIFICATION_FAMILIES, verificationFamilies } from "../backup/verification.ts";
@@ -12,7 +12,7 @@ import {
   type FamilyDeclaration,
 } from "../collector.ts";
 
-const DOUBTS: readonly Doubt[] = ["unreadable", "unknown-format", "budget"];
+const UNVERIFIED_REASONS: readonly UnverifiedReason[] = ["unreadable", "unknown-format", "budget"];
 
 const LABELS = ["destination"];
 
@@ -222,7 +222,7 @@ function unverifiedFamily(watches: readonly BackupWatch[]): Family {
     const { listing } = state();
     if (isOpaque === true || listing?.newest === undefined) return [];
     const doubt = listing.doubt === "archived" ? "unreadable" : listing.doubt;
-    return DOUBTS.map((reason) => ({ labels: { destination, reason }, value: Number(doubt === reason) }));
+    return UNVERIFIED_REASONS.map((reason) => ({ labels: { destination, reason }, value: Number(doubt === reason) }));
   });
   return withSamples(UNVERIFIED, samples);
 }

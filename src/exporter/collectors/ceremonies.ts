@@ -4,7 +4,7 @@ import type { CeremonyStatus } from "../../vault/endpoints/keys.ts";
 import {
   activeProbe,
   gauge,
-  orNoted,
+  awaitOrNoteFailure,
   withSamples,
   type CollectContext,
   type Collector,
@@ -13,17 +13,21 @@ import {
 } from "../collector.ts";
 
 /** Leaves time for two calls in a row: an old OpenBao has only the older path. */
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 
-const WHICH =
+const LABEL_HELP =
   "ceremony is root-token (a root token is generated), rekey (new key shares) or recovery-rekey (new recovery keys; only with auto-unseal).";
-const inProgress = gauge("sealwatch_ceremony_in_progress", `1 if it was started and is not done, 0 if not. ${WHICH}`, [
-  "ceremony",
-]);
-const progress = gauge("sealwatch_ceremony_progress", `Key shares given so far, 0 when none is in progress. ${WHICH}`, [
-  "ceremony",
-]);
-const required = gauge("sealwatch_ceremony_required", `Key shares that are required. ${WHICH}`, ["ceremony"]);
+const inProgress = gauge(
+  "sealwatch_ceremony_in_progress",
+  `1 if it was started and is not done, 0 if not. ${LABEL_HELP}`,
+  ["ceremony"],
+);
+const progress = gauge(
+  "sealwatch_ceremony_progress",
+  `Key shares given so far, 0 when none is in progress. ${LABEL_HELP}`,
+  ["ceremony"],
+);
+const required = gauge("sealwatch_ceremony_required", `Key shares that are required. ${LABEL_HELP}`, ["ceremony"]);
 
 const ALL: readonly CeremonyName[] = ["root-token", "rekey", "recovery-rekey"];
 
@@ -43,18 +47,18 @@ export const ceremonies: Collector = {
   },
 };
 
-type Seen = { readonly name: CeremonyName; readonly status: CeremonyStatus };
+type NamedCeremony = { readonly name: CeremonyName; readonly status: CeremonyStatus };
 
-async function readCeremonies(context: CollectContext): Promise<readonly Seen[]> {
+async function readCeremonies(context: CollectContext): Promise<readonly NamedCeremony[]> {
   const { node, health, seal } = await activeProbe(context);
-  const budget = callBudget(context, SHARE);
+  const budget = callBudget(context, DEADLINE_SHARE);
   const server = {
     product: await context.cluster.product(budget),
     version: health?.version ?? "",
     hasRecoveryKeys: seal?.recoverySeal === true,
   };
   const read = ceremoniesOf(server).map(async (name) => {
-    const status = await orNoted(context, readCeremony(node, name, server, budget));
+    const status = await awaitOrNoteFailure(context, readCeremony(node, name, server, budget));
     return status === undefined ? [] : [{ name, status }];
   });
   return (await Promise.all(read)).flat();
@@ -62,7 +66,7 @@ async function readCeremonies(context: CollectContext): Promise<readonly Seen[]>
 
 function perCeremony(
   family: FamilyDeclaration,
-  seen: readonly Seen[],
+  seen: readonly NamedCeremony[],
   value: (status: CeremonyStatus) => number,
 ): Family {
   const samples = seen.map(({ name, status }) => ({ labels: { ceremony: name }, value: value(status) }));

@@ -6,7 +6,7 @@ import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { createPeriodicTask } from "../../lib/periodic-task.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import { gauge, withSamples, withValue, type Background, type Collector } from "../collector.ts";
+import { gauge, withSamples, withValue, type BackgroundWork, type Collector } from "../collector.ts";
 
 const hardening = gauge(
   "sealwatch_hardening",
@@ -32,13 +32,13 @@ export type HardeningOptions = {
   readonly logger: Logger;
 };
 
-type Last = { readonly cluster: VaultCluster; readonly reading: ClusterReading; readonly at: Timestamp };
+type LastReading = { readonly cluster: VaultCluster; readonly reading: ClusterReading; readonly at: Timestamp };
 
-const IDLE: Background = { start: () => {}, stop: async () => await Promise.resolve() };
+const IDLE: BackgroundWork = { start: () => {}, stop: async () => await Promise.resolve() };
 
 /** Without options nothing is read, as when generating the docs or the policy. */
 export function createHardeningCollector(options?: HardeningOptions): Collector {
-  const last = new Map<string, Last>();
+  const last = new Map<string, LastReading>();
   return {
     name: "hardening",
     help: "The hardening checklist, read in the background (`exporter.hardening`). Off by default. The point `root-tokens` is unknown without two more rights, which `sealwatch policy hardening` prints.",
@@ -67,7 +67,7 @@ const PAUSE_MS = 60_000;
 /** The pause after a reading that got nothing from the active node, and so put no load on it. */
 const RETRY_MS = 300_000;
 
-function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Background {
+function readAtIntervals(last: Map<string, LastReading>, options: HardeningOptions): BackgroundWork {
   const { clusters, interval, clock, timers, logger } = options;
   const pauseMs = Math.min(PAUSE_MS, interval);
 

@@ -2,7 +2,7 @@ import { callBudget } from "../../diagnosis/call-budget.ts";
 import { sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import { gauge, withValue, type Collector } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 const term = gauge("sealwatch_keyring_term", "Number of the key that encrypts storage; one more after each rotation.");
 const installed = gauge(
@@ -21,7 +21,7 @@ export const keyring: Collector = {
   policy: [{ path: "sys/key-status", capabilities: ["read"] }],
   async collect(context) {
     const active = await context.active();
-    const status = await active.read(sysKeyStatus, callBudget(context, SHARE));
+    const status = await active.read(sysKeyStatus, callBudget(context, DEADLINE_SHARE));
     return [
       withValue(term, status.term),
       withValue(installed, status.installedAtSeconds),

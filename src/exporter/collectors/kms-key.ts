@@ -96,7 +96,7 @@ function inSeconds(time: Timestamp | undefined): readonly Sample[] {
   return time === undefined ? [] : [{ value: time / 1000 }];
 }
 
-/** Needs no node, so it also speaks when the whole cluster is sealed. A scrape only reads what the watches saw last. */
+/** Needs no node, so it also reports when the whole cluster is sealed. A scrape only reads what the watches saw last. */
 export function createKmsKeyCollector(watches: readonly KeyWatch[]): Collector {
   return {
     name: "kms-key",

@@ -4,23 +4,23 @@ import { FailureError } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sealBackendStatus, type SealBackendStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { activeProbe, gauge, orNoted, withSamples, withValue, type Collector } from "../collector.ts";
+import { activeProbe, gauge, awaitOrNoteFailure, withSamples, withValue, type Collector } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const NATIVE = "seal_unreachable_time";
 
-const LATE = "Vault checks every 10 minutes, and every minute while it fails.";
+const DELAY_HELP = "Vault checks every 10 minutes, and every minute while it fails.";
 const healthy = gauge(
   "sealwatch_kms_healthy",
-  `1 if the active node could use its KMS or HSM when it last checked, 0 if not; of several, one is enough. ${LATE} No sample with Shamir, nor from OpenBao in the first 10 minutes of an active node.`,
+  `1 if the active node could use its KMS or HSM when it last checked, 0 if not; of several, one is enough. ${DELAY_HELP} No sample with Shamir, nor from OpenBao in the first 10 minutes of an active node.`,
 );
 const unreachable = gauge(
   "sealwatch_kms_unreachable_seconds",
-  `How long the active node could not use its KMS or HSM, 0 when it can, from its own vault_seal_unreachable_time. ${LATE} No sample with Shamir, nor in the first 10 minutes of an active node.`,
+  `How long the active node could not use its KMS or HSM, 0 when it can, from its own vault_seal_unreachable_time. ${DELAY_HELP} No sample with Shamir, nor in the first 10 minutes of an active node.`,
 );
 const backendHealthy = gauge(
   "sealwatch_kms_backend_healthy",
-  `1 if this KMS or HSM, one of several, can be used, 0 if not. ${LATE} Vault 1.15 and later; no sample with Shamir.`,
+  `1 if this KMS or HSM, one of several, can be used, 0 if not. ${DELAY_HELP} Vault 1.15 and later; no sample with Shamir.`,
   ["backend"],
 );
 const FAMILIES = [healthy, unreachable, backendHealthy];
@@ -35,10 +35,10 @@ export const kms: Collector = {
   async collect(context) {
     const { node, seal, health, leader } = await activeProbe(context);
     if (seal?.recoverySeal !== true) return FAMILIES.map((family) => withSamples(family, []));
-    const budget = callBudget(context, SHARE);
+    const budget = callBudget(context, DEADLINE_SHARE);
     const [native, status] = await Promise.all([
-      orNoted(context, context.native()),
-      orNoted(context, backendStatus(node, await context.cluster.product(budget), budget)),
+      awaitOrNoteFailure(context, context.native()),
+      awaitOrNoteFailure(context, backendStatus(node, await context.cluster.product(budget), budget)),
     ]);
     const outageMs = unreachableMs(native ?? [], { health, leader });
     const byGauge = outageMs === undefined ? undefined : outageMs === 0;

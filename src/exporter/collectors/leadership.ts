@@ -46,7 +46,7 @@ type LeaderHistory = (
 ) => { readonly leader: Leader | undefined; readonly changes: number };
 
 /** The last leader that was seen, and when its cluster was probed. */
-type Seen = {
+type LeaderState = {
   readonly requestedAt: Timestamp;
   readonly leader: Leader | undefined;
   readonly changes: number;
@@ -57,14 +57,14 @@ type Seen = {
   readonly leads: ReadonlyMap<string, Timestamp | undefined>;
 };
 
-const NOTHING: Seen = { requestedAt: 0, leader: undefined, changes: 0, leads: new Map() };
+const NOTHING: LeaderState = { requestedAt: 0, leader: undefined, changes: 0, leads: new Map() };
 
 /** If no leader is seen for a while and then the same one again, that is not a change. */
 export function createLeaderHistory(): LeaderHistory {
-  const clusters = new Map<string, Seen>();
+  const clusters = new Map<string, LeaderState>();
   return (cluster, probes) => {
     const leader = leaderOf(probes);
-    const seen = see(clusters.get(cluster) ?? NOTHING, leader, probeTimeOf(probes));
+    const seen = updateLeaderState(clusters.get(cluster) ?? NOTHING, leader, probeTimeOf(probes));
     clusters.set(cluster, seen);
     return { leader, changes: seen.changes };
   };
@@ -80,7 +80,7 @@ function probeTimeOf(probes: readonly NodeProbe[]): Timestamp {
 }
 
 /** Ignores older responses: otherwise two concurrent scrapes could count one change forward, back and forward again. */
-function see(last: Seen, leader: Leader | undefined, at: Timestamp): Seen {
+function updateLeaderState(last: LeaderState, leader: Leader | undefined, at: Timestamp): LeaderState {
   if (leader === undefined || wasRequestedBefore(at, last.requestedAt)) return last;
   const leads = new Map([...last.leads, [leader.node, leader.since ?? last.leads.get(leader.node)]]);
   if (last.leader === undefined) return { requestedAt: at, leader, changes: last.changes, leads };
@@ -94,7 +94,7 @@ function see(last: Seen, leader: Leader | undefined, at: Timestamp): Seen {
  * A former leader that is cut off still claims its old leadership, and while the new leader does not respond it is the
  * only node with a claim.
  */
-function isOver({ node, since }: Leader, { node: latest }: Leader, leads: Seen["leads"]): boolean {
+function isOver({ node, since }: Leader, { node: latest }: Leader, leads: LeaderState["leads"]): boolean {
   return node !== latest && since !== undefined && leads.get(node) === since;
 }
 

@@ -7,7 +7,7 @@ import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import {
   gauge,
-  orNoted,
+  awaitOrNoteFailure,
   withSamples,
   withValue,
   type CollectContext,
@@ -15,7 +15,7 @@ import {
   type Family,
 } from "../collector.ts";
 
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 /** Limits the series by mount: there may be thousands of mounts. */
 const MAX_MOUNTS = 50;
 const NATIVE = {
@@ -62,8 +62,8 @@ export function createLeasesCollector(): Collector {
     async collect(context) {
       const active = await context.active();
       const [counted, stuck] = await Promise.all([
-        orNoted(context, context.native()),
-        orNoted(context, irrevocableFamilies(context, active, mountNames)),
+        awaitOrNoteFailure(context, context.native()),
+        awaitOrNoteFailure(context, irrevocableFamilies(context, active, mountNames)),
       ]);
       return [...(counted ? nativeFamilies(context, active, counted) : []), ...(stuck ?? [])];
     },
@@ -100,7 +100,9 @@ async function irrevocableFamilies(
   active: VaultNode,
   mountNames: MountNames,
 ): Promise<readonly Family[]> {
-  const { total: all, byMountAccessor }: IrrevocableLeases = await active.irrevocableLeases(callBudget(context, SHARE));
+  const { total: all, byMountAccessor }: IrrevocableLeases = await active.irrevocableLeases(
+    callBudget(context, DEADLINE_SHARE),
+  );
   const names = await mountNames(context, active, Object.keys(byMountAccessor));
   const largest = Object.entries(byMountAccessor)
     .sort(([, left], [, right]) => right - left)
@@ -164,7 +166,7 @@ type MountNames = (
   accessors: readonly string[],
 ) => Promise<ReadonlyMap<string, string>>;
 
-type Known = { readonly readAt: number; readonly names: ReadonlyMap<string, string> };
+type CachedMountNames = { readonly readAt: number; readonly names: ReadonlyMap<string, string> };
 
 /**
  * Caches mount names by cluster; a new accessor is looked up at once. The mounts are read even if there is no accessor
@@ -172,7 +174,7 @@ type Known = { readonly readAt: number; readonly names: ReadonlyMap<string, stri
  * own names are missing.
  */
 function createMountNames(): MountNames {
-  const known = new Map<string, Known>();
+  const known = new Map<string, CachedMountNames>();
   return async (context, node, accessors) => {
     const { cluster, clock } = context;
     const held = known.get(cluster.name);
@@ -190,9 +192,9 @@ function createMountNames(): MountNames {
 }
 
 async function readTables(context: CollectContext, node: VaultNode) {
-  const call = callBudget(context, SHARE);
+  const call = callBudget(context, DEADLINE_SHARE);
   return await Promise.all([
-    orNoted(context, node.read(sysMounts, call)),
-    orNoted(context, node.read(sysAuthMethods, call)),
+    awaitOrNoteFailure(context, node.read(sysMounts, call)),
+    awaitOrNoteFailure(context, node.read(sysAuthMethods, call)),
   ]);
 }

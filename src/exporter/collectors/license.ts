@@ -1,8 +1,8 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
 import { healthLicense, licenseStatus } from "../../vault/endpoints/enterprise.ts";
-import { activeProbe, gauge, orNoted, withSamples, withValue, type Collector } from "../collector.ts";
+import { activeProbe, gauge, awaitOrNoteFailure, withSamples, withValue, type Collector } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 const ENTERPRISE = "Vault Enterprise only.";
 const expires = gauge(
@@ -28,15 +28,15 @@ export const license: Collector = {
   async collect(context) {
     const { node, health } = await activeProbe(context);
     if (health?.enterprise !== true) return FAMILIES.map((family) => withSamples(family, []));
-    const budget = callBudget(context, SHARE);
-    const [status, said] = await Promise.all([
-      orNoted(context, node.read(licenseStatus, budget)),
-      orNoted(context, node.read(healthLicense, budget)),
+    const budget = callBudget(context, DEADLINE_SHARE);
+    const [status, fromHealth] = await Promise.all([
+      awaitOrNoteFailure(context, node.read(licenseStatus, budget)),
+      awaitOrNoteFailure(context, node.read(healthLicense, budget)),
     ]);
     return [
-      withValue(expires, status?.expiresAtSeconds ?? said?.expiresAtSeconds),
+      withValue(expires, status?.expiresAtSeconds ?? fromHealth?.expiresAtSeconds),
       withValue(terminates, status?.terminatesAtSeconds),
-      withValue(terminated, said?.terminated === undefined ? undefined : Number(said.terminated)),
+      withValue(terminated, fromHealth?.terminated === undefined ? undefined : Number(fromHealth.terminated)),
     ];
   },
 };

@@ -1,7 +1,7 @@
 import { isUnsealed } from "../../diagnosis/node-state.ts";
 import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { leaderNamed } from "../../lib/leadership.ts";
+import { findLeaderNamedBy } from "../../lib/leadership.ts";
 import {
   addressProbes,
   wasRequestedBefore,
@@ -54,7 +54,7 @@ export function createNodeCollector(): Collector {
 
 function leaderSamples(probes: readonly NodeProbe[]): readonly Sample[] {
   return probes.flatMap((probe) => {
-    const named = leaderNamed(probe, probes);
+    const named = findLeaderNamedBy(probe, probes);
     if (named === undefined) return [];
     return [{ labels: { vault_node: probe.node.name, leader_node: named.name ?? "" }, value: 1 }];
   });
@@ -87,41 +87,43 @@ function clusterFamilies(probes: readonly NodeProbe[]): readonly Family[] {
   const reached = count(({ state }) => state !== "unreachable");
   const open = count(({ state }) => isUnsealed(state));
   const leading = count(({ state }) => state === "active");
-  const views = probes.map((probe) => leaderNamed(probe, probes)).map((view) => view?.name ?? view?.address);
+  const views = probes.map((probe) => findLeaderNamedBy(probe, probes)).map((view) => view?.name ?? view?.address);
   return [
     withValue(reachable, reached),
     withValue(unsealed, open),
     withValue(active, leading),
-    withValue(versions, different(probes.map(versionOf))),
-    withValue(leaderViews, different(views)),
+    withValue(versions, countDistinct(probes.map(versionOf))),
+    withValue(leaderViews, countDistinct(views)),
   ];
 }
 
-function different(values: readonly (string | undefined)[]): number {
+function countDistinct(values: readonly (string | undefined)[]): number {
   return new Set(values.filter((value) => value !== undefined)).size;
 }
 
 /** Takes the probes of a scrape; returns for each node how often its unseal was restarted so far. */
 type UnsealRestarts = (cluster: string, probes: readonly NodeProbe[]) => ReadonlyMap<string, number>;
 
-type Seen = {
+type UnsealState = {
   readonly requestedAt: Timestamp;
   /** Of the unseal that is in progress or was abandoned; empty if there is none to compare with. */
   readonly nonce: string;
   readonly restarts: number;
 };
 
-const NEVER: Seen = { requestedAt: 0, nonce: "", restarts: 0 };
+const NEVER: UnsealState = { requestedAt: 0, nonce: "", restarts: 0 };
 
 /**
  * A new nonce while a node stays sealed means that the unseal was restarted, and the key shares given before no longer
  * count. It is not a restart if the node was unsealed in between.
  */
 export function createUnsealRestarts(): UnsealRestarts {
-  const clusters = new Map<string, ReadonlyMap<string, Seen>>();
+  const clusters = new Map<string, ReadonlyMap<string, UnsealState>>();
   return (cluster, probes) => {
     const before = clusters.get(cluster);
-    const now = new Map(probes.map((probe) => [probe.node.name, see(before?.get(probe.node.name) ?? NEVER, probe)]));
+    const now = new Map(
+      probes.map((probe) => [probe.node.name, updateUnsealState(before?.get(probe.node.name) ?? NEVER, probe)]),
+    );
     // A probe of a single node must not forget the other nodes.
     clusters.set(cluster, new Map([...(before ?? []), ...now]));
     return new Map([...now].map(([name, { restarts }]) => [name, restarts]));
@@ -129,7 +131,7 @@ export function createUnsealRestarts(): UnsealRestarts {
 }
 
 /** Ignores older responses: otherwise two concurrent scrapes could count one change more than once. */
-function see(last: Seen, { seal, requestedAt }: NodeProbe): Seen {
+function updateUnsealState(last: UnsealState, { seal, requestedAt }: NodeProbe): UnsealState {
   if (seal === undefined || wasRequestedBefore(requestedAt, last.requestedAt)) return last;
   if (!seal.sealed) return { ...last, requestedAt, nonce: "" };
   if (seal.nonce === "" || seal.nonce === last.nonce) return { ...last, requestedAt };

@@ -2,7 +2,7 @@ import { callBudget } from "../../diagnosis/call-budget.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import { gauge, withValue, type Collector } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 const expires = gauge(
   "sealwatch_token_expire_timestamp_seconds",
@@ -34,7 +34,7 @@ export const ownToken: Collector = {
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   async collect(context) {
     const active = await context.active();
-    const token = await active.read(tokenLookupSelf, callBudget(context, SHARE));
+    const token = await active.read(tokenLookupSelf, callBudget(context, DEADLINE_SHARE));
     const hasExpiry = token.expiresAtSeconds !== undefined;
     return [
       withValue(expires, token.expiresAtSeconds),

@@ -1,6 +1,6 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
-import { sealsInForce } from "../../diagnosis/on-purpose.ts";
+import { sealsInForce } from "../../diagnosis/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";

@@ -5,7 +5,7 @@ import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } fro
 import type { VaultNode } from "../../vault/node.ts";
 import {
   gauge,
-  orNoted,
+  awaitOrNoteFailure,
   withSamples,
   withValue,
   type CollectContext,
@@ -14,7 +14,7 @@ import {
 } from "../collector.ts";
 
 /** The share of the deadline for each call, and also for reading all single quotas together. */
-const SHARE = 0.25;
+const DEADLINE_SHARE = 0.25;
 const MAX_QUOTAS = 100;
 /** The more quotas, the more rarely each is read, so that together they cost the same. */
 const INTERVALS = { least: 20, perQuota: 5 };
@@ -51,7 +51,7 @@ const leaseLimit = gauge(
   ["quota"],
 );
 
-type Named = { readonly name: string; readonly quota: RateLimitQuota };
+type NamedQuota = { readonly name: string; readonly quota: RateLimitQuota };
 
 /** Rate limits apply to all clients, including the exporter. */
 export const quotas: Collector = {
@@ -67,11 +67,11 @@ export const quotas: Collector = {
   native: [NATIVE, ...Object.values(LEASE_NATIVE)],
   async collect(context) {
     const active = await context.active();
-    const budget = callBudget(context, SHARE);
+    const budget = callBudget(context, DEADLINE_SHARE);
     const [limits, paths, native] = await Promise.all([
-      orNoted(context, limitFamilies(active, context)),
-      orNoted(context, active.read(exemptPaths, budget)),
-      orNoted(context, context.native()),
+      awaitOrNoteFailure(context, limitFamilies(active, context)),
+      awaitOrNoteFailure(context, active.read(exemptPaths, budget)),
+      awaitOrNoteFailure(context, context.native()),
     ]);
     return [
       ...(limits ?? []),
@@ -82,7 +82,7 @@ export const quotas: Collector = {
 };
 
 async function limitFamilies(active: VaultNode, context: CollectContext): Promise<readonly Family[]> {
-  const names = await active.read(rateLimitQuotas, callBudget(context, SHARE));
+  const names = await active.read(rateLimitQuotas, callBudget(context, DEADLINE_SHARE));
   const read = await readQuotas(active, names.slice(0, MAX_QUOTAS), context);
   const samples = (value: (quota: RateLimitQuota) => number) =>
     read.map(({ name, quota }) => ({ labels: { quota: name }, value: value(quota) }));
@@ -108,15 +108,15 @@ async function readQuotas(
   active: VaultNode,
   names: readonly string[],
   context: CollectContext,
-): Promise<readonly Named[]> {
-  const deadlineAt = context.clock.now() + context.timeoutMs * SHARE;
+): Promise<readonly NamedQuota[]> {
+  const deadlineAt = context.clock.now() + context.timeoutMs * DEADLINE_SHARE;
   const readInterval = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
-  const read: Named[] = [];
+  const read: NamedQuota[] = [];
   for (const name of names) {
     if (context.clock.now() >= deadlineAt) break;
-    const quota = await orNoted(
+    const quota = await awaitOrNoteFailure(
       context,
-      active.read({ ...rateLimitQuota(name), interval: readInterval }, callBudget(context, SHARE)),
+      active.read({ ...rateLimitQuota(name), interval: readInterval }, callBudget(context, DEADLINE_SHARE)),
     );
     if (quota === undefined) break;
     read.push({ name, quota });

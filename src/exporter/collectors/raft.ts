@@ -3,7 +3,7 @@ import type { LastProgress } from "../../diagnosis/diagnosis.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { toMembers } from "../../diagnosis/facts/members.ts";
 import { progressAt } from "../../diagnosis/facts/progress.ts";
-import { viewCluster } from "../../diagnosis/observation.ts";
+import { buildObservation } from "../../diagnosis/observation.ts";
 import { findTopology } from "../../diagnosis/topology.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
@@ -15,7 +15,7 @@ import {
   activeProbe,
   gauge,
   inSeconds,
-  orNoted,
+  awaitOrNoteFailure,
   withSamples,
   withValue,
   type CollectContext,
@@ -25,7 +25,7 @@ import {
 } from "../collector.ts";
 
 /** The share of the deadline for each call; finding the active node has taken some already. */
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const PEER = ["raft_node_id", "vault_node"];
 const HEALTHY =
   "Health comes from autopilot, corrected by what a configured node says itself: it must be unsealed, and its index shows whether it keeps up.";
@@ -120,12 +120,12 @@ const DECLARATION: Omit<Collector, "collect"> = {
 
 async function collect(context: CollectContext, lastProgress: LastProgress | undefined): Promise<readonly Family[]> {
   const { node: active, seal } = await activeProbe(context);
-  const hasRaft = seal === undefined || (await mayHaveRaft(active, seal, callBudget(context, SHARE)));
+  const hasRaft = seal === undefined || (await mayHaveRaft(active, seal, callBudget(context, DEADLINE_SHARE)));
   if (!hasRaft) return [];
   const [configuration, autopilot] = await Promise.all([
-    active.raftConfiguration(callBudget(context, SHARE)),
+    active.raftConfiguration(callBudget(context, DEADLINE_SHARE)),
     // Without autopilot the members are still known, but not their health.
-    orNoted(context, active.autopilotState(callBudget(context, SHARE))),
+    awaitOrNoteFailure(context, active.autopilotState(callBudget(context, DEADLINE_SHARE))),
   ]);
   const members = toMembers(context, configuration.servers, autopilot);
   const topology = await readTopology(context, members, lastProgress);
@@ -134,7 +134,7 @@ async function collect(context: CollectContext, lastProgress: LastProgress | und
   const peers = members.map((member, index) => ({
     member,
     autopilot: autopilot?.servers.find(({ id }) => id === member.id),
-    isHealthy: topology.seats[index]?.health === "healthy",
+    isHealthy: topology.members[index]?.health === "healthy",
   }));
   return [
     ...memberFamilies(peers, topology),
@@ -148,7 +148,7 @@ async function readTopology(
   lastProgress: LastProgress | undefined,
 ): Promise<Topology> {
   const [found, last = {}] = await Promise.all([probes(), lastProgress?.(cluster.name)]);
-  const observation = viewCluster(cluster, found, clock.now());
+  const observation = buildObservation(cluster, found, clock.now());
   const progress = Object.fromEntries(
     found.map(({ node, leader }) => [node.name, progressAt(last[node.name], leader?.raftAppliedIndex, observation.at)]),
   );
@@ -240,8 +240,8 @@ function awaitsVote(peer: Peer): number | undefined {
 function statusOf(peer: Peer): readonly Sample[] {
   const { autopilot } = peer;
   if (autopilot === undefined) return [];
-  const said = { raft_status: autopilot.status, node_status: autopilot.nodeStatus };
-  return [{ labels: { ...labelsOf(peer), ...said }, value: 1 }];
+  const statusLabels = { raft_status: autopilot.status, node_status: autopilot.nodeStatus };
+  return [{ labels: { ...labelsOf(peer), ...statusLabels }, value: 1 }];
 }
 
 function perPeer(peers: readonly Peer[], read: (peer: Peer) => number | undefined): readonly Sample[] {

@@ -2,43 +2,43 @@ import { callBudget } from "../../diagnosis/call-budget.ts";
 import { replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { gauge, withSamples, type Collector, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
 
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 const KIND = ["replication"];
 
-const WHICH = "replication is dr or performance. Vault Enterprise only.";
+const LABEL_HELP = "replication is dr or performance. Vault Enterprise only.";
 const info = gauge(
   "sealwatch_replication_info",
-  `1, with the mode (disabled, primary, secondary, bootstrapping) and the state (running, stream-wals, merkle-diff, merkle-sync, idle). ${WHICH}`,
+  `1, with the mode (disabled, primary, secondary, bootstrapping) and the state (running, stream-wals, merkle-diff, merkle-sync, idle). ${LABEL_HELP}`,
   [...KIND, "mode", "state"],
 );
 const lastWal = gauge(
   "sealwatch_replication_last_wal",
-  `Number of the last log entry that this cluster wrote. None while disabled. ${WHICH}`,
+  `Number of the last log entry that this cluster wrote. None while disabled. ${LABEL_HELP}`,
   KIND,
 );
 const lastRemoteWal = gauge(
   "sealwatch_replication_last_remote_wal",
-  `Number of the last log entry that a secondary got; its primary's last_wal minus this is its lag. None on a primary. ${WHICH}`,
+  `Number of the last log entry that a secondary got; its primary's last_wal minus this is its lag. None on a primary. ${LABEL_HELP}`,
   KIND,
 );
 const connected = gauge(
   "sealwatch_replication_connected",
-  `1 if a secondary's connection to its primary is ready, 0 if not. None on a primary. ${WHICH}`,
+  `1 if a secondary's connection to its primary is ready, 0 if not. None on a primary. ${LABEL_HELP}`,
   KIND,
 );
 const knownSecondaries = gauge(
   "sealwatch_replication_known_secondaries",
-  `Secondaries that a primary gave access to, used or not. None on a secondary. ${WHICH}`,
+  `Secondaries that a primary gave access to, used or not. None on a secondary. ${LABEL_HELP}`,
   KIND,
 );
 const connectedSecondaries = gauge(
   "sealwatch_replication_connected_secondaries",
-  `Secondaries that a primary is connected to. None on a secondary. ${WHICH}`,
+  `Secondaries that a primary is connected to. None on a secondary. ${LABEL_HELP}`,
   KIND,
 );
 const FAMILIES = [info, lastWal, lastRemoteWal, connected, knownSecondaries, connectedSecondaries];
 
-type Named = Replication & { readonly name: string };
+type NamedReplication = Replication & { readonly name: string };
 
 /** Other editions and OpenBao do not replicate, and get no samples. */
 export const replication: Collector = {
@@ -50,7 +50,7 @@ export const replication: Collector = {
     const probes = await context.probes();
     if (!probes.some(({ health }) => health?.enterprise === true)) return familiesOf([]);
     const active = await context.active();
-    const { dr, performance } = await active.read(replicationStatus, callBudget(context, SHARE));
+    const { dr, performance } = await active.read(replicationStatus, callBudget(context, DEADLINE_SHARE));
     return familiesOf([
       ...(dr ? [{ name: "dr", ...dr }] : []),
       ...(performance ? [{ name: "performance", ...performance }] : []),
@@ -58,7 +58,7 @@ export const replication: Collector = {
   },
 };
 
-function familiesOf(kinds: readonly Named[]): readonly Family[] {
+function familiesOf(kinds: readonly NamedReplication[]): readonly Family[] {
   return [
     withSamples(
       info,
@@ -73,7 +73,7 @@ function familiesOf(kinds: readonly Named[]): readonly Family[] {
     perKind(connectedSecondaries, (kind) => kind.connectedSecondaries),
   ];
 
-  function perKind(family: FamilyDeclaration, read: (kind: Named) => number | undefined): Family {
+  function perKind(family: FamilyDeclaration, read: (kind: NamedReplication) => number | undefined): Family {
     const samples = kinds.flatMap((kind): readonly Sample[] => {
       const value = read(kind);
       return value === undefined ? [] : [{ labels: { replication: kind.name }, value }];

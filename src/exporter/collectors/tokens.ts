@@ -11,9 +11,9 @@ const SOURCE =
   "From the active node's own gauges, which are written every 10 minutes (usage_gauge_period): none for up to 20 minutes after a fail-over. Batch tokens are not stored, so not counted.";
 
 /** One of Vault's gauges. It is summed by the label `from`, or in total if that is undefined. */
-type Reading = { readonly native: string; readonly from: string | undefined; readonly family: FamilyDeclaration };
+type GaugeMapping = { readonly native: string; readonly from: string | undefined; readonly family: FamilyDeclaration };
 
-const READINGS: readonly Reading[] = [
+const GAUGE_MAPPINGS: readonly GaugeMapping[] = [
   {
     native: "token_count",
     from: undefined,
@@ -52,12 +52,12 @@ const READINGS: readonly Reading[] = [
 export const tokens: Collector = {
   name: "tokens",
   help: "Service tokens, by auth method, policy and TTL, from the active node.",
-  families: READINGS.map(({ family }) => family),
+  families: GAUGE_MAPPINGS.map(({ family }) => family),
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: READINGS.map(({ native }) => native),
+  native: GAUGE_MAPPINGS.map(({ native }) => native),
   async collect(context) {
     const samples = await context.native();
-    return READINGS.map((reading) =>
+    return GAUGE_MAPPINGS.map((reading) =>
       withSamples(
         reading.family,
         largest(
@@ -70,7 +70,7 @@ export const tokens: Collector = {
 };
 
 /** Sums over namespaces; a token of the root namespace sees all of them. */
-function largest({ from }: Reading, samples: readonly NativeSample[]): readonly Sample[] {
+function largest({ from }: GaugeMapping, samples: readonly NativeSample[]): readonly Sample[] {
   const sums = new Map<string, number>();
   for (const { labels, value } of samples) {
     const key = from === undefined ? "" : (labels[from] ?? "");

@@ -5,7 +5,7 @@ import { silentLogger, type Logger } from "../../lib/logger.ts";
 import { createPeriodicTask } from "../../lib/periodic-task.ts";
 import { holdLock, LOCK_TTL_MS, type TimedLock } from "../../lib/timed-lock.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import type { Background } from "../collector.ts";
+import type { BackgroundWork } from "../collector.ts";
 import { addWalk, type Tally } from "./tally.ts";
 import { walkActiveNode, type Shortfall, type Walk } from "./walk.ts";
 
@@ -28,7 +28,7 @@ type LastWalk = {
   readonly shortfall: Shortfall | undefined;
 };
 
-/** What this replica knows about a cluster's leases. */
+/** This replica's view of a cluster's leases. */
 export type WalkView = {
   /** Whether this replica is the one that walks. */
   readonly walker: boolean;
@@ -47,7 +47,7 @@ export type WalkerOptions = {
   readonly logger?: Logger;
 };
 
-export type LeaseWalker = Background & { readonly view: () => WalkView };
+export type LeaseWalker = BackgroundWork & { readonly view: () => WalkView };
 
 /** The view before the first walk, and on a replica that does not walk. */
 export const NOTHING_KNOWN: WalkView = { walker: false, tally: new Map(), last: undefined, succeededAt: undefined };

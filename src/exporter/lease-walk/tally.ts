@@ -10,7 +10,7 @@ export type MountTally = {
   readonly growthPerSecond: number | undefined;
 };
 
-/** What the walks so far have found, by mount. */
+/** The lease counts from the walks so far, by mount. */
 export type Tally = ReadonlyMap<string, MountTally>;
 
 /**

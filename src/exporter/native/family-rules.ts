@@ -18,7 +18,7 @@ export const DROP_REASONS = [
 
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/** What follows from a family's name alone, on any node. */
+/** The rules that follow from a family's name alone, on any node. */
 export type FamilyRules = {
   /** Why the whole family is dropped; undefined if it is shown. */
   readonly whyNot: DropReason | undefined;

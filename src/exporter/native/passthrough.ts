@@ -191,13 +191,13 @@ const WAIT_UNTIL_SHARE = 0.8;
 /** A page that is longer than this is cut off at half of the scrape's time, if other nodes' pages need the rest. */
 const LONG_BYTES = 2 * 1024 * 1024;
 
-type Opening = PassthroughOptions & { readonly isAlone: boolean };
+type OpenBodyOptions = PassthroughOptions & { readonly isAlone: boolean };
 
 /**
  * Opens a node's page. Only the time in which we wait for the node counts against it, not the time in which it waits
  * for us.
  */
-async function openBody({ node }: NodeProbe, options: Opening): Promise<AsyncIterable<Uint8Array>> {
+async function openBody({ node }: NodeProbe, options: OpenBodyOptions): Promise<AsyncIterable<Uint8Array>> {
   const { timeoutMs, clock, startedAt: scrapeStartedAt, isAlone } = options;
   const longUntil = scrapeStartedAt + timeoutMs * (isAlone ? WAIT_UNTIL_SHARE : 0.5);
   const lost = new AbortController();

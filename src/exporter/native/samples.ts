@@ -10,7 +10,7 @@ import { NAME, parseSample, type PageFamily } from "../../vault/telemetry/text-f
 import { fitsAny, wantedFamilies } from "./family-rules.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
-const SHARE = 0.4;
+const DEADLINE_SHARE = 0.4;
 
 const SAMPLE_NAME = new RegExp(`^${NAME}`, "u");
 const PLAIN_VALUE = /^ \d{1,30}(?:\.\d*)?$/u;
@@ -21,7 +21,7 @@ export async function nativeSamples(
   names: readonly string[],
   deadline: Deadline,
 ): Promise<readonly NativeSample[]> {
-  return await samplesWithin(node, names, callBudget(deadline, SHARE));
+  return await samplesWithin(node, names, callBudget(deadline, DEADLINE_SHARE));
 }
 
 /** Like `nativeSamples`, with a time limit that may be longer than a scrape. */

@@ -11,7 +11,7 @@ const LATEST = 8.64e15;
 /** How much time is shown before and after a single point. */
 const AROUND_MS = 5 * 60_000;
 
-/** A chart, with what its maker knows of the time. */
+/** A chart with optional information about its time axis. */
 export type TimedChart = Chart & {
   /** The ends of the time axis. Default: those of the values. */
   readonly from?: Timestamp;
@@ -43,7 +43,7 @@ export type FittedChart = {
 
 /** Drops values that are not finite, series without values, and whatever is over the limits. */
 export function fitChart(chart: TimedChart): FittedChart {
-  const series = chart.series.map(sound).filter(({ points }) => points.length > 0);
+  const series = chart.series.map(cleanSeries).filter(({ points }) => points.length > 0);
   const visible = series.slice(0, MAX_SERIES);
   const scale = scaleOf(
     visible.flatMap(({ points }) => points.map(([, value]) => value)),
@@ -68,18 +68,18 @@ function isTime(at: Timestamp): boolean {
   return Number.isFinite(at) && at >= 0 && at <= LATEST - AROUND_MS;
 }
 
-type Sound = { readonly name: string; readonly points: Points };
+type CleanSeries = { readonly name: string; readonly points: Points };
 
-function sound({ name, points }: ChartSeries): Sound {
+function cleanSeries({ name, points }: ChartSeries): CleanSeries {
   const ordered = points
     .filter(([at, value]) => isTime(at) && Number.isFinite(value))
     .toSorted(([left], [right]) => left - right);
   return { name: plainLine(name, 80), points: ordered };
 }
 
-function lineOf({ name, points }: Sound, { divisor }: Scale, stepMs = evenStep(points) ?? Infinity): Line {
+function lineOf({ name, points }: CleanSeries, { divisor }: Scale, stepMs = evenStep(points) ?? Infinity): Line {
   // Gaps are found before the line is thinned, which makes the distances uneven.
-  const kept = new Set(thinOut(points, MAX_POINTS));
+  const kept = new Set(downsample(points, MAX_POINTS));
   const strokes: Point[][] = [];
   for (const [index, point] of points.entries()) {
     const before = points[index - 1];
@@ -99,7 +99,7 @@ function givenRange({
 }
 
 /** From the first to the last value. A mark may extend the range, but not so far that it squeezes the values. */
-function rangeOf(series: readonly Sound[], marks: Chart["marks"]): { from: Timestamp; to: Timestamp } {
+function rangeOf(series: readonly CleanSeries[], marks: Chart["marks"]): { from: Timestamp; to: Timestamp } {
   const starts = series.map(({ points }) => points[0]?.[0] ?? 0);
   const ends = series.map(({ points }) => points.at(-1)?.[0] ?? 0);
   if (starts.length === 0) return { from: 0, to: AROUND_MS };
@@ -117,7 +117,7 @@ type Point = readonly [at: Timestamp, value: number];
 export type Points = readonly Point[];
 
 /** Reduces a line to at most `most` points. Keeps the lowest and highest of each bucket, so that no peak is lost. */
-function thinOut(points: Points, most: number): Points {
+function downsample(points: Points, most: number): Points {
   if (points.length <= most) return points;
   const buckets = Math.floor(most / 2);
   return Array.from({ length: buckets }, (_, bucket) => {
@@ -149,11 +149,11 @@ function evenStep(points: Points): number | undefined {
 
 // What an SVG cannot hold (control characters, noncharacters), and what would change the direction of text.
 // oxlint-disable-next-line no-control-regex -- control characters are what must go
-const UNFIT = /[\u0000-\u001F\u007F-\u009F\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFF]/gu;
+const UNSAFE_CHARACTERS = /[\u0000-\u001F\u007F-\u009F\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFF]/gu;
 
 /** Makes untrusted text one redacted line of at most `max` characters. An image cannot be redacted later. */
 function plainLine(text: string, max: number): string {
-  const line = redact(text.toWellFormed().replaceAll(UNFIT, " ")).replaceAll(/\s+/gu, " ").trim();
+  const line = redact(text.toWellFormed().replaceAll(UNSAFE_CHARACTERS, " ")).replaceAll(/\s+/gu, " ").trim();
   const characters = Array.from(line);
   return characters.length > max ? `${characters.slice(0, max - 1).join("")}…` : line;
 }

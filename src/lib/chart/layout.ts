@@ -1,4 +1,4 @@
-import { writeScaled, type Scale } from "../chart.ts";
+import { formatScaled, type Scale } from "../chart.ts";
 import type { Timestamp } from "../clock.ts";
 import type { FittedChart } from "./fit-chart.ts";
 import { cutToWidth, textWidth } from "./text-width.ts";
@@ -94,21 +94,21 @@ export function linear([low, high]: readonly [number, number], [start, end]: rea
 }
 
 /** More lines than this get no second row, so that the image fits on a phone. */
-const MOST_DROPPED = 5;
+const MAX_TWO_ROW_LINES = 5;
 
 function legendOf({ lines, scale }: FittedChart, { width, margin }: Frame, top: number): Legend {
-  const values = lines.flatMap(({ first, last }) => [writeBrief(first, scale), writeBrief(last, scale)]);
+  const values = lines.flatMap(({ first, last }) => [formatBrief(first, scale), formatBrief(last, scale)]);
   // Bold text is wider than `textWidth` estimates.
   const column = Math.min(width * 0.3, Math.max(46, ...values.map((each) => textWidth(each, SIZE.font) * 1.1 + 10)));
   const row = width - 2 * margin - SIZE.swatch - 8;
   const isTight = lines.some(({ name }) => textWidth(name, SIZE.font) > row - 2 * column);
-  if (isTight && lines.length <= MOST_DROPPED) return { top, column, nameWidth: row, drop: SIZE.nameRow };
+  if (isTight && lines.length <= MAX_TWO_ROW_LINES) return { top, column, nameWidth: row, drop: SIZE.nameRow };
   return { top, column, nameWidth: row - 2 * column, drop: 0 };
 }
 
 /** Writes a value with its unit if that is short (`ms`, `GB`). A long unit is shown once, above the axis. */
-export function writeBrief(value: number, scale: Scale): string {
-  return writeScaled(value, isLong(scale) ? { ...scale, suffix: "" } : scale);
+export function formatBrief(value: number, scale: Scale): string {
+  return formatScaled(value, isLong(scale) ? { ...scale, suffix: "" } : scale);
 }
 
 function isLong({ suffix }: Scale): boolean {
@@ -119,7 +119,7 @@ function levelsOf(chart: FittedChart, parts: number): readonly Tick[] {
   if (chart.lines.length === 0) return [];
   const scale = { ...chart.scale, divisor: 1 };
   const values = valueTicks(valuesOf(chart), 10 ** -scale.decimals, parts);
-  return values.map((at) => ({ at, label: writeBrief(at, scale) }));
+  return values.map((at) => ({ at, label: formatBrief(at, scale) }));
 }
 
 /** As many as have room side by side. Labels with seconds are wider. */

@@ -38,7 +38,7 @@ export function timeTicks(from: Timestamp, to: Timestamp, parts: number): readon
   const step = STEPS.find((each) => each >= wanted) ?? Math.ceil(wanted / DAY) * DAY;
   const first = Math.ceil(from / step) * step;
   const times = Array.from({ length: Math.floor((to - first) / step) + 1 }, (_, index) => first + index * step);
-  return times.map((at) => ({ at, label: writeTick(at, step) }));
+  return times.map((at) => ({ at, label: formatTick(at, step) }));
 }
 
 /** Chooses round values, at least `finest` apart, of which the first and the last enclose all of `values`. */
@@ -57,12 +57,12 @@ export function valueTicks(values: readonly number[], finest: number, parts: num
 }
 
 /** Writes the day, or both days, of a range: `22 Nov 2026, UTC`. */
-export function writeDate(from: Timestamp, to: Timestamp, withYear: boolean): string {
+export function formatDateRange(from: Timestamp, to: Timestamp, withYear: boolean): string {
   const days = [partsOf(from), partsOf(to)].map(({ day, year }) => (withYear ? `${day} ${year}` : day));
   return `${[...new Set(days)].join(" – ")}, UTC`;
 }
 
-function writeTick(at: Timestamp, step: number): string {
+function formatTick(at: Timestamp, step: number): string {
   const { day, time } = partsOf(at);
   if (step < MINUTE) return time;
   return at % DAY === 0 ? day : time.slice(0, 5);

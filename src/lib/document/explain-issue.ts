@@ -37,8 +37,8 @@ export function explainIssue(issue: z.core.$ZodIssue, context: ValidationContext
     const why = issue.issues[0]?.message ?? "another name";
     return [{ path, on: "key", rule: "invalid-value", message: `${nameOf(path)} must be ${why}` }];
   }
-  if (path.length > 0 && (value === undefined || value === null)) return [absent(path, value, wantedBy(issue))];
-  return [{ path, on: "value", rule: "invalid-value", message: `${nameOf(path)} ${complaint(issue, value)}` }];
+  if (path.length > 0 && (value === undefined || value === null)) return [absent(path, value, describeExpected(issue))];
+  return [{ path, on: "value", rule: "invalid-value", message: `${nameOf(path)} ${describeIssue(issue, value)}` }];
 }
 
 function unknownKey(path: DocumentPath, key: string, { schema, value, choose }: ValidationContext): DocumentProblem {
@@ -77,7 +77,7 @@ function explainUnion(issue: z.core.$ZodIssueInvalidUnion, context: ValidationCo
   if ("options" in issue && issue.options !== undefined) return [notAnOption(path, value, issue.options.map(String))];
   const union = schemaAt(context.schema, context.value, path, context.choose);
   const chosen = union instanceof z.ZodUnion ? chooseOption(union, value, issue, context.choose) : undefined;
-  const wanted = typeof chosen === "string" ? chosen : unionWants(issue);
+  const wanted = typeof chosen === "string" ? chosen : describeUnionOptions(issue);
   if (value === undefined || value === null) return [absent(path, value, wanted)];
   if (chosen === undefined || typeof chosen === "string") {
     const isMap = typeof value === "object" && !Array.isArray(value);
@@ -129,14 +129,14 @@ function isWrongKind(issues: readonly z.core.$ZodIssue[]): boolean {
   return issues.some(({ code, path }) => code === "invalid_type" && path.length === 0);
 }
 
-function unionWants(issue: z.core.$ZodIssueInvalidUnion): string {
+function describeUnionOptions(issue: z.core.$ZodIssueInvalidUnion): string {
   const firsts = issue.errors.flatMap(([first]) => (first === undefined ? [] : [first]));
-  const kinds = firsts.map((first) => (first.path.length === 0 ? wantedBy(first) : "a map"));
+  const kinds = firsts.map((first) => (first.path.length === 0 ? describeExpected(first) : "a map"));
   return [...new Set(kinds)].join(" or ");
 }
 
 /** Prefers a message that the schema supplies. Zod's own messages begin with "Invalid". */
-function wantedBy(issue: z.core.$ZodIssue): string {
+function describeExpected(issue: z.core.$ZodIssue): string {
   if (issue.code === "invalid_type" && !issue.message.startsWith("Invalid")) return issue.message;
   if (issue.code === "invalid_value") return `one of ${issue.values.map(String).join(", ")}`;
   return issue.code === "invalid_type" ? (TYPES[issue.expected] ?? issue.expected) : "given";
@@ -152,12 +152,12 @@ const TYPES: Readonly<Record<string, string>> = {
   record: "a map",
 };
 
-function complaint(issue: z.core.$ZodIssue, value: unknown): string {
+function describeIssue(issue: z.core.$ZodIssue, value: unknown): string {
   switch (issue.code) {
     case "invalid_type":
-      return `must be ${wantedBy(issue)}, not ${describeValue(value)}`;
+      return `must be ${describeExpected(issue)}, not ${describeValue(value)}`;
     case "invalid_value":
-      return `must be ${wantedBy(issue)}, not ${quoteValue(value)}${nearestOf(issue.values.map(String), value)}`;
+      return `must be ${describeExpected(issue)}, not ${quoteValue(value)}${nearestOf(issue.values.map(String), value)}`;
     case "invalid_format":
       return issue.format === "url"
         ? `must be an address like https://vault-0.example:8200, not ${quoteValue(hideLogin(String(value)))}`

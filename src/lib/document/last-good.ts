@@ -1,7 +1,7 @@
 import type { Clock, Timestamp } from "../clock.ts";
 import type { Finding } from "../finding.ts";
 
-export type Loading<T> =
+export type ReloadResult<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** How the last reload went, for metrics and for people. */
@@ -18,7 +18,7 @@ export type LastGood<T> = {
   readonly current: () => T;
   readonly status: () => ReloadStatus;
   /** Reloads run one at a time. A failed reload changes only the status. */
-  readonly reload: () => Promise<Loading<T>>;
+  readonly reload: () => Promise<ReloadResult<T>>;
 };
 
 /**
@@ -27,7 +27,7 @@ export type LastGood<T> = {
  */
 export function keepLastGood<T>(options: {
   readonly first: T;
-  readonly load: () => Promise<Loading<T>>;
+  readonly load: () => Promise<ReloadResult<T>>;
   readonly clock: Clock;
   readonly begun?: Partial<ReloadStatus>;
 }): LastGood<T> {
@@ -37,7 +37,7 @@ export function keepLastGood<T>(options: {
   let status: ReloadStatus = { successful: true, attemptedAt: start, succeededAt: start, findings: [], ...begun };
   let queue: Promise<unknown> = Promise.resolve();
 
-  const attempt = async (): Promise<Loading<T>> => {
+  const attempt = async (): Promise<ReloadResult<T>> => {
     const attemptedAt = clock.now();
     try {
       const loading = await load();
@@ -56,9 +56,9 @@ export function keepLastGood<T>(options: {
     current: () => current,
     status: () => status,
     reload() {
-      const turn = queue.then(attempt);
-      queue = turn.catch(() => undefined);
-      return turn;
+      const pending = queue.then(attempt);
+      queue = pending.catch(() => undefined);
+      return pending;
     },
   };
 }

@@ -17,7 +17,7 @@ const MAX_DEPTH = 200;
  * At most one line, item or bracket per ten characters of the size limit, because the parser is slow on many tiny
  * values. Hand-written files have half as many.
  */
-const CHARACTERS_A_PIECE = 10;
+const CHARACTERS_PER_PIECE = 10;
 /** Aliases are limited because the parser searches the whole file for each. */
 const MAX_ALIASES = 100;
 /** A quick limit before parsing: each `*` could be an alias. Bold text in a runbook needs a few hundred. */
@@ -48,11 +48,11 @@ export function decodeYaml(bytes: Uint8Array): string {
 export function parseYaml(file: string, text: string, maxCharacters = MAX_CHARACTERS): YamlReading {
   const reading = parseAsWritten(file, text, maxCharacters);
   if (text.length > maxCharacters) return reading;
-  const blamed =
-    (reading.ok ? undefined : blameForm(text)) ??
-    blameSpaces(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
-  if (blamed.length === 0) return reading;
-  return { ok: false, findings: blamed.slice(0, MAX_FINDINGS).map(({ message, ...at }) => finding(file, at, message)) };
+  const causes =
+    (reading.ok ? undefined : findSyntaxCauses(text)) ??
+    findBadWhitespace(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
+  if (causes.length === 0) return reading;
+  return { ok: false, findings: causes.slice(0, MAX_FINDINGS).map(({ message, ...at }) => finding(file, at, message)) };
 }
 
 function parseAsWritten(file: string, text: string, maxCharacters: number): YamlReading {
@@ -62,7 +62,7 @@ function parseAsWritten(file: string, text: string, maxCharacters: number): Yaml
   });
   if (text.length > maxCharacters) return refuse(`the file has more than ${maxCharacters} characters`);
   if (isNestedTooDeeply(text)) return refuse("nested too deeply");
-  if (countPieces(text) > maxCharacters / CHARACTERS_A_PIECE) return refuse("too many small values for one file");
+  if (countPieces(text) > maxCharacters / CHARACTERS_PER_PIECE) return refuse("too many small values for one file");
   if (text.split("*").length > MAX_STARS) return refuse(`there are more than ${MAX_ALIASES} aliases`);
   try {
     const located = locate(text);
@@ -88,7 +88,7 @@ function locate(text: string): LocatedDocument {
  */
 function positionsOf(text: string): Positions {
   let positions: Positions | undefined;
-  return { at: (path, aim) => (positions ??= createPositions(locate(text))).at(path, aim) };
+  return { at: (path, pointAt) => (positions ??= createPositions(locate(text))).at(path, pointAt) };
 }
 
 const MULTIPLY = "anchors and aliases that multiply are refused";
@@ -171,20 +171,23 @@ function finding(file: string, position: { line: number; column: number }, messa
  * Characters that look like a space and are letters to YAML. Web pages, chats and word processors put them into what
  * people copy.
  */
-const ODD = /[\u00A0\u2000-\u200A\u202F\u3000]/gu;
+const SPACE_LOOKALIKES = /[\u00A0\u2000-\u200A\u202F\u3000]/gu;
 
 /** Where YAML wants a space: in the indentation, after `:`, `,` or `{`, before `#` or `}`, and at the end of a line. */
-const IN_SYNTAX = new RegExp(`${ODD.source}(?:(?<=(?:^[ -]{0,200}|[:,{[] ?).)|(?= ?[#}\\],:]|\\r?$))`, "u");
+const IN_SYNTAX = new RegExp(
+  `${SPACE_LOOKALIKES.source}(?:(?<=(?:^[ -]{0,200}|[:,{[] ?).)|(?= ?[#}\\],:]|\\r?$))`,
+  "u",
+);
 
-type Reading =
+type YamlParseResult =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly findings: readonly Finding[] };
-type Blame = SourcePosition & { readonly message: string };
+type SyntaxCause = SourcePosition & { readonly message: string };
 
 /** Causes for which the parser reports only a consequence. */
-function blameForm(text: string): readonly Blame[] | undefined {
-  const blame = (message: string): readonly Blame[] => [{ line: 1, column: 1, message }];
-  if (text.trimStart().startsWith("```")) return blame("this is a Markdown code block; remove the lines with ```");
-  if (text.includes("\r") && !text.includes("\n")) return blame("its lines end in CR alone; save it with LF or CRLF");
+function findSyntaxCauses(text: string): readonly SyntaxCause[] | undefined {
+  const toCause = (message: string): readonly SyntaxCause[] => [{ line: 1, column: 1, message }];
+  if (text.trimStart().startsWith("```")) return toCause("this is a Markdown code block; remove the lines with ```");
+  if (text.includes("\r") && !text.includes("\n")) return toCause("its lines end in CR alone; save it with LF or CRLF");
   return undefined;
 }
 
@@ -192,16 +195,20 @@ function blameForm(text: string): readonly Blame[] | undefined {
  * Finds no-break spaces and tabs that make YAML read a text differently from how it looks. The text is parsed again
  * with plain spaces, and they are reported only if the result differs. Inside a sentence or quotes they are allowed.
  */
-function blameSpaces(text: string, reading: Reading, read: (text: string) => Reading): readonly Blame[] {
-  const cleaned = text.replaceAll(ODD, " ");
+function findBadWhitespace(
+  text: string,
+  reading: YamlParseResult,
+  read: (text: string) => YamlParseResult,
+): readonly SyntaxCause[] {
+  const cleaned = text.replaceAll(SPACE_LOOKALIKES, " ");
   if (cleaned !== text && differs(reading, read(cleaned))) {
     const inSyntax = find(text, IN_SYNTAX);
-    return inSyntax.length > 0 ? inSyntax : find(text, ODD);
+    return inSyntax.length > 0 ? inSyntax : find(text, SPACE_LOOKALIKES);
   }
   return reading.ok ? [] : tabsNear(text, reading.findings);
 }
 
-function differs(written: Reading, cleaned: Reading): boolean {
+function differs(written: YamlParseResult, cleaned: YamlParseResult): boolean {
   if (!cleaned.ok)
     return (
       !written.ok && findingPositions(written.findings).some((at) => !findingPositions(cleaned.findings).includes(at))
@@ -217,27 +224,27 @@ function findingPositions(findings: readonly Finding[]): readonly string[] {
 function normalizeSpaces(value: unknown): string {
   const tidy = (_key: string, held: unknown): unknown =>
     typeof held === "string" && /\s/u.test(held.trim()) ? held.trim().replaceAll(/\s+/gu, " ") : held;
-  return JSON.stringify(value, tidy).replaceAll(ODD, " ");
+  return JSON.stringify(value, tidy).replaceAll(SPACE_LOOKALIKES, " ");
 }
 
 /**
  * The parser reports most tabs in an indentation itself. After an unquoted text it takes the line as a continuation,
  * and reports the line before instead.
  */
-function tabsNear(text: string, [first]: readonly Finding[]): readonly Blame[] {
+function tabsNear(text: string, [first]: readonly Finding[]): readonly SyntaxCause[] {
   if (first === undefined || /\btabs?\b/u.test(first.message)) return [];
   return find(text, /\t(?<=^ {0,200}\t)(?=.*\S)/u).filter(({ line }) => line === first.line + 1 || line === first.line);
 }
 
 /** Finds the first match of each line that is no comment. */
-function find(text: string, pattern: RegExp): readonly Blame[] {
+function find(text: string, pattern: RegExp): readonly SyntaxCause[] {
   return text.split("\n").flatMap((line, index) => {
     const at = /^ *#/u.test(line) ? -1 : line.search(pattern);
-    return at === -1 ? [] : [{ line: index + 1, column: at + 1, message: complaintOf(line.charAt(at)) }];
+    return at === -1 ? [] : [{ line: index + 1, column: at + 1, message: describeBadCharacter(line.charAt(at)) }];
   });
 }
 
-function complaintOf(character: string): string {
+function describeBadCharacter(character: string): string {
   if (character === "\t") return "tabs are not allowed as indentation";
   const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0");
   const name = "\u00A0\u2007\u202F".includes(character) ? "a no-break space" : "a typographic space";

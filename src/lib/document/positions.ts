@@ -17,10 +17,10 @@ export type SourcePosition = { readonly line: number; readonly column: number };
 export type DocumentPath = readonly PropertyKey[];
 
 /** Which part to point at: the key, the value (default), or a character of the value's text (0-based). */
-type Aim = { readonly on?: "key" | "value"; readonly offset?: number | undefined };
+type PositionTarget = { readonly on?: "key" | "value"; readonly offset?: number | undefined };
 
 /** Finds the position of a path in its file. For a path that does not exist it gives the nearest enclosing value. */
-export type Positions = { readonly at: (path: DocumentPath, aim?: Aim) => SourcePosition };
+export type Positions = { readonly at: (path: DocumentPath, pointAt?: PositionTarget) => SourcePosition };
 
 export type LocatedDocument = {
   readonly document: Document.Parsed;
@@ -46,10 +46,10 @@ export function positionAt(lines: LineCounter, offset: number): SourcePosition {
   return { line: Math.max(1, line), column: Math.max(1, col) };
 }
 
-type Found = { readonly key: Node | undefined; readonly node: Node | null | undefined };
+type FoundNode = { readonly key: Node | undefined; readonly node: Node | null | undefined };
 
-function descend(document: Document.Parsed, path: DocumentPath): Found {
-  let found: Found = { key: undefined, node: document.contents };
+function descend(document: Document.Parsed, path: DocumentPath): FoundNode {
+  let found: FoundNode = { key: undefined, node: document.contents };
   for (const step of path) {
     const next = child(document, found.node, step);
     if (next === undefined) return found;
@@ -58,7 +58,7 @@ function descend(document: Document.Parsed, path: DocumentPath): Found {
   return found;
 }
 
-function child(document: Document.Parsed, parent: Node | null | undefined, step: PropertyKey): Found | undefined {
+function child(document: Document.Parsed, parent: Node | null | undefined, step: PropertyKey): FoundNode | undefined {
   const node = isAlias(parent) ? parent.resolve(document) : parent;
   if (isSeq(node)) {
     const item = node.items[Number(step)];

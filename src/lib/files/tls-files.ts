@@ -10,18 +10,18 @@ import { MAX_FILE_BYTES } from "./read-text.ts";
 /** The context for the next TLS connection; the same object while the files are unchanged. Throws reason `refused`. */
 export type CurrentTls = () => SecureContext;
 
-type FollowOptions = {
+type ReloadOptions = {
   /** Where the configuration names the files, for messages: `tls`, `store.postgres.tls`. */
   readonly section: string;
   readonly logger?: Logger | undefined;
 };
 
 /**
- * Follows the TLS files of a client: each connection uses them as they are then. A renewal writes certificate and key
+ * Reloads the TLS files of a client: each connection uses them as they are then. A renewal writes certificate and key
  * one after the other, so files that cannot be used leave the last good ones in place, with a warning. Without `caFile`
- * the default authorities are trusted.
+ * the default CAs are trusted.
  */
-export function followTlsFiles(files: TlsFiles, { section, logger = silentLogger }: FollowOptions): CurrentTls {
+export function createReloadingTls(files: TlsFiles, { section, logger = silentLogger }: ReloadOptions): CurrentTls {
   let seen: { readonly version: string; readonly context: SecureContext } | undefined;
   return () => {
     const texts = readPemTexts(files);
@@ -43,17 +43,17 @@ export function followTlsFiles(files: TlsFiles, { section, logger = silentLogger
 let defaultContext: SecureContext | undefined;
 
 /**
- * For every client that names no TLS file. Made once, at the first connection: reading the default authorities takes a
- * tenth of a second.
+ * For every client that names no TLS file. Made once, at the first connection: reading the default CAs takes a tenth of
+ * a second.
  */
-export const defaultTls: CurrentTls = () => (defaultContext ??= createSecureContext({ ca: defaultAuthorities() }));
+export const defaultTls: CurrentTls = () => (defaultContext ??= createSecureContext({ ca: defaultCas() }));
 
-/** Node brings its own list of authorities, and operators install a private one in the system's, so both count. */
-function defaultAuthorities(): string[] {
+/** Node brings its own list of CAs, and operators install a private one in the system's, so both count. */
+function defaultCas(): string[] {
   return [...new Set([...getCACertificates("default"), ...getCACertificates("system")])];
 }
 
-function extraAuthorities({ extraCaFile }: PemTexts): readonly string[] {
+function extraCas({ extraCaFile }: PemTexts): readonly string[] {
   const found = findIn(typeof extraCaFile === "string" ? extraCaFile : "", findCertificates);
   return "pem" in found ? [found.pem] : [];
 }
@@ -65,7 +65,7 @@ function createContext(files: TlsFiles, texts: PemTexts, section: string): Secur
     throw refused(pems.problems.map(({ key, message }) => `cannot use ${section}.${key}: ${message}`).join("; "));
   try {
     return createSecureContext({
-      ca: pems.ca ?? [...defaultAuthorities(), ...extraAuthorities(texts)],
+      ca: pems.ca ?? [...defaultCas(), ...extraCas(texts)],
       cert: pems.cert,
       key: pems.key,
     });
@@ -124,10 +124,10 @@ export function readPemTexts(files: TlsFiles, read: (file: string) => string = r
   return Object.fromEntries(KEYS.flatMap((key) => (files[key] === undefined ? [] : [[key, attempt(files[key])]])));
 }
 
-/** Checks the files here because OpenSSL silently skips an authority that it cannot read, and then trusts no server. */
+/** Checks the files here because OpenSSL silently skips a CA that it cannot read, and then trusts no server. */
 export function parsePems(files: TlsFiles, texts: PemTexts): Pems {
   const problems: PemProblem[] = [];
-  const parse = (key: PemProblem["key"], find: (blocks: readonly Block[]) => Found): string | undefined => {
+  const parse = (key: PemProblem["key"], find: (blocks: readonly Block[]) => PemResult): string | undefined => {
     const text = texts[key];
     if (text === undefined) return undefined;
     const found = typeof text === "string" ? findIn(text, find) : unreadable(text);
@@ -142,11 +142,11 @@ export function parsePems(files: TlsFiles, texts: PemTexts): Pems {
 }
 
 type Block = { readonly label: string; readonly pem: string };
-type Found = { readonly pem: string } | { readonly why: string };
+type PemResult = { readonly pem: string } | { readonly why: string };
 
 const BLOCK = /-----BEGIN (?<label>[A-Z0-9 ]+)-----(?<body>(?:(?!-----BEGIN )[^])*?)-----END \k<label>-----/gu;
 
-function unreadable({ code, message }: NodeJS.ErrnoException): Found {
+function unreadable({ code, message }: NodeJS.ErrnoException): PemResult {
   return { why: code === undefined ? message : `cannot be read (${code}); correct the path or its permissions` };
 }
 
@@ -154,7 +154,7 @@ function unreadable({ code, message }: NodeJS.ErrnoException): Found {
  * Finds blocks anywhere and reformats them, because people indent them in YAML and join files that lack a final
  * newline.
  */
-function findIn(text: string, find: (blocks: readonly Block[]) => Found): Found {
+function findIn(text: string, find: (blocks: readonly Block[]) => PemResult): PemResult {
   if (text.trim() === "") return { why: "is empty" };
   if (!text.includes("-----BEGIN ")) return { why: "is not PEM; convert DER or PKCS#12 with openssl" };
   const blocks = [...text.matchAll(BLOCK)].map(({ groups: { label = "", body = "" } = {} }) => ({
@@ -164,7 +164,7 @@ function findIn(text: string, find: (blocks: readonly Block[]) => Found): Found 
   return find(blocks);
 }
 
-function findCertificates(blocks: readonly Block[]): Found {
+function findCertificates(blocks: readonly Block[]): PemResult {
   const readable = blocks.filter(
     ({ label, pem }) => label.endsWith("CERTIFICATE") && works(() => new X509Certificate(pem)),
   );
@@ -175,7 +175,7 @@ function findCertificates(blocks: readonly Block[]): Found {
   return { why: "holds no certificate that can be read; check that it was copied whole" };
 }
 
-function findKey(blocks: readonly Block[], cert: string | undefined): Found {
+function findKey(blocks: readonly Block[], cert: string | undefined): PemResult {
   const pem = blocks.find(isKey)?.pem;
   if (pem === undefined) return { why: "holds no private key; name the key's file" };
   if (!works(() => createPrivateKey(pem)))

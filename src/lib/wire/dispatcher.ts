@@ -14,7 +14,7 @@ export type ConnectOptions = {
   readonly connectMs: number;
   /** How long a pool keeps an unused connection; default 4 s. */
   readonly idleMs?: number | undefined;
-  /** Default: the authorities of Node and of the system, and no client certificate. */
+  /** Default: the CAs of Node and of the system, and no client certificate. */
   readonly tls?: CurrentTls | undefined;
   /** Name to expect in the server's certificate instead of its host. */
   readonly serverName?: string | undefined;

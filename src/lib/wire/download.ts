@@ -12,7 +12,7 @@ type Options = { readonly proxies: ProxyVariables; readonly timers: Timers; read
 const CONNECT_MS = 10_000;
 /** Limits the wait for the next byte. A large file may take hours, so the limit for all of it is only a formality. */
 const IDLE_TIMEOUT_MS = 60_000;
-const LONGEST_MS = 24 * 3_600_000;
+const TOTAL_TIMEOUT_MS = 24 * 3_600_000;
 
 /** A presigned URL's query is a secret. */
 export function withoutQuery({ origin, pathname }: URL): string {
@@ -31,7 +31,7 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
   const { createDispatcher } = await import("./dispatcher.ts");
   const dispatcher = createDispatcher({ connectMs: CONNECT_MS, proxies });
   const idle = new AbortController();
-  const patiently = async <T>(work: Promise<T>): Promise<T> => {
+  const withIdleTimeout = async <T>(work: Promise<T>): Promise<T> => {
     const cancel = timers.after(IDLE_TIMEOUT_MS, () => idle.abort());
     try {
       return await work;
@@ -46,8 +46,10 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
       cancel();
     }
   };
-  const limits = { timeoutMs: LONGEST_MS, maxBytes: Infinity, signal: AbortSignal.any([signal, idle.signal]) };
-  const response = await patiently(openStream(dispatcher, { method: "GET", url: url.href, headers: {}, ...limits }));
+  const limits = { timeoutMs: TOTAL_TIMEOUT_MS, maxBytes: Infinity, signal: AbortSignal.any([signal, idle.signal]) };
+  const response = await withIdleTimeout(
+    openStream(dispatcher, { method: "GET", url: url.href, headers: {}, ...limits }),
+  );
   if (response.statusCode !== 200) {
     await dispatcher.destroy();
     throw fail(...whyRefused(response, url));
@@ -55,7 +57,11 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
   const content = async function* (): AsyncGenerator<Uint8Array> {
     const pieces = response.body[Symbol.asyncIterator]();
     try {
-      for (let next = await patiently(pieces.next()); next.done !== true; next = await patiently(pieces.next()))
+      for (
+        let next = await withIdleTimeout(pieces.next());
+        next.done !== true;
+        next = await withIdleTimeout(pieces.next())
+      )
         yield next.value;
     } finally {
       await dispatcher.destroy();

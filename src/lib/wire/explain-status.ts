@@ -2,7 +2,7 @@ import type { FailureReason } from "../failure.ts";
 import { isRecord, parseJson } from "../json.ts";
 import type { ServiceResponse } from "./service-client.ts";
 
-/** What a client knows about its service, for the advice. */
+/** A client's details about its service, for the advice. */
 export type StatusHints = {
   /** `Prometheus`. */
   readonly service: string;
@@ -27,12 +27,12 @@ export function explainStatus(
     return { reason: "refused", why };
   }
   const quoted = quote(reasonIn(text));
-  const said = quoted === "" ? `(${status})` : `(${status}): "${quoted}"`;
-  if (status >= 500) return { reason: "server-error", why: `server error ${said}; read its log` };
-  if (status === 401 || status === 403) return { reason: "denied", why: `it denied access ${said}; ${ifDenied}` };
-  if (status === 404) return { reason: "not-found", why: `it found nothing ${said}; ${ifNotFound}` };
-  if (status === 429) return { reason: "rate-limited", why: `a rate limit was reached ${said}; wait a little` };
-  return { reason: "refused", why: `it refused ${said}; read its log` };
+  const detail = quoted === "" ? `(${status})` : `(${status}): "${quoted}"`;
+  if (status >= 500) return { reason: "server-error", why: `server error ${detail}; read its log` };
+  if (status === 401 || status === 403) return { reason: "denied", why: `it denied access ${detail}; ${ifDenied}` };
+  if (status === 404) return { reason: "not-found", why: `it found nothing ${detail}; ${ifNotFound}` };
+  if (status === 429) return { reason: "rate-limited", why: `a rate limit was reached ${detail}; wait a little` };
+  return { reason: "refused", why: `it refused ${detail}; read its log` };
 }
 
 /** An error's body is plain text, JSON with the reason in one of the usual fields, or a proxy's page with a title. */

@@ -19,12 +19,12 @@ export type WireResponse = {
 };
 
 /** Thrown when sealwatch itself ended a call. */
-export class CutOff extends Error {
+export class CallAbortedError extends Error {
   readonly kind: "timeout" | "aborted" | "too-large";
 
-  constructor(kind: CutOff["kind"]) {
+  constructor(kind: CallAbortedError["kind"]) {
     super(kind);
-    this.name = "CutOff";
+    this.name = "CallAbortedError";
     this.kind = kind;
   }
 }
@@ -81,7 +81,7 @@ export async function openStream(dispatcher: Dispatcher, request: WireRequest): 
     },
     fail: (error) => {
       // Data that arrived before a connection broke is still delivered, but not after sealwatch ended the call.
-      if (error instanceof CutOff) chunks.length = 0;
+      if (error instanceof CallAbortedError) chunks.length = 0;
       over = { error };
       reject(error);
       wake();
@@ -113,7 +113,7 @@ export async function openStream(dispatcher: Dispatcher, request: WireRequest): 
 type Head = Pick<WireResponse, "statusCode" | "headers">;
 
 /** Receives a response: its head, its data, and then either `end` or `fail`. */
-type Taker = {
+type ResponseHandler = {
   readonly head: (head: Head) => void;
   readonly data: (chunk: Buffer) => void;
   readonly end: () => void;
@@ -131,7 +131,7 @@ type Exchange = {
  * Runs one request within its time and size limits. It uses undici's low-level `dispatch`, which saves a stream per
  * response.
  */
-function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): Exchange {
+function exchange(dispatcher: Dispatcher, request: WireRequest, handler: ResponseHandler): Exchange {
   const { signal, maxBytes } = request;
   let connection: Dispatcher.DispatchController | undefined;
   let over = false;
@@ -146,17 +146,17 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): E
   };
   // Undici reacts to an abort only once it is connected, and a frozen node never accepts. So the caller is notified
   // directly.
-  const cut = (kind: CutOff["kind"]): void => {
-    const error = new CutOff(kind);
+  const cut = (kind: CallAbortedError["kind"]): void => {
+    const error = new CallAbortedError(kind);
     if (!finish()) return;
     connection?.abort(error);
-    taker.fail(error);
+    handler.fail(error);
   };
   // A signal that aborts at a deadline, such as a scrape's, is reported as a timeout too.
   const giveUp = (): void =>
     cut((signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : "aborted");
   const fail = (error: unknown): void => {
-    if (finish()) taker.fail(error);
+    if (finish()) handler.fail(error);
   };
 
   const timer = setTimeout(cut, request.timeoutMs, "timeout");
@@ -167,18 +167,18 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): E
       dispatcher.dispatch(optionsOf(request), {
         onRequestStart: (controller) => {
           connection = controller;
-          if (over) controller.abort(new CutOff("aborted"));
+          if (over) controller.abort(new CallAbortedError("aborted"));
         },
         onResponseStart: (_controller, statusCode, headers) => {
-          if (!over && statusCode >= 200) taker.head({ statusCode, headers: flatten(headers) });
+          if (!over && statusCode >= 200) handler.head({ statusCode, headers: flatten(headers) });
         },
         onResponseData: (_controller, chunk) => {
           bytes += chunk.length;
           if (bytes > maxBytes) cut("too-large");
-          else if (!over) taker.data(chunk);
+          else if (!over) handler.data(chunk);
         },
         onResponseEnd: () => {
-          if (finish()) taker.end();
+          if (finish()) handler.end();
         },
         onResponseError: (_controller, error) => fail(error),
       });
@@ -190,7 +190,7 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): E
     pause: () => connection?.pause(),
     resume: () => connection?.resume(),
     leave: () => {
-      if (finish()) connection?.abort(new CutOff("aborted"));
+      if (finish()) connection?.abort(new CallAbortedError("aborted"));
     },
   };
 }

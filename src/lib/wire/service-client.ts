@@ -3,12 +3,12 @@ import { explainConnection, type ConnectionHints } from "../connection-error.ts"
 import { formatDuration } from "../duration.ts";
 import { FailureError, refusal, type Failure } from "../failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../files/read-secret.ts";
-import { followTlsFiles } from "../files/tls-files.ts";
+import { createReloadingTls } from "../files/tls-files.ts";
 import { headerSource, type HttpSettings } from "../http-settings.ts";
 import type { Logger } from "../logger.ts";
 import { redact } from "../secret.ts";
 import type { ConnectOptions } from "./dispatcher.ts";
-import { CutOff, openStream, send, type WireRequest, type WireResponse } from "./send.ts";
+import { CallAbortedError, openStream, send, type WireRequest, type WireResponse } from "./send.ts";
 
 export type ServiceOptions = {
   /** Where the settings stand in the configuration, for advice: `alertmanager.api`. */
@@ -73,7 +73,7 @@ export type ServiceClient = {
 export function createServiceClient(settings: HttpSettings, options: ServiceOptions): ServiceClient {
   const { environment = { env: {} } } = options;
   const { caFile, certFile, keyFile } = settings;
-  const tls = followTlsFiles({ caFile, certFile, keyFile }, options);
+  const tls = createReloadingTls({ caFile, certFile, keyFile }, options);
   const closing = new AbortController();
   return {
     send: async (request) => {
@@ -86,7 +86,7 @@ export function createServiceClient(settings: HttpSettings, options: ServiceOpti
           { ...request, signal, headers: { accept: "*/*", "user-agent": "sealwatch", ...request.headers, ...headers } },
           { ...connect, connectMs: Math.min(options.connectMs ?? Infinity, request.timeoutMs) },
         );
-        return { ...response, ...hiding(secrets, Object.values(headers)) };
+        return { ...response, ...createRedactors(secrets, Object.values(headers)) };
       } catch (error) {
         throw requestFailure(error, request, options, isConnected);
       }
@@ -149,7 +149,10 @@ async function readProxy(
 
 const MAX_QUOTE_LENGTH = 300;
 
-function hiding(secrets: readonly string[], values: readonly string[]): Omit<ServiceResponse, keyof WireResponse> {
+function createRedactors(
+  secrets: readonly string[],
+  values: readonly string[],
+): Omit<ServiceResponse, keyof WireResponse> {
   // A service may echo the request as it is, inside JSON or inside a URL.
   const echoes = secrets
     .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret)])
@@ -186,7 +189,7 @@ export function requestFailure(
   // A secret, a TLS file or the proxy.
   if (error instanceof FailureError)
     return new RequestFailure({ reason: error.reason, retryable: error.retryable, why: error.message, isUnsent });
-  if (error instanceof CutOff) {
+  if (error instanceof CallAbortedError) {
     const message = {
       timeout: {
         why: `no ${isUnsent ? "connection" : "whole answer"} within ${formatDuration(timeoutMs)}`,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** What an issuer or a proxy said of a person. It has no role: that is looked up at each request. */
+/** A person's identity, as asserted by an issuer or a proxy. It has no role: that is looked up at each request. */
 export const Identity = z.object({
   via: z.enum(["oidc", "proxy", "token"]),
   /** Never reassigned to another person. */

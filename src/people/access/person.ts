@@ -29,7 +29,7 @@ export type Login = {
 };
 
 /** Where a role came from, and which lookups failed. Only for explaining a refusal, NEVER for a decision. */
-type Standing = {
+type RoleProvenance = {
   /** For instance `group approvers (Slack user group S012AB3CD)`; undefined without a role. */
   readonly source: string | undefined;
   /** One clause for each failed lookup that might have granted more: `… could not be read from Slack since …`. */
@@ -41,7 +41,7 @@ export type Actor = Person & {
   readonly role: Role | undefined;
   /** Names of groups in the configuration. */
   readonly groups: readonly string[];
-  readonly standing?: Standing;
+  readonly standing?: RoleProvenance;
   /** The person's assistant acts, not the person. Whatever the role, it may only start runs that read. */
   readonly isAssistant?: true;
   /** The user of a terminal that has no configuration. They may steer only dry runs and runs that read. */
@@ -62,8 +62,8 @@ export function strongest(roles: readonly (Role | undefined)[]): Role | undefine
   return ROLES.findLast((role) => roles.includes(role));
 }
 
-/** What an act requires: a role, and membership in at least one of the groups, if any are named. */
-export type Demand = {
+/** The requirements for an action: a role, and membership in at least one of the groups, if any are named. */
+export type AccessRequirement = {
   readonly verb: string;
   readonly role?: Role | undefined;
   readonly groups?: readonly string[] | undefined;
@@ -73,7 +73,7 @@ export type Demand = {
  * Explains why the person may not do it; undefined if they may. For instance: `bob may not approve; the role approver
  * is needed; bob has the role responder (access.people)`.
  */
-export function whyNot(by: Actor, { verb, role, groups = [] }: Demand): string | undefined {
+export function explainDenial(by: Actor, { verb, role, groups = [] }: AccessRequirement): string | undefined {
   const lacksRole = role !== undefined && !covers(by.role, role);
   const lacksGroup = groups.length > 0 && !groups.some((group) => by.groups.includes(group));
   if (!lacksRole && !lacksGroup) return undefined;
@@ -81,13 +81,13 @@ export function whyNot(by: Actor, { verb, role, groups = [] }: Demand): string |
     `${by.name} may not ${verb}`,
     ...(lacksRole ? [`the role ${role} is needed`] : []),
     ...(lacksGroup ? [`someone in ${groups.join(" or ")} is needed`] : []),
-    ...has(by),
+    ...describeAccess(by),
     ...(by.standing?.untold ?? []),
   ].join("; ");
 }
 
 /** Empty if the caller did not record where the role came from. */
-function has({ name, role, groups, standing }: Actor): readonly string[] {
+function describeAccess({ name, role, groups, standing }: Actor): readonly string[] {
   if (standing === undefined) return [];
   const source = standing.source === undefined ? "" : ` (${standing.source})`;
   const held = role === undefined ? "no role" : `the role ${role}${source}`;

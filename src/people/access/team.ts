@@ -1,4 +1,4 @@
-import { covers, NOBODY, whyNot, type Actor, type Person, type Role } from "./person.ts";
+import { covers, NOBODY, explainDenial, type Actor, type Person, type Role } from "./person.ts";
 import { evaluate, type ListedPerson, type Roster } from "./roster.ts";
 
 /** The people, and the settings that decide whether they are enough for a gate. */
@@ -24,30 +24,30 @@ export function excludesStarter(
 
 /** The listed people who may start a run. */
 export function possibleStarters(team: Team): readonly Person[] {
-  return team.people.map((person) => atBest(team, person)).filter(({ role }) => covers(role, "responder"));
+  return team.people.map((person) => bestCaseActor(team, person)).filter(({ role }) => covers(role, "responder"));
 }
 
 /**
- * Why the team cannot pass a gate while these people drive the run, and the way out: `needs 2 approvers …`. Undefined if
+ * Why the team cannot pass a gate while these people drive the run, and the remedy: `needs 2 approvers …`. Undefined if
  * it can, or if a group may admit people whom the configuration does not list.
  */
 export function findShortage(team: Team, gate: Approvals, drivers: readonly Person[]): string | undefined {
-  const mayApprove = (actor: Actor): boolean => whyNot(actor, { verb: "approve", ...gate }) === undefined;
-  const all = team.people.map((person) => atBest(team, person)).filter(mayApprove);
+  const mayApprove = (actor: Actor): boolean => explainDenial(actor, { verb: "approve", ...gate }) === undefined;
+  const all = team.people.map((person) => bestCaseActor(team, person)).filter(mayApprove);
   const excluded = all.filter(({ id }) => gate.notTheStarter && drivers.some((driver) => driver.id === id));
   const able = all.filter((person) => !excluded.includes(person));
-  if (able.length >= gate.approvals || mayApprove(atBest(team, undefined))) return undefined;
+  if (able.length >= gate.approvals || mayApprove(bestCaseActor(team, undefined))) return undefined;
   const besides = excluded.length === 0 ? "" : ` besides ${names(excluded, "and")}, whose run it is`;
   const who = able.length === 0 ? "no one" : `only ${names(able, "and")}`;
-  return `needs ${describe(gate)}${besides}, and ${who} can approve. ${waysOut(team, gate, all)}`;
+  return `needs ${describe(gate)}${besides}, and ${who} can approve. ${describeRemedies(team, gate, all)}`;
 }
 
 function describe({ approvals, role, groups }: Approvals): string {
   return `${approvals} ${role}${approvals === 1 ? "" : "s"}${groups.length === 0 ? "" : ` of ${groups.join(" or ")}`}`;
 }
 
-/** First what needs no change of the configuration. */
-function waysOut(team: Team, { approvals, role }: Approvals, approvers: readonly Person[]): string {
+/** Remedies that need no configuration change come first. */
+function describeRemedies(team: Team, { approvals, role }: Approvals, approvers: readonly Person[]): string {
   const { enabled, role: breaks } = team.breakGlass;
   const areEnough = approvers.length >= approvals;
   const starters = possibleStarters(team).filter(
@@ -65,8 +65,8 @@ function waysOut(team: Team, { approvals, role }: Approvals, approvers: readonly
   ].join(" ");
 }
 
-/** A listed or unlisted person, if every lookup that can find them did. */
-function atBest(team: Team, listed: ListedPerson | undefined): Actor {
+/** A listed or unlisted person, assuming that every lookup that could find them does. */
+function bestCaseActor(team: Team, listed: ListedPerson | undefined): Actor {
   const { name = "", email } = listed ?? {};
   const has = (surface: "slack" | "oidc"): boolean => listed === undefined || (listed[surface] ?? NOBODY) !== NOBODY;
   const hasSchedule = (group: string): boolean => team.groups.some((each) => each.name === group && each.onCall);

@@ -4,7 +4,7 @@ import type { GroupClaim } from "../access/roster.ts";
 export type Claims = { readonly [name: string]: unknown };
 
 /** An issuer's claims about a person: from the ID token and, if it was queried, the userinfo endpoint. */
-export type Said = { readonly token: Claims & { readonly sub: string }; readonly userinfo?: Claims };
+export type IssuerClaims = { readonly token: Claims & { readonly sub: string }; readonly userinfo?: Claims };
 
 /** The claims that the configuration reads. `groups` are the names of those that groups depend on. */
 export type WantedClaims = {
@@ -28,17 +28,20 @@ export type VerifiedToken = {
 };
 
 /** False if the userinfo endpoint may know something that the configuration needs and the token lacks. */
-export function isComplete(token: Said["token"], { subjectClaim, groups }: WantedClaims): boolean {
+export function isComplete(token: IssuerClaims["token"], { subjectClaim, groups }: WantedClaims): boolean {
   const has = (name: string): boolean => claimAt(token, name) !== undefined;
-  const isDecided = subjectClaim !== "email" || proofIn(token) !== undefined;
+  const isDecided = subjectClaim !== "email" || isEmailVerified(token) !== undefined;
   const hasGroups = groups.every((name) => has(name) || isLeftOut(token, name));
   return has(subjectClaim) && isDecided && hasGroups && aliasesIn({ token }).length > 0;
 }
 
 /** Throws `FailureError` if the claims do not identify a person. */
-export function personIn(said: Said, { subjectClaim, groupsClaim, groups }: WantedClaims): VerifiedToken {
-  const subject = valueOf(said, subjectClaim);
-  const received = namesIn(said);
+export function identifyFromClaims(
+  issuerClaims: IssuerClaims,
+  { subjectClaim, groupsClaim, groups }: WantedClaims,
+): VerifiedToken {
+  const subject = valueOf(issuerClaims, subjectClaim);
+  const received = namesIn(issuerClaims);
   if (subject === undefined)
     throw refused(
       `the issuer sent no claim ${subjectClaim}, only ${received}; add the scope that has it to signIn.oidc.scopes, or change access.oidc.subjectClaim`,
@@ -46,14 +49,14 @@ export function personIn(said: Said, { subjectClaim, groupsClaim, groups }: Want
   if (typeof subject !== "string" || !/^\P{C}+$/u.test(subject))
     throw refused(`its claim ${subjectClaim} is not a string`);
   const isEmail = subjectClaim === "email";
-  if (isEmail) requireVerified(said, subject);
+  if (isEmail) requireVerified(issuerClaims, subject);
   return {
-    sub: said.token.sub,
+    sub: issuerClaims.token.sub,
     subject: isEmail ? subject.toLowerCase() : subject,
-    aliases: aliasesIn(said),
-    hasClaim: ({ name = groupsClaim, value }) => holds(valueOf(said, name), value),
+    aliases: aliasesIn(issuerClaims),
+    hasClaim: ({ name = groupsClaim, value }) => holds(valueOf(issuerClaims, name), value),
     received,
-    untold: whyNoGroups(said, groups),
+    untold: whyNoGroups(issuerClaims, groups),
   };
 }
 
@@ -62,12 +65,12 @@ export function refused(why: string, cause?: unknown): FailureError {
   return new FailureError({ reason: "denied", retryable: false, message }, { cause });
 }
 
-/** SAFETY: a proof counts only for the address that stands beside it, and a "no" of either source wins. */
-function requireVerified({ token, userinfo = {} }: Said, address: string): void {
+/** SAFETY: a verification claim counts only for the address from the same source, and a "no" from either source wins. */
+function requireVerified({ token, userinfo = {} }: IssuerClaims, address: string): void {
   const proofs = [token, userinfo]
     .filter(({ email }) => typeof email === "string" && email.toLowerCase() === address.toLowerCase())
-    .map(proofIn);
-  const isDenied = proofs.includes(false) || proofIn(token) === false;
+    .map(isEmailVerified);
+  const isDenied = proofs.includes(false) || isEmailVerified(token) === false;
   if (!isDenied && proofs.includes(true)) return;
   const advice = isDenied
     ? "have it verified at the provider, then sign in again"
@@ -76,14 +79,14 @@ function requireVerified({ token, userinfo = {} }: Said, address: string): void 
 }
 
 /** Entra ID has no `email_verified`. Its `xms_edov` says that the owner of the address's domain was verified. */
-function proofIn(claims: Claims): boolean | undefined {
+function isEmailVerified(claims: Claims): boolean | undefined {
   const proof = claims["email_verified"] ?? claims["xms_edov"];
   return typeof proof === "boolean" ? proof : undefined;
 }
 
-function whyNoGroups(said: Said, groups: readonly string[]): readonly string[] {
-  const missing = groups.filter((name) => valueOf(said, name) === undefined);
-  if (missing.some((name) => isLeftOut(said.token, name)))
+function whyNoGroups(issuerClaims: IssuerClaims, groups: readonly string[]): readonly string[] {
+  const missing = groups.filter((name) => valueOf(issuerClaims, name) === undefined);
+  if (missing.some((name) => isLeftOut(issuerClaims.token, name)))
     return [
       "the provider left out the groups because there are too many (Entra ID: over 200); have it send only those assigned to this application, or use app roles",
     ];
@@ -98,9 +101,9 @@ function isLeftOut(token: Claims, name: string): boolean {
 const ALIAS_KINDS = { email: "email", preferred_username: "user", upn: "user", username: "user" };
 
 /** The limit keeps a session within the size of a cookie. */
-function aliasesIn(said: Said): readonly string[] {
+function aliasesIn(issuerClaims: IssuerClaims): readonly string[] {
   const aliases = Object.entries(ALIAS_KINDS).flatMap(([claim, kind]) => {
-    const value = valueOf(said, claim);
+    const value = valueOf(issuerClaims, claim);
     return typeof value === "string" && /^\P{C}{1,255}$/u.test(value) ? `${kind}:${value}` : [];
   });
   return [...new Set(aliases)];
@@ -109,18 +112,18 @@ function aliasesIn(said: Said): readonly string[] {
 const ABOUT_THE_TOKEN = /^(?:iss|aud|azp|exp|iat|nbf|jti|nonce|sid|typ|ver|acr|amr|auth_time|\w+_hash|aio|rh|uti)$/u;
 
 /** Keeps a session within the size of a cookie. */
-const MOST_NAME_CHARACTERS = 240;
+const MAX_NAME_CHARACTERS = 240;
 
-function namesIn({ token, userinfo }: Said): string {
+function namesIn({ token, userinfo }: IssuerClaims): string {
   const names = Object.keys({ ...token, ...userinfo }).filter(
     (name) => /^[!-~]+$/u.test(name) && !ABOUT_THE_TOKEN.test(name),
   );
   const list = names.toSorted().join(", ");
-  return list.length > MOST_NAME_CHARACTERS ? `${list.slice(0, MOST_NAME_CHARACTERS)}…` : list;
+  return list.length > MAX_NAME_CHARACTERS ? `${list.slice(0, MAX_NAME_CHARACTERS)}…` : list;
 }
 
 /** The token wins, because it is signed. */
-function valueOf({ token, userinfo = {} }: Said, name: string): unknown {
+function valueOf({ token, userinfo = {} }: IssuerClaims, name: string): unknown {
   return claimAt(token, name) ?? claimAt(userinfo, name);
 }
 

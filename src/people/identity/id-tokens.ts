@@ -6,16 +6,23 @@ import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import type { GroupClaim } from "../access/roster.ts";
 import { openIssuer, type IssuerConnection } from "./identity-service.ts";
-import { isComplete, personIn, refused, type Claims, type VerifiedToken, type WantedClaims } from "./claims.ts";
+import {
+  isComplete,
+  identifyFromClaims,
+  refused,
+  type Claims,
+  type VerifiedToken,
+  type WantedClaims,
+} from "./claims.ts";
 import { ALGORITHMS, createIssuerKeys, UnlistedAlgorithm } from "./issuer-keys.ts";
 
 /** Verifies the ID tokens of one issuer. Throws `FailureError` with the reason `denied` for an invalid token. */
-export type IdTokens = { readonly verify: (token: Secret, more?: Verifying) => Promise<VerifiedToken> };
+export type IdTokens = { readonly verify: (token: Secret, more?: VerifyOptions) => Promise<VerifiedToken> };
 
 /** Queries the issuer's userinfo endpoint; undefined if it has none. Throws `FailureError`. */
 export type ReadUserinfo = () => Promise<Claims | undefined>;
 
-type Verifying = {
+type VerifyOptions = {
   /** The claims that the configured groups name. */
   readonly groups?: readonly GroupClaim[];
   /** Only for a token that came straight from the issuer. It is called if the token lacks a claim. */
@@ -42,7 +49,7 @@ export type IdTokensOptions = {
 const SKEW_SECONDS = 30;
 
 /** The size of an HTTP header. It does not limit the issuer's own response, which may list hundreds of groups. */
-const MOST_CHARACTERS = 16_384;
+const MAX_CHARACTERS = 16_384;
 
 /** The claims that we rely on; all others are kept as they are. */
 export const IdTokenClaims = z.looseObject({
@@ -59,7 +66,7 @@ export function createIdTokens({ oidc, clock, proxies, timeoutMs = 5000 }: IdTok
   return {
     verify: async (token, { groups = [], readUserinfo } = {}) => {
       const text = token.reveal();
-      if (readUserinfo === undefined && text.length > MOST_CHARACTERS) throw refused("it is longer than any token");
+      if (readUserinfo === undefined && text.length > MAX_CHARACTERS) throw refused("it is longer than any token");
       const { payload, protectedHeader } = await verifySigned(text, keys, { oidc, now: new Date(clock.now()) });
       const { typ } = protectedHeader;
       if (typ !== undefined && typ.toUpperCase() !== "JWT")
@@ -70,7 +77,7 @@ export function createIdTokens({ oidc, clock, proxies, timeoutMs = 5000 }: IdTok
       requireOwnClient(claims.data, oidc);
       const wanted = { ...oidc, groups: [...new Set(groups.map(({ name = oidc.groupsClaim }) => name))] };
       if (readUserinfo === undefined || isComplete(claims.data, wanted))
-        return personIn({ token: claims.data }, wanted);
+        return identifyFromClaims({ token: claims.data }, wanted);
       return await withUserinfo(claims.data, wanted, readUserinfo);
     },
   };
@@ -115,14 +122,14 @@ async function withUserinfo(token: IdTokenClaims, wanted: WantedClaims, read: Re
     const person = personOr(failure, token, wanted);
     return { ...person, untold: person.untold?.length === 0 ? [] : [NO_USERINFO] };
   }
-  if (userinfo === undefined) return personIn({ token }, wanted);
+  if (userinfo === undefined) return identifyFromClaims({ token }, wanted);
   if (userinfo["sub"] !== token.sub) throw refused("the issuer's userinfo endpoint describes another person (sub)");
-  return personIn({ token, userinfo }, wanted);
+  return identifyFromClaims({ token, userinfo }, wanted);
 }
 
 function personOr(failure: FailureError, token: IdTokenClaims, wanted: WantedClaims): VerifiedToken {
   try {
-    return personIn({ token }, wanted);
+    return identifyFromClaims({ token }, wanted);
   } catch {
     throw failure;
   }

@@ -27,7 +27,7 @@ export type IdentityRequestOptions = {
 };
 
 /** Far more than any issuer's keys need. */
-const MOST_BYTES = 256 * 1024;
+const MAX_BYTES = 256 * 1024;
 
 /** These services usually lie outside the company's network, so the environment's proxy counts by default. */
 export function openIdentityService(
@@ -58,7 +58,7 @@ export async function requestService(
   request: Pick<ServiceRequest, "method" | "url" | "headers" | "body">,
   options: IdentityRequestOptions,
 ): Promise<ServiceResponse> {
-  const { service, timeoutMs, maxBytes = MOST_BYTES } = options;
+  const { service, timeoutMs, maxBytes = MAX_BYTES } = options;
   const { url } = request;
   if (!isProtectedAddress(url)) throw failure(options, "refused", `${url} is neither https nor on loopback; use https`);
   const response = await service

@@ -26,7 +26,7 @@ export class UnlistedAlgorithm extends errors.JOSEAlgNotAllowed {}
 type CachedKeys = { readonly find: JWTVerifyGetKey; readonly at: Timestamp };
 
 /** Keys are cached for this long, so a withdrawn key is trusted no longer than this. */
-const KEEP_MS = 600_000;
+const CACHE_TTL_MS = 600_000;
 
 /** An unknown key makes us reload the keys, but at most this often: a token can name any key. */
 const COOL_DOWN_MS = 30_000;
@@ -46,7 +46,7 @@ export function createIssuerKeys(options: IssuerKeysOptions): JWTVerifyGetKey {
     return passed >= 0 ? passed : Number.POSITIVE_INFINITY;
   };
   return async (header, token) => {
-    const known = cached !== undefined && age(cached) <= KEEP_MS ? cached : await read();
+    const known = cached !== undefined && age(cached) <= CACHE_TTL_MS ? cached : await read();
     try {
       return await known.find(header, token);
     } catch (error) {

@@ -14,10 +14,10 @@ export type OidcClient = {
   /** Where to send the browser, and what it must bring back. */
   readonly begin: (next: string) => Promise<{ readonly url: string; readonly pending: PendingSignIn }>;
   /** Exchanges the provider's response for an ID token with the right nonce. The caller MUST verify its signature. */
-  readonly finish: (callbackParams: URLSearchParams, pending: PendingSignIn) => Promise<Granted>;
+  readonly finish: (callbackParams: URLSearchParams, pending: PendingSignIn) => Promise<TokenGrant>;
 };
 
-type Granted = { readonly idToken: Secret; readonly readUserinfo: ReadUserinfo };
+type TokenGrant = { readonly idToken: Secret; readonly readUserinfo: ReadUserinfo };
 
 type OidcClientOptions = {
   readonly oidc: Pick<OidcSettings, "issuer" | "audience"> & IssuerConnection;

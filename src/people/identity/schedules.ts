@@ -18,7 +18,7 @@ type Service = {
   readonly url: string;
   /** `offset` is the number of entries that were read already. */
   readonly path: (schedule: string, offset: number) => string;
-  /** What stands before the key in `Authorization`. */
+  /** The text before the key in `Authorization`. */
   readonly prefix: string;
   readonly accept: string;
   /** Undefined if the response has another shape. */
@@ -77,7 +77,7 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
 const TIMEOUT_MS = 2000;
 
 /** PagerDuty has an entry for each level of each escalation policy that uses the schedule, with the whole user. */
-const MOST_PAGES = 10;
+const MAX_PAGES = 10;
 const PAGE_BYTES = 2 * 1024 * 1024;
 
 /** The e-mail addresses, in lower case, of the people who are on call now. Throws `FailureError`. */
@@ -93,7 +93,7 @@ export async function readOnCall(config: OnCallSchedule, env: ProxyVariables): P
   const invalid = (why: string): FailureError =>
     new FailureError({ reason: "invalid-answer", retryable: true, message: `cannot read ${what}: ${why}` });
   const emails = new Set<string>();
-  for (let pages = 0, offset = 0; pages < MOST_PAGES; pages += 1) {
+  for (let pages = 0, offset = 0; pages < MAX_PAGES; pages += 1) {
     const address = url.replace(/\/+$/u, "") + path(schedule, offset);
     const found = page(await readJson(address, options, { accept }), schedule);
     if (found === undefined) throw invalid(`the answer is not what ${name} sends; check onCall.url`);
@@ -101,7 +101,7 @@ export async function readOnCall(config: OnCallSchedule, env: ProxyVariables): P
     if (found.next === undefined) return emails;
     offset += found.next;
   }
-  throw invalid(`it has more than ${MOST_PAGES} pages; use a schedule that fewer escalation policies share`);
+  throw invalid(`it has more than ${MAX_PAGES} pages; use a schedule that fewer escalation policies share`);
 }
 
 /** For a schedule that was read and names nobody: what was seen, and what to do. */

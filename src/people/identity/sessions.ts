@@ -20,7 +20,7 @@ const Session = z.object({
 });
 export type Session = z.infer<typeof Session>;
 
-/** What a browser must bring back from the provider. `next` is the path of the page that it came from. */
+/** The state that a browser must bring back from the provider. `next` is the path of the page that it came from. */
 const PendingSignIn = z.object({ state: z.string(), nonce: z.string(), verifier: z.string(), next: z.string() });
 export type PendingSignIn = z.infer<typeof PendingSignIn>;
 
@@ -42,7 +42,7 @@ export type Sessions = {
 };
 
 /** Shared by all replicas. */
-export type SessionMemory = {
+export type SessionStore = {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put: (key: string, text: string) => Promise<void>;
   /** True only for the first caller with this key. */
@@ -53,7 +53,7 @@ type SessionsOptions = {
   /** Read at each use, so that a new key invalidates all sessions at once. */
   readonly readKey: () => Promise<Secret>;
   readonly lengthMs: number;
-  readonly memory: SessionMemory;
+  readonly memory: SessionStore;
   readonly clock: Clock;
 };
 
@@ -63,7 +63,7 @@ const CODE_MS = 5 * 60_000;
 const ALL_REVOKED_AT = "sessions:ended-at";
 
 /** For a restored store, which has forgotten the sign-outs since its backup. */
-export async function endAllSessions(memory: Pick<SessionMemory, "put">, at: Timestamp): Promise<void> {
+export async function revokeAllSessions(memory: Pick<SessionStore, "put">, at: Timestamp): Promise<void> {
   await memory.put(ALL_REVOKED_AT, String(at));
 }
 

@@ -17,11 +17,11 @@ export class ProviderRefusal extends FailureError {
 export type Attempt = {
   readonly issuer: string;
   readonly scopes: readonly string[];
-  /** What the provider was sent, and may quote. */
+  /** Secrets that were sent to the provider, which may quote them. */
   readonly secrets?: readonly (Secret | undefined)[];
 };
 
-const MOST_CHARACTERS = 500;
+const MAX_CHARACTERS = 500;
 
 /** Says what to do about an error of the code flow. */
 export function signInFailure(error: unknown, { issuer, scopes, secrets = [] }: Attempt): FailureError {
@@ -30,19 +30,20 @@ export function signInFailure(error: unknown, { issuer, scopes, secrets = [] }: 
   if (!(error instanceof oauth.AuthorizationResponseError || error instanceof oauth.ResponseBodyError))
     return new FailureError({ reason: "denied", retryable: false, message: `${cannot}: ${whyInvalid(error)}` });
   const code = /^[a-z_]{1,40}$/u.test(error.error) ? error.error : "an error";
-  const advice = error instanceof oauth.AuthorizationResponseError ? atLogin(code, scopes) : atTokenEndpoint(code);
+  const advice =
+    error instanceof oauth.AuthorizationResponseError ? explainLoginError(code, scopes) : explainTokenError(code);
   const said = typeof error.error_description === "string" ? error.error_description : "";
   const description = secrets
     .flatMap((secret) => secret?.reveal() || [])
     .reduce((text, secret) => text.replaceAll(secret, "<redacted>"), said);
-  const line = redact(description.replaceAll(/[\p{C}\s]+/gu, " ")).slice(0, MOST_CHARACTERS);
+  const line = redact(description.replaceAll(/[\p{C}\s]+/gu, " ")).slice(0, MAX_CHARACTERS);
   return new ProviderRefusal(`${cannot}: it answered with ${code}; ${advice}`, line === "" ? undefined : line);
 }
 
 const SEE_LOG = "sealwatch's log has the provider's reason";
 
 /** The client's secret has not been used yet. Entra ID rejects an unknown scope with `invalid_client`. */
-function atLogin(code: string, scopes: readonly string[]): string {
+function explainLoginError(code: string, scopes: readonly string[]): string {
   const setting = `signIn.oidc.scopes (${scopes.join(", ") || "none"})`;
   switch (code) {
     case "invalid_scope":
@@ -61,7 +62,7 @@ function atLogin(code: string, scopes: readonly string[]): string {
 }
 
 /** Keycloak rejects a wrong secret with `unauthorized_client`. */
-function atTokenEndpoint(code: string): string {
+function explainTokenError(code: string): string {
   return code === "invalid_client" || code === "unauthorized_client"
     ? "check access.oidc.audience and signIn.oidc.clientSecret, which may have expired"
     : `try again; ${SEE_LOG}`;

@@ -46,19 +46,19 @@ export function createFreshSlackDirectory({ directory, logger, ...clocks }: Fres
   };
 }
 
-function toLookupResult<T>(fresh: Fresh<T>): LookupResult<T> {
+function toLookupResult<T>(fresh: FreshResult<T>): LookupResult<T> {
   if (fresh.ok) return fresh;
   const since = new Date(fresh.since).toISOString().replace("T", " ").slice(0, 19);
   return { ok: false, why: `could not be read from Slack since ${since} UTC (${fresh.failure.reason})` };
 }
 
 /** A value that is recent enough to use, or since when reading has failed and why. */
-type Fresh<T> =
+type FreshResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly since: Timestamp; readonly failure: Failure };
 
 /** Never returns a value that was requested more than `maxAgeMs` ago. */
-type FreshReads<T> = (key: string) => Promise<Fresh<T>>;
+type FreshReads<T> = (key: string) => Promise<FreshResult<T>>;
 
 type FreshReadsOptions<T> = {
   readonly read: (key: string) => Promise<T>;
@@ -85,7 +85,7 @@ type Entry<T> = {
 };
 
 /** Keys come from user input, so the cache needs a limit. */
-const MOST_ENTRIES = 1000;
+const MAX_ENTRIES = 1000;
 
 /** A cache that fails closed: it returns no value rather than a stale one. It runs one read at a time for each key. */
 export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T> {
@@ -99,7 +99,7 @@ export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T
   };
   return async (key) => {
     const entry = entries.get(key) ?? {};
-    setNewest(entries, key, entry, MOST_ENTRIES);
+    setNewest(entries, key, entry, MAX_ENTRIES);
     const isDue = !within(entry.held?.at, refreshMs) && !within(entry.failing?.triedAt, pauseMs);
     if (isDue) entry.reading ??= readInto(entry, key, options).finally(() => (entry.reading = undefined));
     await entry.reading;

@@ -70,6 +70,6 @@ export function isOnCall(schedules: Schedules, listed: ListedPerson | undefined)
 }
 
 /** The names of the groups whose members a gate asks before the other approvers. */
-export function askedFirst(groups: readonly GroupSettings[]): readonly string[] {
+export function groupsToAskFirst(groups: readonly GroupSettings[]): readonly string[] {
   return groups.filter(({ askFirst, onCall }) => askFirst ?? onCall !== undefined).map(({ name }) => name);
 }

@@ -23,7 +23,7 @@ import type { AccessSettings } from "./settings.ts";
 import { isMember, readMembers, type Members } from "./slack-evidence.ts";
 
 /** Everyone with at least this role, or everyone in this group. */
-type Wanted = { readonly role: Role } | { readonly group: string };
+type PeopleFilter = { readonly role: Role } | { readonly group: string };
 
 /**
  * Maps an identity in Slack, a terminal or an ID token to one person, with their current role and groups. It uses the
@@ -40,12 +40,12 @@ export type People = {
   readonly verify: (token: Secret, readUserinfo?: ReadUserinfo) => Promise<Identity>;
   /** Never rejects. */
   readonly byIdentity: (identity: Identity) => Promise<Actor>;
-  /** Who a person of a run is by now, with their current rights. Never rejects. */
+  /** Identifies a person stored in a run again, with their current rights. Never rejects. */
   readonly again: (person: Person) => Promise<Actor>;
   /** The listed people, with the roles that they have without an ID token. Never rejects. */
   readonly listed: () => Promise<readonly Actor[]>;
   /** The matching Slack member ids, as far as they are known. For mentions only, NEVER for a permission. */
-  readonly slackIds: (wanted: Wanted) => Promise<readonly string[]>;
+  readonly slackIds: (wanted: PeopleFilter) => Promise<readonly string[]>;
   /** Never rejects. */
   readonly slackAccount: (memberId: string) => Promise<LookupResult<SlackAccount>>;
   /** The person's id for a Slack member id, whatever their role. */
@@ -170,7 +170,7 @@ function cacheVerifier(make: (oidc: OidcSettings) => IdTokens): (oidc: OidcSetti
 
 async function slackIds(
   roster: AccessSettings,
-  wanted: Wanted,
+  wanted: PeopleFilter,
   slack: FreshSlackDirectory | undefined,
   onCall: ReadOnCall | undefined,
 ): Promise<readonly string[]> {

@@ -3,7 +3,7 @@ import type { Evidence, ListedPerson, Roster } from "../access/roster.ts";
 import type { SlackAccountKind, LookupResult } from "../access/sources.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 
-/** What Slack says about an account. `barred` is the reason why it may do nothing at all. */
+/** Slack's data about an account. `barred` is the reason why it may do nothing at all. */
 type SlackEvidence = Pick<Evidence, "inSlackGroup" | "notes"> & {
   readonly name?: string;
   readonly barred?: string;

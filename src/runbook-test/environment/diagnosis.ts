@@ -6,7 +6,7 @@ import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../test-file.ts";
-import { simulatedKms } from "./key-service.ts";
+import { simulatedKms } from "./kms.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
 /** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */

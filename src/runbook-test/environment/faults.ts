@@ -3,7 +3,7 @@ import { takeRootTokenStep } from "../../sandbox/vault/root-token.ts";
 import { errors } from "../../sandbox/vault/route.ts";
 import { rotateKeyring } from "../../sandbox/vault/routes/keys.ts";
 import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
-import { nodeOf, type ClusterState } from "../../sandbox/vault/state.ts";
+import { nodeOf, type SimulatedClusterState } from "../../sandbox/vault/state.ts";
 import { commit, electNode, forgetShares, recoverMembers, removeMember } from "../../sandbox/vault/transitions.ts";
 import { NODE_CHANGES, type CertificateKind, type Change, type KeySetting, type OwnTokenSetting } from "../change.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
@@ -181,7 +181,7 @@ type AuditedRequest = { readonly node: string; readonly path: string };
 type SimulatedAudit = {
   readonly set: (condition: Condition) => void;
   /** Applies the condition to a request. `respond` returns the reply that working devices would allow. */
-  readonly around: (state: ClusterState, request: AuditedRequest, respond: () => Reply) => Reply;
+  readonly around: (state: SimulatedClusterState, request: AuditedRequest, respond: () => Reply) => Reply;
 };
 
 export function createSimulatedAudit(): SimulatedAudit {
@@ -204,7 +204,7 @@ export function createSimulatedAudit(): SimulatedAudit {
   };
 }
 
-function besideBlocked({ system }: ClusterState, respond: () => Reply): Reply {
+function besideBlocked({ system }: SimulatedClusterState, respond: () => Reply): Reply {
   if (!system.auditDevices.includes(BLOCKED)) return respond();
   for (const path of system.auditDevices)
     system.auditWrites.set(path, (system.auditWrites.get(path) ?? 0) + Number(path !== BLOCKED));
@@ -218,7 +218,7 @@ function slowed(reply: Reply, takesMs: number): Reply {
 /**
  * A HashiCorp Vault standby forwards to the leader, whose devices then log; an OpenBao standby uses its own devices.
  */
-function isAudited({ leader, settings, nodes }: ClusterState, { node, path }: AuditedRequest): boolean {
+function isAudited({ leader, settings, nodes }: SimulatedClusterState, { node, path }: AuditedRequest): boolean {
   const running = nodes.find(({ name }) => name === node)?.running === true;
   if (!running || NOT_AUDITED.includes(path) || leader === undefined) return false;
   return settings.product === "vault" || node === leader;

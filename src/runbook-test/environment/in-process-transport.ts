@@ -3,7 +3,7 @@ import { AUDITED_CALL_MS } from "../../actions/shared/calls.ts";
 import { SLOW_READ_TIMEOUT_MS } from "../../diagnosis/diagnosis.ts";
 import { wait, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { Secret } from "../../lib/secret.ts";
-import { CutOff } from "../../lib/wire/send.ts";
+import { CallAbortedError } from "../../lib/wire/send.ts";
 import type { Fault, SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import type { SimulatedResponse } from "../../sandbox/vault/route.ts";
 import type { CallOptions, VaultTransport } from "../../vault/call.ts";
@@ -12,7 +12,7 @@ import { createVaultTransport } from "../../vault/transport.ts";
 import type { CertificateKind } from "../change.ts";
 import { HANDSHAKE_ERRORS, simulatedCertificate } from "./certificates.ts";
 
-/** The tokens of a test: no secrets, because they open nothing. */
+/** The tokens of a test. They are not secrets, because they grant no real access. */
 export const TOKENS = { reading: "rehearsal-reading", actions: "rehearsal-actions" } as const;
 
 /** A response (possibly with a fault), a refused connection, or a node that hangs. */
@@ -33,10 +33,10 @@ export type Reply =
  */
 const TIMEOUT_MS = 2000;
 
-/** Carries requests to simulated nodes inside the process. */
-type Wire = {
+/** Delivers requests to simulated nodes inside the process. */
+type InProcessNetwork = {
   /** Returns undefined if the process died before the response arrived. */
-  readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
+  readonly deliver: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
   readonly died: Promise<void>;
   readonly isClosed: (node: string) => boolean;
   readonly certificateOf: (node: string) => CertificateKind;
@@ -50,8 +50,8 @@ type Wire = {
 const CONNECTED = { resolveMs: undefined, connectMs: 0, tlsMs: undefined, certificate: undefined };
 
 /** The real transport without the network: requests reach a simulated node in this process, on virtual time. */
-export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTransport {
-  const [usual, audited] = [transportOver(node, wire, TIMEOUT_MS), transportOver(node, wire, AUDITED_CALL_MS)];
+export function createInProcessTransport(node: NodeAddress, network: InProcessNetwork): VaultTransport {
+  const [usual, audited] = [transportOver(node, network, TIMEOUT_MS), transportOver(node, network, AUDITED_CALL_MS)];
   const fitting = ({ timeoutMs = 0 }: CallOptions): VaultTransport =>
     timeoutMs < SLOW_READ_TIMEOUT_MS ? usual : audited;
   return {
@@ -59,19 +59,22 @@ export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTr
     request: async (vaultRequest) => await fitting(vaultRequest).request(vaultRequest),
     stream: async (vaultRequest) => await fitting(vaultRequest).stream(vaultRequest),
     probeListener: async () =>
-      wire.isClosed(node.name)
+      network.isClosed(node.name)
         ? { ...CONNECTED, connectMs: undefined, refused: true }
-        : { ...CONNECTED, certificate: simulatedCertificate(node.name, wire.certificateOf(node.name), wire.since) },
+        : {
+            ...CONNECTED,
+            certificate: simulatedCertificate(node.name, network.certificateOf(node.name), network.since),
+          },
   };
 }
 
-type TimedWire = Wire & { readonly waitsMs: number };
+type TimedNetwork = InProcessNetwork & { readonly waitsMs: number };
 
-function transportOver(node: NodeAddress, wire: Wire, waitsMs: number): VaultTransport {
+function transportOver(node: NodeAddress, network: InProcessNetwork, waitsMs: number): VaultTransport {
   const dispatch: Dispatcher["dispatch"] = (options, handler) => {
     void deliver(
       handler,
-      async (signal) => await fetchResponse({ ...wire, waitsMs }, node.name, toRequest(options), signal),
+      async (signal) => await fetchResponse({ ...network, waitsMs }, node.name, toRequest(options), signal),
     );
     return true;
   };
@@ -137,39 +140,39 @@ function toRequest({ path, method, headers, body }: Dispatcher.DispatchOptions):
 }
 
 async function fetchResponse(
-  wire: TimedWire,
+  network: TimedNetwork,
   node: string,
   request: SimulatedRequest,
   signal: AbortSignal,
 ): Promise<RawResponse> {
-  const distrust = HANDSHAKE_ERRORS[wire.certificateOf(node)];
-  if (distrust !== undefined && !wire.isClosed(node)) throw brokenBy(distrust);
+  const distrust = HANDSHAKE_ERRORS[network.certificateOf(node)];
+  if (distrust !== undefined && !network.isClosed(node)) throw networkError(distrust);
   for (;;) {
-    const reply = await wire.carry(node, request);
+    const reply = await network.deliver(node, request);
     signal.throwIfAborted();
-    // The program is dead and never sees this error; it only ends a request that would wait forever.
-    if (reply === undefined) throw brokenBy("UND_ERR_CLOSED");
-    if (reply.kind === "refused") throw brokenBy("ECONNREFUSED");
+    // The process is dead and never sees this error; it only ends a request that would wait forever.
+    if (reply === undefined) throw networkError("UND_ERR_CLOSED");
+    if (reply.kind === "refused") throw networkError("ECONNREFUSED");
     if (reply.kind === "frozen") {
-      await hanging(reply.thawed, { ...wire, waitsMs: TIMEOUT_MS }, signal);
+      await waitForHangingNode(reply.thawed, { ...network, waitsMs: TIMEOUT_MS }, signal);
       continue;
     }
-    if (reply.takesMs !== undefined) await hanging(wait(reply.takesMs, wire.timers), wire, signal);
-    if (reply.fault === "drop-before" || reply.fault === "drop-after-effect") throw brokenBy("ECONNRESET");
+    if (reply.takesMs !== undefined) await waitForHangingNode(wait(reply.takesMs, network.timers), network, signal);
+    if (reply.fault === "drop-before" || reply.fault === "drop-after-effect") throw networkError("ECONNRESET");
     const { statusCode, headers = {}, body } = reply.response;
     return { statusCode, headers: { "content-type": "application/json", ...headers }, body: bytesOf(body) };
   }
 }
 
 /** Waits for a hanging node as long as the transport would, but on virtual time. */
-async function hanging(
+async function waitForHangingNode(
   thawed: Promise<void>,
-  { timers, hangs, died, waitsMs }: TimedWire,
+  { timers, hangs, died, waitsMs }: TimedNetwork,
   signal: AbortSignal,
 ): Promise<void> {
   const goesOn = hangs();
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const cancel = timers.after(waitsMs, () => reject(new CutOff("timeout")));
+  const cancel = timers.after(waitsMs, () => reject(new CallAbortedError("timeout")));
   const onAbort = (): void => reject(signal.reason as Error);
   signal.addEventListener("abort", onAbort, { once: true });
   void Promise.race([thawed, died]).then(resolve);
@@ -188,6 +191,6 @@ function bytesOf(body: unknown): Buffer {
   return Buffer.from(typeof body === "string" ? body : `${JSON.stringify(body)}\n`);
 }
 
-function brokenBy(code: string): Error {
+function networkError(code: string): Error {
   return Object.assign(new Error(code), { code });
 }

@@ -11,7 +11,7 @@ import { nodeNames } from "../test-file.ts";
 import type { ClusterSetting, PreparedTest } from "../test-file.ts";
 import { simulatedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
-import { simulatedKms } from "./key-service.ts";
+import { simulatedKms } from "./kms.ts";
 import { simulatedWorkload } from "./kubernetes.ts";
 import { simulatedReadAccess } from "./read-access.ts";
 import { simulatedRestoreDrills } from "./restore-drills.ts";
@@ -19,7 +19,7 @@ import { scriptedServices } from "./scripted-services.ts";
 import { createScriptedPrometheus, simulatedLastGood, simulatedList } from "./services.ts";
 import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 
-/** One life of the program. After it has died, nothing that it started has any further effect. */
+/** One simulated sealwatch process. After it has died, nothing that it started has any further effect. */
 export type Instance = {
   readonly service: RunningService;
   /** How many reads and calls are in progress. */
@@ -40,8 +40,8 @@ type InstanceOptions = {
 /** The instance drives runs only after `service.begin()`. */
 export function createInstance({ environment, prepared, number }: InstanceOptions): Instance {
   const { entry, compile, checks, actions, setting, test, own } = prepared;
-  const life = createLife();
-  const timers = mortalTimers(environment, life);
+  const lifetime = createLifetime();
+  const timers = killableTimers(environment, lifetime);
   const { name } = environment;
   const cluster = createVaultCluster(
     {
@@ -58,16 +58,16 @@ export function createInstance({ environment, prepared, number }: InstanceOption
       transportFor: (node) =>
         createInProcessTransport(node, {
           timers,
-          hangs: life.hangs,
-          died: life.died,
+          hangs: lifetime.hangs,
+          died: lifetime.died,
           isClosed: (at) => environment.cluster.request(at, HEALTH).kind === "refused",
           certificateOf: environment.cluster.certificateOf,
           since: TEST_START,
-          carry: async (at, request) => {
-            if (!life.lives()) return undefined;
-            const reply = await environment.carry(at, request);
-            if (reply === undefined) life.end();
-            return life.lives() ? reply : undefined;
+          deliver: async (at, request) => {
+            if (!lifetime.lives()) return undefined;
+            const reply = await environment.deliver(at, request);
+            if (reply === undefined) lifetime.end();
+            return lifetime.lives() ? reply : undefined;
           },
         }),
     },
@@ -75,17 +75,17 @@ export function createInstance({ environment, prepared, number }: InstanceOption
   if (setting.balancer === true) showAsBalancer(cluster, setting);
   let ids = 0;
   const service = createRunService({
-    store: mortalRuns(environment, life),
-    locks: mortal(environment.store.locks, life),
-    holders: mortal(environment.store.holders, life),
+    store: killableRuns(environment, lifetime),
+    locks: killable(environment.store.locks, lifetime),
+    holders: killable(environment.store.holders, lifetime),
     holder: `instance-${number}`,
     services: {
       ...servicesOf(environment, setting),
-      ...virtualServices(environment, { own, setting }, timers, life),
+      ...virtualServices(environment, { own, setting }, timers, lifetime),
       ...simulatedDiagnosis(environment, setting, TEST_START),
     },
-    checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
-    actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
+    checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, lifetime)])),
+    actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, lifetime)])),
     clusters: new Map([[name, knownAtStart(cluster, environment, setting)]]),
     clock: environment.time.clock,
     timers,
@@ -96,14 +96,14 @@ export function createInstance({ environment, prepared, number }: InstanceOption
     site: () => setting,
     breakGlass: () => test.breakGlass,
   });
-  return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };
+  return { service, busy: lifetime.busy, hanging: lifetime.hanging, died: lifetime.died, end: lifetime.end };
 }
 
-function mortalTimers({ time }: TestEnvironment, life: Life): Timers {
+function killableTimers({ time }: TestEnvironment, lifetime: Lifetime): Timers {
   return {
     after: (milliseconds, callback) =>
       time.timers.after(milliseconds, () => {
-        if (life.lives()) callback();
+        if (lifetime.lives()) callback();
       }),
   };
 }
@@ -133,11 +133,11 @@ const HEALTH = {
   body: {},
 };
 
-type Life = {
+type Lifetime = {
   readonly lives: () => boolean;
   readonly end: () => void;
   readonly died: Promise<void>;
-  /** Never settles: a dead program waits for this. */
+  /** Never settles: a dead process waits for this. */
   readonly never: () => Promise<never>;
   readonly busy: () => number;
   readonly hanging: () => number;
@@ -145,7 +145,7 @@ type Life = {
   readonly work: <T>(task: () => Promise<T>) => Promise<T>;
 };
 
-function createLife(): Life {
+function createLifetime(): Lifetime {
   const { promise: died, resolve } = Promise.withResolvers<void>();
   let living = true;
   let busy = 0;
@@ -175,37 +175,37 @@ function createLife(): Life {
   };
 }
 
-function mortalRuns({ store: { runs }, appended }: TestEnvironment, life: Life): RunStore {
+function killableRuns({ store: { runs }, appended }: TestEnvironment, lifetime: Lifetime): RunStore {
   return {
-    ...mortal(runs, life),
+    ...killable(runs, lifetime),
     watch: runs.watch,
     append: async (runId, expected, events, summary) => {
-      if (!life.lives()) await life.never();
+      if (!lifetime.lives()) await lifetime.never();
       await runs.append(runId, expected, events, summary);
-      if (await appended(events)) life.end();
-      if (!life.lives()) await life.never();
+      if (await appended(events)) lifetime.end();
+      if (!lifetime.lives()) await lifetime.never();
     },
   };
 }
 
-/** Wraps a port so that a dead program's calls never settle, including those already in progress. */
-function mortal<T extends object>(port: T, life: Life): T {
+/** Wraps a port so that a dead process's calls never settle, including those already in progress. */
+function killable<T extends object>(port: T, lifetime: Lifetime): T {
   const methods = Object.entries(port).map(([name, method]) => [
     name,
     async (...given: readonly unknown[]) => {
-      if (!life.lives()) return await life.never();
+      if (!lifetime.lives()) return await lifetime.never();
       const result = await (method as (...all: readonly unknown[]) => unknown)(...given);
-      return life.lives() ? result : await life.never();
+      return lifetime.lives() ? result : await lifetime.never();
     },
   ]);
   return Object.fromEntries(methods) as T;
 }
 
-function countedCheck(check: Check, { work }: Life): Check {
+function countedCheck(check: Check, { work }: Lifetime): Check {
   return { ...check, read: async (...given) => await work(async () => await check.read(...given)) };
 }
 
-function countedAction(action: Action, { work }: Life): Action {
+function countedAction(action: Action, { work }: Lifetime): Action {
   return {
     ...action,
     preconditions: async (...given) => await work(async () => await action.preconditions(...given)),
@@ -219,17 +219,17 @@ function virtualServices(
   environment: TestEnvironment,
   { own, setting }: Pick<PreparedTest, "own" | "setting">,
   timers: Timers,
-  life: Life,
+  lifetime: Lifetime,
 ): ActionServices {
   const pause: ActionServices["pause"] = async (milliseconds, { signal }) => {
-    const goesOn = life.hangs();
-    await Promise.race([wait(milliseconds, timers, signal), life.died]);
+    const goesOn = lifetime.hangs();
+    await Promise.race([wait(milliseconds, timers, signal), lifetime.died]);
     goesOn();
-    if (!life.lives()) await life.never();
+    if (!lifetime.lives()) await lifetime.never();
   };
   const die = async (): Promise<never> => {
-    life.end();
-    return await life.never();
+    lifetime.end();
+    return await lifetime.never();
   };
   return {
     ...scriptedServices(own, { environment, pause, die }),

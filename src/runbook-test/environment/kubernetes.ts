@@ -2,7 +2,7 @@ import type { Change, Workload } from "../../kubernetes/workload.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { simulateKubernetes, switched, type SimulatedKubernetes } from "../../sandbox/kubernetes/simulated-workload.ts";
-import { reconcile, usualConditions, type Conditions, type Servers } from "../../sandbox/kubernetes/state.ts";
+import { reconcile, defaultConditions, type Conditions, type Servers } from "../../sandbox/kubernetes/state.ts";
 import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf } from "../../sandbox/vault/state.ts";
 import type { KubernetesChange, KubernetesSetting } from "../kubernetes-setting.ts";
@@ -25,7 +25,7 @@ export function createTestKubernetes(
     { namespace: NAME, statefulSet: NAME, dataVolume: "data", readOnly, selfHealing: healers, pods },
     {
       servers: serversOf(simulation, repository),
-      conditions: usualConditions(nodes.length, `${repository}:${nodes[0]?.version}`),
+      conditions: defaultConditions(nodes.length, `${repository}:${nodes[0]?.version}`),
     },
   );
   const { state } = simulated;
@@ -92,21 +92,21 @@ function serversOf(simulation: Simulation, repository: string): Servers {
   };
 }
 
-type Sent = { readonly settled: Promise<void> } | { readonly failure: FailureError };
+type SendResult = { readonly settled: Promise<void> } | { readonly failure: FailureError };
 
-type Around = {
+type WorkloadDependencies = {
   /** The test environment's `send`: it may lose the call or its response, and returns undefined if the process dies. */
   readonly send: (
     arrive: () => {
-      readonly reply: Sent;
+      readonly reply: SendResult;
       readonly arrived: { readonly text: string; readonly target: string } | undefined;
     },
-  ) => Promise<Sent | undefined>;
+  ) => Promise<SendResult | undefined>;
   readonly die: () => Promise<never>;
 };
 
-/** The workload as one life of the program sees it: each change is a call at which the program can crash. */
-export function simulatedWorkload({ workload, apply }: TestKubernetes, { send, die }: Around): Workload {
+/** The workload as one instance sees it: each change is a call at which the process can crash. */
+export function simulatedWorkload({ workload, apply }: TestKubernetes, { send, die }: WorkloadDependencies): Workload {
   const arrive = (change: Change) => {
     try {
       const text = describe(change);

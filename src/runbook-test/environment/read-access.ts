@@ -2,12 +2,12 @@ import type { ExamineReadAccess, ReadAccess, TokenOrigin } from "../../actions/s
 import { accessorOf } from "../../sandbox/vault/token-access.ts";
 import type { OwnTokenSetting } from "../change.ts";
 
-/** sealwatch's token before it is replaced. It is no secret, because it opens nothing. */
+/** sealwatch's token before it is replaced. It is not a secret, because it grants no real access. */
 export const FIRST_OWN_TOKEN = "rehearsal-first";
 
 const DAY_S = 86_400;
 
-/** What `sealwatch.read-access` finds, as the test says. The run's other checks keep their own token. */
+/** The result of `sealwatch.read-access`, as the test sets it. The run's other checks keep their own token. */
 export function simulatedReadAccess(current: () => OwnTokenSetting): ExamineReadAccess {
   return async () => await Promise.resolve({ origin: originOf(current()), finding: findingOf(current()) });
 }

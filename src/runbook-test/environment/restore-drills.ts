@@ -6,7 +6,7 @@ import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 
 const DRILL_MS = 12_000;
 
-type Around = {
+type DrillDependencies = {
   readonly environment: TestEnvironment;
   /** Kills this instance, and never settles. */
   readonly die: () => Promise<never>;
@@ -15,7 +15,7 @@ type Around = {
 /** Restore drills that end as the test says, and start no server. Their records are in the store, and outlast a crash. */
 export function simulatedRestoreDrills(
   { restoreDrill = {} }: ClusterSetting,
-  { environment, die }: Around,
+  { environment, die }: DrillDependencies,
 ): RestoreDrills {
   const { fails, last } = restoreDrill;
   const records = createDrillRecords(environment.store.records);

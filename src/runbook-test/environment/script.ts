@@ -4,16 +4,16 @@ import type { ResolvedCall, Values } from "../../runs/engine/run.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import {
   REPLY_KEYS,
-  subjectOf,
+  targetOf,
   type ScriptedResponse,
-  type OwnCalls,
+  type CustomCalls,
   type Reply,
-  type Subject,
+  type ResponseTarget,
 } from "../scripted-response.ts";
 import { sampleLines } from "../sample-response.ts";
 
 /** A step's call whose response the test scripts. `declared` is set for one under `calls`. */
-export type ScriptedCall = Subject & { readonly with: Values; readonly declared: Call | undefined };
+export type ScriptedCall = ResponseTarget & { readonly with: Values; readonly declared: Call | undefined };
 
 export type Part = "call" | "proof" | "deliver";
 
@@ -21,7 +21,7 @@ export type Part = "call" | "proof" | "deliver";
 export type Script = {
   /** These responses take precedence over all earlier ones. */
   readonly add: (responses: readonly ScriptedResponse[]) => void;
-  /** Notes which call the run is at. A run makes one at a time. */
+  /** Tracks which call the run is at. A run makes one at a time. */
   readonly follow: (event: RunEvent) => void;
   /** Undefined while the run is at a built-in check or action that the simulated cluster handles. */
   readonly currentCall: () => ScriptedCall | undefined;
@@ -34,10 +34,10 @@ export type Script = {
 };
 
 /** `since` and the times of arrival are positions in one sequence. */
-type Held = { readonly answer: ScriptedResponse; readonly since: number };
+type ScriptEntry = { readonly answer: ScriptedResponse; readonly since: number };
 
-export function createScript(own: OwnCalls): Script {
-  let held: readonly Held[] = [];
+export function createScript(own: CustomCalls): Script {
+  let entries: readonly ScriptEntry[] = [];
   let scripted: ScriptedCall | undefined;
   let problems: readonly string[] = [];
   let sequence = 0;
@@ -45,7 +45,7 @@ export function createScript(own: OwnCalls): Script {
   return {
     add: (responses) => {
       const since = ++sequence;
-      held = [...responses.map((response) => ({ answer: response, since })), ...held];
+      entries = [...responses.map((response) => ({ answer: response, since })), ...entries];
     },
     follow: (event) => {
       const call = callOf(event);
@@ -54,8 +54,8 @@ export function createScript(own: OwnCalls): Script {
     currentCall: () => scripted,
     reply: (about, part) => {
       const arrival = arrivals.get(keyOf(about));
-      const replies = held
-        .filter(({ answer: response }) => fits(response, about))
+      const replies = entries
+        .filter(({ answer: response }) => matches(response, about))
         .map((each) => partOf(each, part, arrival));
       const reply = replies.find((each) => each !== undefined);
       if (reply !== undefined) return reply;
@@ -65,8 +65,8 @@ export function createScript(own: OwnCalls): Script {
       throw new FailureError({ reason: "refused", retryable: false, message });
     },
     isMissing: (about) =>
-      held.find(({ answer: response }) => response.missing !== undefined && fits(response, about))?.answer.missing ===
-      true,
+      entries.find(({ answer: response }) => response.missing !== undefined && matches(response, about))?.answer
+        .missing === true,
     arrived: (about) => void arrivals.set(keyOf(about), ++sequence),
     problems: () => problems,
   };
@@ -77,7 +77,7 @@ function callOf(event: RunEvent): ResolvedCall | undefined {
   return "call" in event ? event.call : undefined;
 }
 
-function toScriptedCall({ name, with: given }: ResolvedCall, { calls }: OwnCalls): ScriptedCall | undefined {
+function toScriptedCall({ name, with: given }: ResolvedCall, { calls }: CustomCalls): ScriptedCall | undefined {
   const { name: program, target, ...rest } = given;
   if (name === "exec.run" && typeof program === "string")
     return { kind: "exec", name: program, with: rest, declared: undefined };
@@ -91,15 +91,15 @@ function keyOf({ kind, name, with: given }: ScriptedCall): string {
   return JSON.stringify([kind, name, given]);
 }
 
-function fits(response: ScriptedResponse, scripted: ScriptedCall): boolean {
-  const { kind, name } = subjectOf(response);
+function matches(response: ScriptedResponse, scripted: ScriptedCall): boolean {
+  const { kind, name } = targetOf(response);
   const valueOf = (input: string): unknown => scripted.with[input] ?? scripted.declared?.inputs[input]?.default;
   const isGiven = ([input, value]: [string, unknown]): boolean => String(valueOf(input)) === String(value);
   return kind === scripted.kind && name === scripted.name && Object.entries(response.with).every(isGiven);
 }
 
 /** A proof with a `before` waits for a call of its own, so that a change can prepare a second attempt. */
-function partOf({ answer: response, since }: Held, part: Part, arrival: number | undefined): Reply | undefined {
+function partOf({ answer: response, since }: ScriptEntry, part: Part, arrival: number | undefined): Reply | undefined {
   if (part === "call") return REPLY_KEYS.some((key) => response[key] !== undefined) ? response : undefined;
   if (part === "deliver") return response.deliver;
   const { before, after } = response.proof ?? {};

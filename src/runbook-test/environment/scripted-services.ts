@@ -1,16 +1,16 @@
-import { CALL_OPTIONS, explained } from "../../actions/adapters/http-calls.ts";
+import { CALL_OPTIONS, explainFailure } from "../../actions/adapters/http-calls.ts";
 import { httpText } from "../../actions/own/http-request.ts";
 import { createExecCommands, capturedOutput } from "../../actions/programs.ts";
-import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessEnd } from "../../actions/services.ts";
+import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessResult } from "../../actions/services.ts";
 import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
-import { CutOff } from "../../lib/wire/send.ts";
+import { CallAbortedError } from "../../lib/wire/send.ts";
 import { requestFailure } from "../../lib/wire/service-client.ts";
-import type { OwnCalls, Reply } from "../scripted-response.ts";
+import type { CustomCalls, Reply } from "../scripted-response.ts";
 import { statusOf, type ScriptedCall, type Part } from "./script.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
-type Around = {
+type ServiceDependencies = {
   readonly environment: TestEnvironment;
   readonly pause: NonNullable<ActionServices["pause"]>;
   /** Kills this instance, and never settles. */
@@ -18,12 +18,19 @@ type Around = {
 };
 
 /** Programs, HTTP requests and probes with scripted responses. NOTHING here starts a process or opens a connection. */
-export function scriptedServices(own: OwnCalls, around: Around): Pick<ActionServices, "exec" | "http" | "httpProbes"> {
-  return { exec: scriptedPrograms(own, around), http: scriptedHttp(around), httpProbes: scriptedProbes(around) };
+export function scriptedServices(
+  own: CustomCalls,
+  dependencies: ServiceDependencies,
+): Pick<ActionServices, "exec" | "http" | "httpProbes"> {
+  return {
+    exec: scriptedPrograms(own, dependencies),
+    http: scriptedHttp(dependencies),
+    httpProbes: scriptedProbes(dependencies),
+  };
 }
 
-function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
-  const { environment, pause } = around;
+function scriptedPrograms({ exec }: CustomCalls, dependencies: ServiceDependencies): ExecCommands {
+  const { environment, pause } = dependencies;
   const isExecutable = async (): Promise<boolean> => !environment.script.isMissing(currentCall(environment));
   const { names, find } = createExecCommands(exec.map(toCommand), {
     timers: environment.time.timers,
@@ -33,7 +40,7 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
     { exit = 0, output = "", fails }: Reply,
     limitMs: number,
     signal: AbortSignal,
-  ): Promise<ProcessEnd> => {
+  ): Promise<ProcessResult> => {
     const storedOutput = capturedOutput(output);
     if (fails === undefined) return { exitCode: exit, endedBy: "", timedOut: false, ...storedOutput };
     await pause(limitMs, { signal });
@@ -44,7 +51,7 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
     find,
     isExecutable,
     run: async ({ timeoutMs }, argv, { signal }) =>
-      await end(await change(around, "call", argvText(argv)), timeoutMs, signal),
+      await end(await change(dependencies, "call", argvText(argv)), timeoutMs, signal),
     verify: async ({ verify }, _argv, { signal }) => {
       const call = currentCall(environment);
       const reply = environment.script.reply(call, call.declared?.danger === "reading" ? "call" : "proof");
@@ -53,26 +60,26 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
   };
 }
 
-function scriptedHttp(around: Around): HttpCalls {
-  const { environment, pause } = around;
+function scriptedHttp(dependencies: ServiceDependencies): HttpCalls {
+  const { environment, pause } = dependencies;
   const sendAs =
     (changes: boolean): HttpCalls["read"] =>
     async (request, { signal }) => {
       const reply = changes
-        ? await change(around, request.part, httpText(request))
+        ? await change(dependencies, request.part, httpText(request))
         : environment.script.reply(currentCall(environment), request.part);
       const { body = "", fails } = reply;
       if (fails === undefined)
         return { status: statusOf(reply), text: typeof body === "string" ? body : JSON.stringify(body) };
       if (fails === "timeout") await pause(request.timeoutMs, { signal });
       const code = fails === "dropped" ? "ECONNRESET" : "ECONNREFUSED";
-      const error = fails === "timeout" ? new CutOff("timeout") : { code };
+      const error = fails === "timeout" ? new CallAbortedError("timeout") : { code };
       const limits = { timeoutMs: request.timeoutMs, maxBytes: Infinity };
-      throw explained(request, requestFailure(error, limits, CALL_OPTIONS, fails !== "unreachable"), changes);
+      throw explainFailure(request, requestFailure(error, limits, CALL_OPTIONS, fails !== "unreachable"), changes);
     };
-  const findLack = async (): Promise<string | undefined> =>
+  const findUnreadableFile = async (): Promise<string | undefined> =>
     environment.script.isMissing(currentCall(environment)) ? "a secret file of the request is missing" : undefined;
-  return { read: sendAs(false), change: sendAs(true), findLack };
+  return { read: sendAs(false), change: sendAs(true), findUnreadableFile };
 }
 
 /** The default of a probe's `timeout`. */
@@ -84,7 +91,7 @@ const NOT_REACHED = {
   unreachable: "nothing listens there (connection refused)",
 } as const;
 
-function scriptedProbes({ environment, pause }: Around): HttpProbes {
+function scriptedProbes({ environment, pause }: ServiceDependencies): HttpProbes {
   return {
     names: [],
     probe: async (_name, { signal }) => {
@@ -99,7 +106,7 @@ function scriptedProbes({ environment, pause }: Around): HttpProbes {
 }
 
 /** Sends a call with side effects, which is therefore counted and can be interrupted by a crash. */
-async function change({ environment, die }: Around, part: Part, text: string): Promise<Reply> {
+async function change({ environment, die }: ServiceDependencies, part: Part, text: string): Promise<Reply> {
   const { script } = environment;
   const call = currentCall(environment);
   const atFirst = script.reply(call, part);

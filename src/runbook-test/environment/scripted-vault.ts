@@ -5,15 +5,15 @@ import type { Capability } from "../../lib/vault-policy.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { RESPONSES, errors, type Route, type SimulatedResponse } from "../../sandbox/vault/route.ts";
 import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
-import type { Reply as Written } from "../scripted-response.ts";
+import type { Reply as ScriptedReply } from "../scripted-response.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { statusOf, type ScriptedCall, type Script } from "./script.ts";
 import type { InProcessCluster } from "./simulated-cluster.ts";
 
-/** A request of a call of one's own. `text` is what `expect.calls` names. */
+/** A request of a custom call. `text` is what `expect.calls` names. */
 type ScriptedRequest = { readonly text: string; readonly request: (cluster: InProcessCluster, node: string) => Reply };
 
-type Declared = NonNullable<Call["request"]>;
+type DeclaredRequest = NonNullable<Call["request"]>;
 
 /** Longer than any time limit of a request. */
 const NEVER_MS = 3_600_000;
@@ -45,13 +45,16 @@ export function scriptedRequest(script: Script, request: SimulatedRequest): Scri
         return toResponse(written);
       };
       const method = request.method === "POST" ? "PUT" : (request.method as Route["method"]);
-      return failing(cluster.request(node, request, { method, path, needs, onStandby: "forwarded", handle }), written);
+      return withFailure(
+        cluster.request(node, request, { method, path, needs, onStandby: "forwarded", handle }),
+        written,
+      );
     },
   };
 }
 
 /** The script has recorded the missing response, which ends the test. */
-function replyOr(script: Script, scripted: ScriptedCall, part: "call" | "proof"): Written {
+function replyOr(script: Script, scripted: ScriptedCall, part: "call" | "proof"): ScriptedReply {
   try {
     return script.reply(scripted, part);
   } catch {
@@ -59,14 +62,14 @@ function replyOr(script: Script, scripted: ScriptedCall, part: "call" | "proof")
   }
 }
 
-function isRequestOf({ path }: Declared, request: SimulatedRequest): boolean {
+function isRequestOf({ path }: DeclaredRequest, request: SimulatedRequest): boolean {
   const [wanted, got] = [path, request.path].map((each) => each.replace(/\/$/u, "").split("/"));
   // Before its call, an action checks its token's capabilities.
   if (request.path === "sys/capabilities-self" && path !== request.path) return false;
   return wanted?.length === got?.length && (wanted ?? []).every((part, at) => part.includes("{") || part === got?.[at]);
 }
 
-const NEEDS: Readonly<Record<Declared["method"], Capability>> = {
+const NEEDS: Readonly<Record<DeclaredRequest["method"], Capability>> = {
   GET: "read",
   LIST: "list",
   POST: "update",
@@ -74,14 +77,14 @@ const NEEDS: Readonly<Record<Declared["method"], Capability>> = {
   DELETE: "delete",
 };
 
-function needsOf({ method, sudo }: Declared): readonly Capability[] {
+function needsOf({ method, sudo }: DeclaredRequest): readonly Capability[] {
   return sudo ? [NEEDS[method], "sudo"] : [NEEDS[method]];
 }
 
-type Wanted = { readonly path: string; readonly needs: readonly Capability[] };
+type RequiredAccess = { readonly path: string; readonly needs: readonly Capability[] };
 
 /** The test's one token for actions may do all that the runbook does. A minted one has the policy of this call alone. */
-function mintedAllows({ declared, with: given }: ScriptedCall, { path, needs }: Wanted): boolean {
+function mintedAllows({ declared, with: given }: ScriptedCall, { path, needs }: RequiredAccess): boolean {
   if (declared?.request === undefined) return false;
   const { policies, nameFor } = mintingFor(declared, declared.request);
   const access = createTokenAccess("nobody has it");
@@ -89,18 +92,18 @@ function mintedAllows({ declared, with: given }: ScriptedCall, { path, needs }: 
   return access.allows("minted", path, needs);
 }
 
-function toResponse(written: Written): SimulatedResponse {
+function toResponse(written: ScriptedReply): SimulatedResponse {
   const statusCode = statusOf(written);
   if (written.body !== undefined) return { statusCode, body: written.body };
   return statusCode >= 400 ? errors(statusCode) : { statusCode, body: statusCode === 204 ? undefined : {} };
 }
 
-function failing(reply: Reply, { fails }: Written): Reply {
+function withFailure(reply: Reply, { fails }: ScriptedReply): Reply {
   if (reply.kind !== "answer" || fails === undefined) return reply;
   return fails === "timeout" ? { ...reply, takesMs: NEVER_MS } : { ...reply, fault: "drop-after-effect" };
 }
 
-function wireText({ method, body: declared }: Declared, { path, query, body }: SimulatedRequest): string {
+function wireText({ method, body: declared }: DeclaredRequest, { path, query, body }: SimulatedRequest): string {
   const parameters = [...query].filter(([name]) => method !== "LIST" || name !== "list");
   return requestText({
     method,

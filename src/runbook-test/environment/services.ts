@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { FindLastGood, PrometheusApi, RevocationList, Series } from "../../actions/services.ts";
-import { readSnapshot, type ReadSnapshot } from "../../backup/read-snapshot.ts";
+import { readSnapshot, type VerifiedSnapshot } from "../../backup/read-snapshot.ts";
 import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
@@ -15,14 +15,14 @@ const INDEX = 30;
  * Keeps snapshots in memory, starting with valid ones of these names. Saved snapshots are verified as in production.
  */
 export function createMemorySnapshots(names: readonly string[]): SnapshotStore {
-  const held = new Map<string, Promise<ReadSnapshot>>();
+  const held = new Map<string, Promise<VerifiedSnapshot>>();
   const signal = new AbortController().signal;
   for (const name of names) held.set(name, readSnapshot(oneOf(snapshotArchive(INDEX)), { signal }));
   return {
     where: "the backups of a rehearsal",
     save: async (name, content, options) => {
       const read = await readSnapshot(content, options);
-      if (held.has(name)) throw taken(name);
+      if (held.has(name)) throw nameTakenError(name);
       held.set(name, Promise.resolve(read));
       return read;
     },
@@ -34,7 +34,7 @@ async function* oneOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
-function taken(name: string): FailureError {
+function nameTakenError(name: string): FailureError {
   const message = `cannot save the snapshot ${name}: there is a file of this name; choose another name`;
   return new FailureError({ reason: "refused", retryable: false, message });
 }
@@ -97,7 +97,7 @@ function unreachableError(): FailureError {
   });
 }
 
-/** The live tokens on a test's revocation lists. They are no secrets, because they open nothing. */
+/** The live tokens on a test's revocation lists. They are not secrets, because they grant no real access. */
 export function simulatedTokens({ lists = [] }: ClusterSetting): readonly string[] {
   return lists.flatMap(({ name, tokens }) => tokensOf(name, tokens));
 }

@@ -18,8 +18,8 @@ import { simulatedTokens } from "./services.ts";
 
 type InProcessNode = { readonly name: string; readonly address: string; readonly raftNodeId: string };
 
-/** The cluster after a play: its leader (or `none`), and the sorted names of its members and its sealed nodes. */
-export type ClusterEnd = {
+/** The cluster after a test: its leader (or `none`), and the sorted names of its members and its sealed nodes. */
+export type FinalClusterState = {
   readonly leader: string;
   readonly members: readonly string[];
   readonly sealed: readonly string[];
@@ -31,7 +31,7 @@ export type InProcessCluster = {
   /** `route` overrides the simulated Vault's own handler. */
   readonly request: (node: string, request: SimulatedRequest, route?: Route) => Reply;
   readonly change: (change: Change) => Promise<void>;
-  /** Whether the program can connect to this address. */
+  /** Whether sealwatch can connect to this address. */
   readonly connects: (address: string) => boolean;
   /** Replaces the token's permissions with these rules. */
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
@@ -41,8 +41,8 @@ export type InProcessCluster = {
   readonly kubernetes: TestKubernetes | undefined;
   readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
-  readonly now: () => ClusterEnd;
-  /** What is true, whatever the nodes say. `now` brings it up to date. */
+  readonly now: () => FinalClusterState;
+  /** The actual state, whatever the nodes report. `now` brings it up to date. */
   readonly state: Simulation["state"];
 };
 

@@ -19,7 +19,7 @@ import { createVirtualTime, type VirtualTime } from "./virtual-time.ts";
 export const TEST_START: Timestamp = Date.UTC(2026, 0, 1);
 
 /** Faults are this old when the run begins, so that every node has noticed them. */
-const SINCE_MS = 60_000;
+const FAULT_AGE_MS = 60_000;
 
 /** A call that arrived at a node, a service or a program, and so may have changed something. */
 export type RecordedCall = {
@@ -31,12 +31,12 @@ export type RecordedCall = {
 };
 
 /** Lets a call reach its target. `arrived` is undefined if it did not; `target` tells the requests of one step apart. */
-type Arrive<T> = (attempt: Attempted | undefined) => {
+type DeliverCall<T> = (attempt: AttemptEvent | undefined) => {
   readonly reply: T;
   readonly arrived: { readonly text: string; readonly target: string } | undefined;
 };
 
-/** Everything in a play except the program, and so everything that survives a crash. */
+/** Everything in a test except the sealwatch process, and so everything that survives a crash. */
 export type TestEnvironment = {
   readonly time: VirtualTime;
   readonly store: LocalStore;
@@ -54,16 +54,16 @@ export type TestEnvironment = {
   readonly diedInCallOf: () => string | undefined;
   readonly appends: () => readonly (readonly RunEvent[])[];
   readonly leftCalls: () => number;
-  /** How many of a dead program's calls have not reached the cluster yet. */
+  /** How many of a dead process's calls have not reached the cluster yet. */
   readonly underWay: () => number;
   /** How many changes to the cluster are scheduled for later. */
   readonly pendingChanges: () => number;
-  /** Called after each append. Returns true if the program dies at this point. */
+  /** Called after each append. Returns true if the process dies at this point. */
   readonly appended: (events: readonly RunEvent[]) => Promise<boolean>;
-  /** Delivers a request to a node. Returns undefined if the program dies at this point. */
-  readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
-  /** Sends a call that changes something. Returns undefined if the program dies at this point. */
-  readonly send: <T>(arrive: Arrive<T>) => Promise<T | undefined>;
+  /** Delivers a request to a node. Returns undefined if the process dies at this point. */
+  readonly deliver: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
+  /** Sends a call that changes something. Returns undefined if the process dies at this point. */
+  readonly send: <T>(arrive: DeliverCall<T>) => Promise<T | undefined>;
   /** A counter that rises with everything that happens, so that the executor can detect when the test is idle. */
   readonly activity: () => number;
 };
@@ -74,20 +74,22 @@ export type TestEnvironment = {
  */
 export type CrashPoint =
   | { readonly kind: "append"; readonly number: number }
-  | { readonly kind: "call"; readonly number: number; readonly fate: CallFate };
+  | { readonly kind: "call"; readonly number: number; readonly fate: CrashCallOutcome };
 
-const CALL_FATES = ["lost", "answered", "late"] as const;
+const CRASH_CALL_OUTCOMES = ["lost", "answered", "late"] as const;
 
-type CallFate = (typeof CALL_FATES)[number];
+type CrashCallOutcome = (typeof CRASH_CALL_OUTCOMES)[number];
 
-/** How many appends and calls a play had: each is a point at which it can crash. */
+/** How many appends and calls an execution had: each is a point at which it can crash. */
 export type Boundaries = { readonly appends: number; readonly calls: number };
 
 export function crashPoints({ appends, calls }: Boundaries): readonly CrashPoint[] {
   const after = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
   return [
     ...after(appends).map((number): CrashPoint => ({ kind: "append", number })),
-    ...after(calls).flatMap((number) => CALL_FATES.map((fate): CrashPoint => ({ kind: "call", number, fate }))),
+    ...after(calls).flatMap((number) =>
+      CRASH_CALL_OUTCOMES.map((fate): CrashPoint => ({ kind: "call", number, fate })),
+    ),
   ];
 }
 
@@ -96,7 +98,7 @@ export async function createTestEnvironment(
   crash: CrashPoint | undefined,
 ): Promise<TestEnvironment> {
   const { setting, entry, checks, actions } = prepared;
-  const time = createVirtualTime(TEST_START - SINCE_MS);
+  const time = createVirtualTime(TEST_START - FAULT_AGE_MS);
   const cluster = createInProcessCluster(setting, time.clock);
   const sources = { runbooks: [entry.runbook, ...Object.values(entry.included)], checks, actions };
   cluster.permit(TOKENS.reading, readingPolicyFor(sources));
@@ -105,15 +107,15 @@ export async function createTestEnvironment(
   await cluster.kubernetes?.change(setting.kubernetes ?? {});
   await environment.change(setting.faults ?? []);
   cluster.now();
-  time.pass(SINCE_MS);
+  time.pass(FAULT_AGE_MS);
   return environment;
 }
 
-type Parts = Pick<TestEnvironment, "time" | "cluster" | "store"> & {
+type EnvironmentOptions = Pick<TestEnvironment, "time" | "cluster" | "store"> & {
   readonly prepared: PreparedTest;
   readonly crash: CrashPoint | undefined;
 };
-type Attempted = Extract<RunEvent, { type: "StepAttempted" }>;
+type AttemptEvent = Extract<RunEvent, { type: "StepAttempted" }>;
 
 class InMemoryEnvironment implements TestEnvironment {
   readonly time: VirtualTime;
@@ -135,9 +137,9 @@ class InMemoryEnvironment implements TestEnvironment {
   #crashed = false;
   #lastEvent: string | undefined;
   #diedInCallOf: string | undefined;
-  #attempt: Attempted | undefined;
+  #attempt: AttemptEvent | undefined;
 
-  constructor({ prepared, crash, time, store, cluster }: Parts) {
+  constructor({ prepared, crash, time, store, cluster }: EnvironmentOptions) {
     this.time = time;
     this.store = store;
     this.cluster = cluster;
@@ -167,16 +169,16 @@ class InMemoryEnvironment implements TestEnvironment {
     for (const event of events) {
       if (event.type === "StepAttempted") this.#attempt = event;
       this.script.follow(event);
-      await this.#react(momentsOf(event, this.events));
+      await this.#react(triggersOf(event, this.events));
     }
     return this.#diesAt("append", this.#appends.length) !== undefined;
   };
 
-  carry = async (node: string, request: SimulatedRequest): Promise<Reply | undefined> => {
+  deliver = async (node: string, request: SimulatedRequest): Promise<Reply | undefined> => {
     this.#activity++;
     const scripted = scriptedRequest(this.script, request);
     const sendRequest = (): Reply => scripted?.request(this.cluster, node) ?? this.cluster.request(node, request);
-    if (!changes(request)) return sendRequest();
+    if (!isMutating(request)) return sendRequest();
     return await this.send((attempt) => {
       const reply = sendRequest();
       if (reply.kind !== "answer" || reply.fault === "drop-before") return { reply, arrived: undefined };
@@ -186,7 +188,7 @@ class InMemoryEnvironment implements TestEnvironment {
     });
   };
 
-  send = async <T>(arrive: Arrive<T>): Promise<T | undefined> => {
+  send = async <T>(arrive: DeliverCall<T>): Promise<T | undefined> => {
     this.#activity++;
     this.#left++;
     const attempt = this.#attempt;
@@ -207,7 +209,7 @@ class InMemoryEnvironment implements TestEnvironment {
   };
 
   /** A late call belongs to the attempt that sent it; the run may be at another step by then. */
-  async #reach<T>(arrive: Arrive<T>, attempt: Attempted | undefined): Promise<T> {
+  async #reach<T>(arrive: DeliverCall<T>, attempt: AttemptEvent | undefined): Promise<T> {
     const { reply, arrived } = arrive(attempt);
     if (arrived === undefined) return reply;
     const once = this.#isOnce(attempt) ? `${attempt?.step} ${attempt?.plan.call.name} ${arrived.target}` : undefined;
@@ -220,7 +222,7 @@ class InMemoryEnvironment implements TestEnvironment {
     if (this.#attempt !== undefined) await this.#react([{ step: this.#attempt.step, is }]);
   }
 
-  #isOnce(attempt: Attempted | undefined): boolean {
+  #isOnce(attempt: AttemptEvent | undefined): boolean {
     const name = attempt?.plan.call.name;
     return name !== undefined && this.#actions.get(name)?.effect === "once";
   }
@@ -235,7 +237,7 @@ class InMemoryEnvironment implements TestEnvironment {
     return this.#crash;
   }
 
-  async #react(moments: readonly Moment[]): Promise<void> {
+  async #react(moments: readonly ChangeTrigger[]): Promise<void> {
     const due = this.#waiting.filter(({ when, is }) =>
       moments.some((moment) => moment.step === when && moment.is === is),
     );
@@ -259,22 +261,22 @@ class InMemoryEnvironment implements TestEnvironment {
     for (const change of all) {
       await this.cluster.change(change);
       if (change.answers !== undefined) this.script.add(change.answers);
-      if (change.lock === "taken") await this.store.locks.acquire(this.name, ANOTHER, this.time.clock.now());
-      if (change.lock === "free") await this.store.locks.release(this.name, ANOTHER);
+      if (change.lock === "taken") await this.store.locks.acquire(this.name, OTHER_RUN, this.time.clock.now());
+      if (change.lock === "free") await this.store.locks.release(this.name, OTHER_RUN);
     }
   }
 }
 
 /** Holds the cluster's lock after `lock: taken`. */
-const ANOTHER = "another-run";
+const OTHER_RUN = "another-run";
 
-type Moment = { readonly step: string; readonly is: ChangeAt["is"] };
+type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
 
 function isGuarded(event: RunEvent | undefined): boolean {
   return event?.type === "CheckRequested" && event.guard !== undefined;
 }
 
-function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[] {
+function triggersOf(event: RunEvent, all: readonly RunEvent[]): readonly ChangeTrigger[] {
   switch (event.type) {
     case "RunStarted":
       return [{ step: "start", is: "begun" }];
@@ -303,6 +305,6 @@ function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[]
  * The token for actions is used for calls that change something, and for two that do not: the capability check, and the
  * renewal that is part of a revocation.
  */
-function changes({ token, path }: SimulatedRequest): boolean {
+function isMutating({ token, path }: SimulatedRequest): boolean {
   return token === TOKENS.actions && path !== "sys/capabilities-self" && path !== "auth/token/renew-accessor";
 }

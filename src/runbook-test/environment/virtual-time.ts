@@ -10,12 +10,12 @@ export type VirtualTime = {
   readonly pass: (milliseconds: number) => void;
 };
 
-type Due = { readonly at: Timestamp; readonly order: number; readonly callback: () => void };
+type PendingTimer = { readonly at: Timestamp; readonly order: number; readonly callback: () => void };
 
 export function createVirtualTime(start: Timestamp): VirtualTime {
   let now = start;
   let order = 0;
-  const due = new Set<Due>();
+  const due = new Set<PendingTimer>();
   return {
     clock: { now: () => now },
     timers: {
@@ -39,8 +39,8 @@ export function createVirtualTime(start: Timestamp): VirtualTime {
   };
 }
 
-function earliest(due: ReadonlySet<Due>): Due | undefined {
-  let first: Due | undefined;
+function earliest(due: ReadonlySet<PendingTimer>): PendingTimer | undefined {
+  let first: PendingTimer | undefined;
   for (const timer of due)
     if (first === undefined || timer.at < first.at || (timer.at === first.at && timer.order < first.order))
       first = timer;

@@ -5,7 +5,7 @@ import { CLOCK } from "../expression/built-ins.ts";
 import { expandNames } from "../expression/expand-names.ts";
 import { references } from "../expression/syntax-tree.ts";
 import type { Runbook, Step } from "../schema.ts";
-import { PART, type Marks } from "./marks.ts";
+import { PART_SUFFIX, type Marks } from "./marks.ts";
 import {
   bracketed,
   findingAt,
@@ -34,7 +34,7 @@ export type ExtensionFile = Source & { readonly extension: Extension };
 export type Parts = { readonly names: readonly string[]; readonly get: (name: string) => Runbook | undefined };
 
 /** A runbook of plain steps. Do NOT use it if there are `mistakes`. */
-export type Assembled = Source & {
+export type AssembledRunbook = Source & {
   readonly runbook: Runbook;
   readonly assembledSteps: readonly AssembledStep[];
   readonly mistakes: readonly Finding[];
@@ -62,7 +62,7 @@ export function assemble(
   { written, ...source }: RunbookFile,
   parts: Parts = NO_PARTS,
   extensions: readonly ExtensionFile[] = [],
-): Assembled {
+): AssembledRunbook {
   const assembly: Assembly = { written, parts, extensions, points: new Set(), mistakes: [], used: { count: 0 } };
   const assembledSteps = expandAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
   const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(assembledSteps)];
@@ -147,7 +147,7 @@ function expandPart(use: Use, context: Context): readonly AssembledStep[] {
       context,
       "broken-part",
       ["use"],
-      `${name}${PART}.yaml has findings, or uses itself; correct it first`,
+      `${name}${PART_SUFFIX}.yaml has findings, or uses itself; correct it first`,
     );
   used.count += allEntries(part.steps).length;
   if (used.count > MAX_USED_STEPS)
@@ -164,7 +164,7 @@ function expandPart(use: Use, context: Context): readonly AssembledStep[] {
 }
 
 function expandPoint({ point }: Point, context: Context): readonly AssembledStep[] {
-  if (context.marks.addedAt !== undefined || context.written.id.endsWith(PART))
+  if (context.marks.addedAt !== undefined || context.written.id.endsWith(PART_SUFFIX))
     return refuse(context, "misplaced-point", ["point"], "only a runbook has points, not a part or an extension");
   if (context.points.has(point))
     return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);

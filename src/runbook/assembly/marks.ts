@@ -1,6 +1,6 @@
 import type { Runbook, Step } from "../schema.ts";
 
-/** What assembling notes on a step. Runs store these with their runbook, and no file can set them. */
+/** Metadata that assembling adds to a step. Runs store these with their runbook, and no file can set them. */
 export type Marks = {
   /** The part that the step comes from. */
   readonly part?: string;
@@ -21,5 +21,5 @@ export function isExplicit(runbook: Runbook, { part, addedAt, explicit }: Step &
   return (part === undefined && addedAt === undefined ? runbook.explicit : explicit) === true;
 }
 
-/** What follows the name of a part in its id, and in the names of its file and its test file. */
-export const PART = ".part";
+/** The suffix after a part's name in its id, and in the names of its file and its test file. */
+export const PART_SUFFIX = ".part";

@@ -15,7 +15,7 @@ export type Condition = Origin & { readonly text: string };
 /** An assembled step. The origin of a part's step is its `use`. */
 export type AssembledStep = Origin & {
   readonly step: Step & Marks;
-  /** What its `when` was joined from, the outermost first. */
+  /** The conditions that its `when` was joined from, the outermost first. */
   readonly conditions: readonly Condition[];
   readonly inner: readonly AssembledStep[];
 };
@@ -40,7 +40,7 @@ export function findingAt({ source, at }: Origin, rule: string, problem: Runbook
 /** A constant input makes some conditions of a part constant, and that is no mistake. */
 const FINE_IN_PARTS: ReadonlySet<string> = new Set(["unreachable-step", "unreachable-sentence"]);
 
-/** Traces a problem of the assembled runbook back to its file. Undefined if it is none of the author's. */
+/** Traces a problem of the assembled runbook back to its file. Undefined if it is not the author's mistake. */
 export function traceBack(
   around: Origin & Pick<AssembledStep, "inner">,
   rule: string,

@@ -9,7 +9,7 @@ import { isExplicit, marksOf, type Marks } from "./marks.ts";
 import { bracketed } from "./origins.ts";
 import type { Use } from "./written.ts";
 
-type Using = {
+type UseContext = {
   readonly use: Use;
   readonly part: Runbook;
   /** The expression that each input stands for. */
@@ -19,7 +19,7 @@ type Using = {
 };
 
 /**
- * Gives a linted part's steps as if they were written in place of the `use`: with their new ids, and with its inputs
+ * Returns a linted part's steps as if they were written in place of the `use`: with their new ids, and with its inputs
  * and names written out. `cluster` is the name of the runbook's cluster input.
  */
 export function usePart(
@@ -27,7 +27,7 @@ export function usePart(
   part: Runbook,
   cluster: string,
 ): { readonly steps: readonly (Step & Marks)[]; readonly problems: readonly RunbookProblem[] } {
-  const using: Using = { use, part, inputs: new Map([["cluster", `inputs.${cluster}`]]), problems: [] };
+  const using: UseContext = { use, part, inputs: new Map([["cluster", `inputs.${cluster}`]]), problems: [] };
   const takes = Object.entries(part.inputs).filter(([name]) => name !== "cluster");
   const known = { with: takes.map(([name]) => name), ids: ownSteps(part).map(({ step }) => step.id) };
   for (const key of ["with", "ids"] as const)
@@ -39,7 +39,7 @@ export function usePart(
   return { steps: part.steps.map((step) => rewriteStep(step, using)), problems: using.problems };
 }
 
-function bindInput(name: string, input: Input, { use, inputs, problems }: Using): void {
+function bindInput(name: string, input: Input, { use, inputs, problems }: UseContext): void {
   const given = Object.hasOwn(use.with, name) ? use.with[name] : undefined;
   if (given === undefined) {
     const value = inputDefault(input);
@@ -69,11 +69,11 @@ function expressionOf(template: string): string {
   return terms.join(" + ");
 }
 
-function newId(id: string, { use: { ids = {}, prefix = "" } }: Using): string {
+function newId(id: string, { use: { ids = {}, prefix = "" } }: UseContext): string {
   return (Object.hasOwn(ids, id) ? ids[id] : undefined) ?? `${prefix}${id}`;
 }
 
-function rewriteStep(step: Step, using: Using): Step & Marks {
+function rewriteStep(step: Step, using: UseContext): Step & Marks {
   const { stops } = marksOf(step);
   return {
     ...(rewriteValue(step, "", using) as Step),
@@ -97,7 +97,7 @@ const EXPRESSIONS: ReadonlySet<string> = new Set([
   "secrets",
 ]);
 
-function rewriteValue(value: unknown, key: string, using: Using): unknown {
+function rewriteValue(value: unknown, key: string, using: UseContext): unknown {
   if (typeof value === "string") return (EXPRESSIONS.has(key) ? rewriteExpression : rewriteTemplate)(value, using);
   if (typeof value !== "object" || value === null || key === "steps") return value;
   if (Array.isArray(value)) return value.map((item: unknown) => rewriteValue(item, "", using));
@@ -114,7 +114,7 @@ function applyEdits(source: string, edits: readonly Edit[]): string {
     .reduce((whole, { start, end, text }) => whole.slice(0, start) + text + whole.slice(end), source);
 }
 
-function rewriteTemplate(template: string, using: Using): string {
+function rewriteTemplate(template: string, using: UseContext): string {
   const edits = splitTemplate(template).flatMap((piece) =>
     piece.kind === "expression"
       ? [{ start: piece.offset, end: piece.offset + piece.text.length, text: rewriteExpression(piece.text, using) }]
@@ -123,7 +123,7 @@ function rewriteTemplate(template: string, using: Using): string {
   return applyEdits(template, edits);
 }
 
-function rewriteExpression(expression: string, using: Using): string {
+function rewriteExpression(expression: string, using: UseContext): string {
   const tree = parseTree(expression);
   const edits = (tree === undefined ? [] : visitTree(tree)).flatMap(({ node, bound }) => {
     const chain = readChain(node) ?? [];
@@ -140,7 +140,7 @@ function rewriteExpression(expression: string, using: Using): string {
 function replacementOf(
   node: Visit["node"],
   [root = "", key, ...rest]: readonly string[],
-  using: Using,
+  using: UseContext,
 ): string | undefined {
   const { names = {} } = using.part;
   if (key === undefined)

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import type { Finding } from "../../lib/finding.ts";
-import { assemble, type Assembled, type Parts } from "../assembly/assemble.ts";
-import { PART } from "../assembly/marks.ts";
+import { assemble, type AssembledRunbook, type Parts } from "../assembly/assemble.ts";
+import { PART_SUFFIX } from "../assembly/marks.ts";
 import { includedIn, type Library } from "../library.ts";
-import { lintRest, lintRunbook } from "../lint.ts";
+import { lintValidParts, lintRunbook } from "../lint.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
 import { entriesOf, partFile, type Files } from "./read-files.ts";
 
 /** A valid runbook with those that it includes. */
-export type Linted = {
+export type LintedRunbook = {
   readonly runbook: Runbook;
   /** Every runbook that it includes, directly or through others, by its id. */
   readonly included: Readonly<Record<string, Runbook>>;
@@ -20,7 +20,7 @@ export type Linted = {
 };
 
 type LintResult =
-  { readonly ok: true; readonly entry: Linted } | { readonly ok: false; readonly findings: readonly Finding[] };
+  { readonly ok: true; readonly entry: LintedRunbook } | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Lints a file by its name, and caches the result. */
 export type FileLinter = (name: string) => LintResult;
@@ -33,15 +33,15 @@ const NOT_READ: LintResult = { ok: false, findings: [] };
 export function createFileLinter(files: Files, rules: Rules, listed: readonly string[]): FileLinter {
   const ids = listed.map((name) => name.slice(0, -".yaml".length));
   const parts: Parts = {
-    names: ids.filter((id) => id.endsWith(PART)).map((id) => id.slice(0, -PART.length)),
+    names: ids.filter((id) => id.endsWith(PART_SUFFIX)).map((id) => id.slice(0, -PART_SUFFIX.length)),
     get: (name) => (lint(partFile(name)).ok ? assembled(partFile(name))?.runbook : undefined),
   };
-  const assembled = cached<Assembled | undefined>(undefined, (name) => {
+  const assembled = cached<AssembledRunbook | undefined>(undefined, (name) => {
     const read = files.get(name);
     return read?.ok === true ? assemble(read.parsed, parts, read.extensions) : undefined;
   });
   const library: Library = {
-    ids: ids.filter((id) => !id.endsWith(PART)),
+    ids: ids.filter((id) => !id.endsWith(PART_SUFFIX)),
     // A file whose id does not match its name cannot be included.
     get: (id) => [assembled(`${id}.yaml`)?.runbook].find((runbook) => runbook?.id === id),
     isBroken: (id) => library.get(id) === undefined || !lint(`${id}.yaml`).ok,
@@ -52,7 +52,10 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
     const read = files.get(name);
     if (read?.ok === false) {
       const { source, findings } = read;
-      return { ok: false, findings: source ? lintRest({ ...source, findings }, declarations, surroundings) : findings };
+      return {
+        ok: false,
+        findings: source ? lintValidParts({ ...source, findings }, declarations, surroundings) : findings,
+      };
     }
     const parsed = assembled(name);
     if (parsed === undefined) return NOT_READ;

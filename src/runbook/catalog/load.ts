@@ -6,11 +6,11 @@ import type { BrokenRunbook } from "../broken-runbook.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
 import { isRunbookFile, listFolders, type Folder, type Folders, type Listing } from "./folders.ts";
-import { createFileLinter, type FileLinter, type Linted } from "./lint-files.ts";
+import { createFileLinter, type FileLinter, type LintedRunbook } from "./lint-files.ts";
 import { atStart, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
 
 /** A valid runbook with those that it includes, ready to be started. */
-export type CatalogEntry = Linted & {
+export type CatalogEntry = LintedRunbook & {
   readonly file: string;
   /** Which of the added folders holds it, from 1; undefined if none does. */
   readonly layer?: number;
@@ -76,9 +76,9 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   return { runbooks, ...(parts.size > 0 && { parts }), broken, findings };
 }
 
-type FileLocation = Omit<CatalogEntry, keyof Linted>;
+type FileLocation = Omit<CatalogEntry, keyof LintedRunbook>;
 
-/** The file that counts, and those of its name below it. */
+/** The effective file, followed by the files of the same name that it overrides. */
 type FileLocations = readonly [FileLocation, ...FileLocation[]];
 
 /** A file that is wanted for itself never comes from a folder that only supplies includes. */

@@ -3,14 +3,14 @@ import { decodeYaml, MAX_CHARACTERS, parseYaml } from "../../lib/document/parse-
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
 import type { ExtensionFile, RunbookFile } from "../assembly/assemble.ts";
-import { PART } from "../assembly/marks.ts";
+import { PART_SUFFIX } from "../assembly/marks.ts";
 import { allEntries, type Entry } from "../assembly/written.ts";
 import { parseFile } from "../parse.ts";
 import { Runbook } from "../schema.ts";
 
 type Names = { readonly id: string | undefined; readonly alerts: readonly string[] };
 
-type Refused = {
+type RejectedFile = {
   readonly ok: false;
   readonly findings: readonly Finding[];
   readonly names: Names;
@@ -19,12 +19,12 @@ type Refused = {
 
 /** `extensions` are the files of the same name in later folders, in the order of the folders. */
 export type ReadFile =
-  { readonly ok: true; readonly parsed: RunbookFile; readonly extensions: readonly ExtensionFile[] } | Refused;
+  { readonly ok: true; readonly parsed: RunbookFile; readonly extensions: readonly ExtensionFile[] } | RejectedFile;
 
 /** By file name. */
 export type Files = ReadonlyMap<string, ReadFile>;
 
-type Shelf = {
+type FileSource = {
   /** The names of all files in the folders. */
   readonly known: readonly string[];
   /** The files of this name, the one that counts first. */
@@ -37,7 +37,7 @@ type ReadText = (file: string) => Promise<string>;
 /** Reads and parses the wanted files and those that they include or use, each once. Never throws. */
 export async function readFiles(
   wanted: readonly string[],
-  { known, filesNamed, readText = readBounded }: Shelf,
+  { known, filesNamed, readText = readBounded }: FileSource,
 ): Promise<Files> {
   const files = new Map<string, ReadFile>();
   const names = new Set(wanted);
@@ -53,7 +53,7 @@ export async function readFiles(
 }
 
 export function partFile(name: string): string {
-  return `${name}${PART}.yaml`;
+  return `${name}${PART_SUFFIX}.yaml`;
 }
 
 export function entriesOf(read: ReadFile): readonly Entry[] {
@@ -72,7 +72,7 @@ async function readLayers(
   [file = name, ...below]: readonly string[],
   readText: ReadText,
 ): Promise<ReadFile> {
-  const refuse = (finding: Finding): Refused => ({
+  const refuse = (finding: Finding): RejectedFile => ({
     ok: false,
     findings: [finding],
     names: { id: undefined, alerts: [] },

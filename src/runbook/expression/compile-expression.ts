@@ -25,13 +25,13 @@ export type Expression = {
   /** CEL's name of the result type: `bool`, `int`, `list<string>`, or `dyn` if it is only known at evaluation. */
   readonly type: string;
   readonly scope: Scope;
-  readonly expected: Expected;
+  readonly expected: ExpectedType;
   readonly cost: CostProfile;
   readonly cel: CelEnvironment;
   readonly program: (values: Record<string, unknown>) => unknown;
 };
 
-export type Expected = "bool" | "string" | "list" | "any";
+export type ExpectedType = "bool" | "string" | "list" | "any";
 
 /** `offset` is the 0-based position of the problem in the text. */
 type ExpressionCompilation =
@@ -53,7 +53,7 @@ type DeclaredScope = Scope & { [DECLARED]?: CelEnvironment };
 export function compileExpression(
   source: string,
   scope: Scope,
-  expected: Expected,
+  expected: ExpectedType,
   names: Names = {},
 ): ExpressionCompilation {
   if (source.trim() === "") return refuse("an expression is missing", 0);
@@ -81,11 +81,11 @@ function compileExpanded(
   const cel = environmentOf(scope);
   try {
     const program = cel.environment.parse(text);
-    const problem = vetTree(program.ast, scope);
+    const problem = validateTree(program.ast, scope);
     if (problem !== undefined) return refuse(problem.message, problem.offset);
     const { error, type = "dyn" } = program.check();
     if (error !== undefined) return refusal(error);
-    const misfit = misfitOf(type, expected);
+    const misfit = typeMismatchOf(type, expected);
     if (misfit !== undefined) return refuse(misfit, 0);
     return { ok: true, expression: { ...written, type, cost: profileCost(program.ast), cel, program } };
   } catch (error) {
@@ -101,7 +101,7 @@ function environmentOf(scope: DeclaredScope): CelEnvironment {
   return created;
 }
 
-function misfitOf(type: string, expected: Expected): string | undefined {
+function typeMismatchOf(type: string, expected: ExpectedType): string | undefined {
   if (type.startsWith("optional")) return `gives a value that may be absent (${type}); end it with .orValue(…)`;
   if (expected === "any" || type === "dyn" || type === expected) return undefined;
   if (expected === "list" && type.startsWith("list<")) return undefined;
@@ -118,34 +118,34 @@ export type ExpressionProblem = { readonly message: string; readonly offset: num
 export const MAX_LOOP_DEPTH = 2;
 
 /** Finds what CEL's checker misses: calls that could run long, unknown names in `has()`, literals that JSON lacks. */
-function vetTree(tree: ASTNode, scope: Scope): ExpressionProblem | undefined {
+function validateTree(tree: ASTNode, scope: Scope): ExpressionProblem | undefined {
   for (const visit of visitTree(tree)) {
-    const message = vetCall(visit) ?? vetLiteral(visit.node) ?? vetChain(visit, scope);
+    const message = validateCall(visit) ?? validateLiteral(visit.node) ?? validateChain(visit, scope);
     if (message !== undefined) return { message, offset: visit.node.pos };
   }
   return undefined;
 }
 
-function vetCall({ node, depth }: Visit): string | undefined {
+function validateCall({ node, depth }: Visit): string | undefined {
   if (depth > MAX_LOOP_DEPTH) return `loops may be nested ${MAX_LOOP_DEPTH} deep, not deeper`;
-  if (node.op === "call") return vetName(node.args[0], FUNCTIONS, "function");
-  return node.op === "rcall" ? vetName(node.args[0], METHODS, "method") : undefined;
+  if (node.op === "call") return validateName(node.args[0], FUNCTIONS, "function");
+  return node.op === "rcall" ? validateName(node.args[0], METHODS, "method") : undefined;
 }
 
-function vetName(name: string, known: readonly string[], kind: string): string | undefined {
+function validateName(name: string, known: readonly string[], kind: string): string | undefined {
   if (known.includes(name)) return undefined;
   if (name === "matches")
     return "matches() is not available, because matching can take too long; use contains(), startsWith() or endsWith()";
   return `unknown ${kind} "${name}"${suggestion(name, known)}`;
 }
 
-function vetLiteral(node: ASTNode): string | undefined {
+function validateLiteral(node: ASTNode): string | undefined {
   if (node.op !== "value" || node.args === null || typeof node.args !== "object") return undefined;
   return "bytes and unsigned numbers are not available";
 }
 
 /** CEL checks only the first name in `has(a.b.c)` and accepts any name in `a.?b`. Here every name must be declared. */
-function vetChain({ node, bound }: Visit, scope: Scope): string | undefined {
+function validateChain({ node, bound }: Visit, scope: Scope): string | undefined {
   if (!isAccess(node)) return undefined;
   const left = readChain(node.args[0]);
   if (left === undefined || bound.has(left[0] ?? "")) return undefined;

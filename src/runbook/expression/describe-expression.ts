@@ -83,7 +83,7 @@ function isImplied(node: ASTNode, all: readonly ASTNode[], { expand }: Vocabular
   const prefix = `${expand(tested).join(".")}.`;
   return all.some((other) => {
     const subject = other.op === "!_" ? other.args : isComparison(other) ? other.args[0] : other;
-    const chain = readChain(sizedBy(subject) ?? subject);
+    const chain = readChain(sizeArgumentOf(subject) ?? subject);
     return chain !== undefined && expand(chain).join(".").startsWith(prefix);
   });
 }
@@ -128,7 +128,7 @@ function comparison(node: Comparison, holds: boolean, vocabulary: Vocabulary): s
   return better ?? `${noun(left, vocabulary)} ${phrase} ${noun(right, vocabulary)}`;
 }
 
-/** What a comparison of a size with 0, or of a text with "", says. */
+/** Phrases for a comparison of a size with 0, or of a text with "". */
 const EMPTINESS: Readonly<Record<string, string>> = {
   "==": "empty",
   "<=": "empty",
@@ -137,7 +137,7 @@ const EMPTINESS: Readonly<Record<string, string>> = {
 };
 
 function againstConstant(left: ASTNode, op: string, constant: unknown, vocabulary: Vocabulary): string | undefined {
-  const measured = constant === 0n ? sizedBy(left) : constant === "" ? left : undefined;
+  const measured = constant === 0n ? sizeArgumentOf(left) : constant === "" ? left : undefined;
   if (measured !== undefined && op in EMPTINESS) return `${noun(measured, vocabulary)} is ${EMPTINESS[op]}`;
   const chain = op in EQUALITY ? readChain(left) : undefined;
   if (chain === undefined || typeof constant !== "string") return undefined;
@@ -151,7 +151,7 @@ function noun(node: ASTNode, vocabulary: Vocabulary): string {
   if (chain !== undefined) return vocabulary.value(chain);
   if ((node.op === "+" || node.op === "-") && node.args.every((side) => side.op === "value" || readChain(side)))
     return node.args.map((side) => noun(side, vocabulary)).join(node.op === "+" ? " plus " : " minus ");
-  const sized = sizedBy(node);
+  const sized = sizeArgumentOf(node);
   return sized === undefined ? code(serialize(node)) : `the size of ${noun(sized, vocabulary)}`;
 }
 
@@ -162,7 +162,7 @@ function hasArgumentOf(node: ASTNode): Chain | undefined {
 }
 
 /** The `x` of `x.size()` or `size(x)`. */
-function sizedBy(node: ASTNode): ASTNode | undefined {
+function sizeArgumentOf(node: ASTNode): ASTNode | undefined {
   if (node.op === "rcall" && node.args[0] === "size") return node.args[1];
   return node.op === "call" && node.args[0] === "size" ? node.args[1][0] : undefined;
 }
@@ -186,7 +186,7 @@ export function previewTemplate(
     if (node.op === "value") return typeof node.args === "string" ? node.args : serialize(node);
     if (node.op === "+" && hasText(node)) return node.args.map(preview).join("");
     if (node.op === "?:") return `[if ${choices(node)}]`;
-    const sized = sizedBy(node);
+    const sized = sizeArgumentOf(node);
     if (sized !== undefined) return `<number of ${readChain(sized)?.at(-1) ?? "…"}>`;
     if (node.op === "call") return previewCall(node.args[0], node.args[1].map(preview), site);
     if (node.op === "rcall" && ["join", "map", "filter"].includes(node.args[0])) return preview(node.args[1]);

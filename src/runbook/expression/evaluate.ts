@@ -3,7 +3,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import { redact } from "../../lib/secret.ts";
 import { CLOCK } from "./built-ins.ts";
-import type { Expected, Expression } from "./compile-expression.ts";
+import type { ExpectedType, Expression } from "./compile-expression.ts";
 import { fromCel, rootPath, toCel, ValueMismatch, type Extent } from "./environment.ts";
 import { COMMANDS } from "./server-commands.ts";
 import { estimateCost, MAX_COST, MAX_TEXT, readChain, stepReferences } from "./syntax-tree.ts";
@@ -31,7 +31,7 @@ export function evaluate(expression: Expression, values: ExpressionValues): Json
   }
 }
 
-function isExpected(result: Json, expected: Expected): boolean {
+function isExpected(result: Json, expected: ExpectedType): boolean {
   if (expected === "any") return true;
   return expected === "list" ? Array.isArray(result) : typeof result === (expected === "bool" ? "boolean" : "string");
 }

@@ -1,12 +1,12 @@
 import { defaultText } from "../input-value.ts";
-import type { Findable } from "./search.ts";
+import type { SearchableRunbook } from "./search.ts";
 import type { KnownCluster } from "./targets.ts";
 
 type Inputs = Readonly<Record<string, string>>;
 
 /** Adds the runbook's defaults, and the cluster if only one is configured. */
 export function withDefaults(
-  runbook: Findable,
+  runbook: SearchableRunbook,
   given: Inputs,
   clusters: readonly Pick<KnownCluster, "name">[],
 ): Inputs {
@@ -21,6 +21,6 @@ export function withDefaults(
   };
 }
 
-export function missingInputs(runbook: Findable, given: Inputs): readonly string[] {
+export function missingInputs(runbook: SearchableRunbook, given: Inputs): readonly string[] {
   return Object.keys(runbook.inputs).filter((name) => !Object.hasOwn(given, name));
 }

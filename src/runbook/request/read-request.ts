@@ -1,17 +1,19 @@
-import { ASSIGNMENT, readInputs, type ReadInputs } from "./read-inputs.ts";
-import { isAbout, joinHalves, searchRunbooks, termsOf, type Findable } from "./search.ts";
+import { ASSIGNMENT, readInputs, type ParsedInputs } from "./read-inputs.ts";
+import { isAbout, joinHalves, searchRunbooks, termsOf, type SearchableRunbook } from "./search.ts";
 import { findTarget, type KnownCluster } from "./targets.ts";
 
-/** What can be started, and where. */
-export type Offer<R extends Findable = Findable> = {
+/** The runbooks that can be started, and the clusters that they can run on. */
+export type AvailableRunbooks<R extends SearchableRunbook = SearchableRunbook> = {
   readonly runbooks: readonly R[];
   readonly clusters: readonly KnownCluster[];
 };
 
-export type Candidate<R extends Findable = Findable> = ReadInputs & { readonly runbook: R };
+export type Candidate<R extends SearchableRunbook = SearchableRunbook> = ParsedInputs & { readonly runbook: R };
 
-/** `searched` has the words that are no input. */
-export type RunbookRequest<R extends Findable = Findable> = { readonly searched: readonly string[] } & (
+/** `searched` has the words that are not inputs. */
+export type RunbookRequest<R extends SearchableRunbook = SearchableRunbook> = {
+  readonly searched: readonly string[];
+} & (
   | (Candidate<R> & {
       readonly kind: "one";
       /** The first word is its id. */
@@ -23,12 +25,15 @@ export type RunbookRequest<R extends Findable = Findable> = { readonly searched:
 );
 
 /** More than any runbook has inputs. */
-const MOST_WORDS = 60;
+const MAX_WORDS = 60;
 
 /** Reads what a person typed to start a runbook, in Slack or in a terminal. */
-export function readRequest<R extends Findable>(typed: readonly string[], offer: Offer<R>): RunbookRequest<R> {
+export function readRequest<R extends SearchableRunbook>(
+  typed: readonly string[],
+  offer: AvailableRunbooks<R>,
+): RunbookRequest<R> {
   const { runbooks, clusters } = offer;
-  const words = joinHalves(tidy(typed.slice(0, MOST_WORDS), clusters), runbooks);
+  const words = joinHalves(tidy(typed.slice(0, MAX_WORDS), clusters), runbooks);
   const isUntouched = words.join(" ") === typed.join(" ");
   const candidate = (runbook: R): Candidate<R> => {
     const at = words.findIndex((word) => word.toLowerCase() === runbook.id);
@@ -56,7 +61,7 @@ export function readRequest<R extends Findable>(typed: readonly string[], offer:
     : { kind: "one", ...candidate(clear), searched, isById: clear === named, isExact: false };
 }
 
-function isSearched(word: string, { runbooks, clusters }: Offer): boolean {
+function isSearched(word: string, { runbooks, clusters }: AvailableRunbooks): boolean {
   if (ASSIGNMENT.test(word) || termsOf(word).length === 0) return false;
   const target = findTarget(word, clusters);
   return target === undefined || (target.isGuess && runbooks.some((runbook) => isAbout(runbook, word)));
@@ -71,7 +76,7 @@ function tidy(typed: readonly string[], clusters: readonly KnownCluster[]): read
     return word.split(/[\s,]+/u).map((part) => part.replaceAll(/^[`*_("']{1,3}|[`*_)"'.:;!?]{1,9}$/gu, ""));
   });
   const words: string[] = [];
-  for (const part of parts.filter((each) => each !== "").slice(0, MOST_WORDS)) {
+  for (const part of parts.filter((each) => each !== "").slice(0, MAX_WORDS)) {
     const joined = `${words.at(-1)}-${part}`;
     if (isKnown(joined) && !isKnown(part)) words[words.length - 1] = joined;
     else words.push(part);

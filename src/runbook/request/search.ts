@@ -1,17 +1,17 @@
 import { isTypo } from "../../lib/nearest.ts";
 import type { Runbook } from "../schema.ts";
 
-/** What it takes to find a runbook and fill in its inputs. */
-export type Findable = Pick<Runbook, "id" | "title" | "aliases" | "alerts" | "meaning" | "inputs">;
+/** The fields needed to find a runbook and fill in its inputs. */
+export type SearchableRunbook = Pick<Runbook, "id" | "title" | "aliases" | "alerts" | "meaning" | "inputs">;
 
 const USUAL: readonly string[] = ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"];
 
 /** The runbooks that every list begins with. */
-export function usualRunbooks<R extends Findable>(runbooks: readonly R[]): readonly R[] {
+export function usualRunbooks<R extends SearchableRunbook>(runbooks: readonly R[]): readonly R[] {
   return USUAL.flatMap((id) => runbooks.filter((runbook) => runbook.id === id));
 }
 
-export function usualFirst<R extends Findable>(runbooks: readonly R[]): readonly R[] {
+export function usualFirst<R extends SearchableRunbook>(runbooks: readonly R[]): readonly R[] {
   return [
     ...new Set([...usualRunbooks(runbooks), ...runbooks.toSorted((left, right) => left.id.localeCompare(right.id))]),
   ];
@@ -37,7 +37,7 @@ export function termsOf(text: string): readonly string[] {
   return split(text).filter((term) => !FILLERS.has(term));
 }
 
-function namesOf({ id, title, aliases = [], alerts }: Findable): readonly (readonly string[])[] {
+function namesOf({ id, title, aliases = [], alerts }: SearchableRunbook): readonly (readonly string[])[] {
   return [id, title, ...aliases, ...alerts].flatMap((name) => [termsOf(name), [split(name).join("")]]);
 }
 
@@ -46,19 +46,19 @@ function stem(term: string): string {
 }
 
 /** From 0 to 1. Another form of a word counts less than the word itself, because "seal" and "sealed" are opposites. */
-function likeness(typed: string, term: string, mayBeTypo: boolean): number {
+function similarity(typed: string, term: string, mayBeTypo: boolean): number {
   if (typed === term) return 1;
   if (stem(typed) === stem(term)) return 0.75;
   if (!mayBeTypo) return 0;
   return isTypo(typed, term) || (typed.length >= 3 && term.startsWith(typed)) ? 0.6 : 0;
 }
 
-function vocabularyOf(runbooks: readonly Findable[]): ReadonlySet<string> {
+function vocabularyOf(runbooks: readonly SearchableRunbook[]): ReadonlySet<string> {
   return new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
 }
 
 /** Rejoins a word that was typed in halves. Apart, "un-seal" and "un seal" would find their opposite. */
-export function joinHalves(words: readonly string[], runbooks: readonly Findable[]): readonly string[] {
+export function joinHalves(words: readonly string[], runbooks: readonly SearchableRunbook[]): readonly string[] {
   const vocabulary = vocabularyOf(runbooks);
   const stems = new Set([...vocabulary].map(stem));
   const whole = (text: string): string | undefined => {
@@ -76,15 +76,15 @@ export function joinHalves(words: readonly string[], runbooks: readonly Findable
 }
 
 /** Whether the word is a filler, or a part of what the runbook is called. */
-export function isAbout(runbook: Findable, word: string): boolean {
+export function isAbout(runbook: SearchableRunbook, word: string): boolean {
   const known = namesOf(runbook).flat();
-  return termsOf(word).every((typed) => known.some((term) => likeness(typed, term, true) > 0));
+  return termsOf(word).every((typed) => known.some((term) => similarity(typed, term, true) > 0));
 }
 
 /** The best hit comes first. `clear` is that hit if no other comes close. */
-type Search<R> = { readonly hits: readonly R[]; readonly clear: R | undefined };
+type SearchResult<R> = { readonly hits: readonly R[]; readonly clear: R | undefined };
 
-const MOST_TERMS = 20;
+const MAX_TERMS = 20;
 const IN_MEANING = 0.3;
 const IMPLIED = 0.4;
 /** Shares of the best score: above the first a runbook is listed, and above the second it is a rival. */
@@ -95,12 +95,12 @@ const RIVAL = 0.85;
  * Finds runbooks by id, title, aliases, alerts and meaning, in any order of words and despite typos.
  * `implied` words may complete a name, but find nothing by themselves.
  */
-export function searchRunbooks<R extends Findable>(
+export function searchRunbooks<R extends SearchableRunbook>(
   runbooks: readonly R[],
   text: string,
   implied: readonly string[] = [],
-): Search<R> {
-  const typed = [...new Set(termsOf(text))].slice(0, MOST_TERMS);
+): SearchResult<R> {
+  const typed = [...new Set(termsOf(text))].slice(0, MAX_TERMS);
   const vocabulary = vocabularyOf(runbooks);
   const ranked = usualFirst(runbooks)
     .map((runbook) => ({ runbook, ...rate(runbook, typed, vocabulary, implied) }))
@@ -123,12 +123,12 @@ type Rating = {
 
 /** A word that some runbook is called by is never taken for a typo of another. */
 function rate(
-  runbook: Findable,
+  runbook: SearchableRunbook,
   typed: readonly string[],
   vocabulary: ReadonlySet<string>,
   implied: readonly string[],
 ): Rating {
-  const like = (word: string, term: string): number => likeness(word, term, !vocabulary.has(word));
+  const like = (word: string, term: string): number => similarity(word, term, !vocabulary.has(word));
   const names = namesOf(runbook);
   const meaning = new Set(split(runbook.meaning).map(stem));
   const found = typed.map((word) =>

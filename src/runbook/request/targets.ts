@@ -5,7 +5,7 @@ import { termsOf } from "./search.ts";
 export type KnownCluster = { readonly name: string; readonly nodes: readonly KnownNode[] };
 type KnownNode = { readonly name: string; readonly raftNodeId?: string };
 
-/** A cluster or node that a word stands for. Capitals are no guess, because phones add them. */
+/** A cluster or node that a word stands for. A difference in case does not count as a guess, because phones add capitals. */
 export type Target = { readonly kind: "cluster" | "node"; readonly name: string; readonly isGuess: boolean };
 
 export function findTarget(word: string, clusters: readonly KnownCluster[], only?: Target["kind"]): Target | undefined {

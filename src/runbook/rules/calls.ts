@@ -15,7 +15,7 @@ export const unknownAction: Rule = {
   name: "unknown-action",
   summary: "A step names a check or an action that does not exist, or a check under `do`.",
   *check({ compilations, declarations: { checks, actions } }) {
-    const hasOwn = [...checks.keys(), ...actions.keys()].some(isOwn);
+    const hasOwn = [...checks.keys(), ...actions.keys()].some(isCustomCall);
     for (const { kind, name, namePath } of callsOf(compilations)) {
       if (kind === "action" && checks.has(name))
         yield { path: namePath, message: `${name} is a check, it only reads; use "check" instead of "do"` };
@@ -29,13 +29,13 @@ export const unknownAction: Rule = {
 };
 
 /** A name without a dot is that of a call from the configuration. */
-function isOwn(name: string): boolean {
+function isCustomCall(name: string): boolean {
   return !name.includes(".");
 }
 
 function adviceFor(name: string, known: readonly string[], hasOwn: boolean): string {
-  if (!isOwn(name)) return suggestion(name, known);
-  const meant = known.find((each) => each.endsWith(`.${name}`)) ?? nearest(name, known.filter(isOwn));
+  if (!isCustomCall(name)) return suggestion(name, known);
+  const meant = known.find((each) => each.endsWith(`.${name}`)) ?? nearest(name, known.filter(isCustomCall));
   if (meant !== undefined) return `; did you mean "${meant}"?`;
   const declare = "; a name without a dot must be declared under `calls` in the configuration";
   return hasOwn ? declare : `${declare}, and no call is known here: name that file with --config`;

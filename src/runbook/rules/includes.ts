@@ -27,7 +27,7 @@ export const brokenInclude: Rule = {
   name: "broken-include",
   summary: "An included runbook has findings of its own.",
   *check({ runbook, compilations, library }) {
-    const wayBack = findWaysBack(runbook, library);
+    const wayBack = createCycleFinder(runbook, library);
     for (const { step, at } of compilations) {
       if (!("include" in step) || !library.ids.includes(step.include)) continue;
       if (wayBack(step.include) !== undefined || !library.isBroken(step.include)) continue;
@@ -43,7 +43,7 @@ export const includeCircle: Rule = {
   name: "include-circle",
   summary: "A runbook includes itself, directly or through others.",
   *check({ runbook, compilations, library }) {
-    const wayBack = findWaysBack(runbook, library);
+    const wayBack = createCycleFinder(runbook, library);
     for (const { step, at } of compilations) {
       const way = "include" in step ? wayBack(step.include) : undefined;
       if (way === undefined) continue;
@@ -55,10 +55,10 @@ export const includeCircle: Rule = {
 };
 
 /** The shortest chain of includes from a runbook back to the one being linted, as ids with both ends. */
-type WayBack = (id: string) => readonly string[] | undefined;
+type CycleFinder = (id: string) => readonly string[] | undefined;
 
-/** Searches all includes once. There is only a way back if the runbook includes itself. */
-function findWaysBack(runbook: Runbook, library: Library): WayBack {
+/** Searches all includes once. There is only a cycle if the runbook includes itself. */
+function createCycleFinder(runbook: Runbook, library: Library): CycleFinder {
   const includers = new Map<string, string[]>();
   for (const [id, book] of Object.entries(includedIn(runbook, library)))
     for (const { include } of allIncludes(book)) {
@@ -92,7 +92,7 @@ export const includeTooDeep: Rule = {
   name: "include-too-deep",
   summary: "A runbook includes others more than three deep.",
   *check({ runbook, compilations, library }) {
-    const wayBack = findWaysBack(runbook, library);
+    const wayBack = createCycleFinder(runbook, library);
     const depthOf = foldIncludes(library, (book, inner) =>
       Math.max(1, ...allIncludes(book).map(({ include }) => 1 + inner(include))),
     );

@@ -1,5 +1,5 @@
 import type { StepCompilation } from "../compile-step.ts";
-import type { CompiledGives } from "../gives.ts";
+import type { CompiledOutputs } from "../outputs.ts";
 import type { Library } from "../library.ts";
 import type { RunbookProblem } from "../field-compiler.ts";
 import type { Runbook } from "../schema.ts";
@@ -10,7 +10,7 @@ export type LintSubject = {
   readonly declarations: Declarations;
   /** Every step of the file in order, including those in loops and in `onCancel`. */
   readonly compilations: readonly StepCompilation[];
-  readonly gives: CompiledGives;
+  readonly gives: CompiledOutputs;
   readonly library: Library;
   /** Undefined if no configuration is known. */
   readonly groups: readonly string[] | undefined;

@@ -12,8 +12,8 @@ export function isChoice(piece: Piece | undefined): piece is Choice {
   return typeof piece === "object" && "condition" in piece;
 }
 
-/** What the expressions of one step can see. */
-export type Surroundings = {
+/** The names visible to the expressions of one step. */
+export type StepScope = {
   /** The expressions that give the cluster's product, such as `steps.situation.product`. */
   readonly products: readonly string[];
   /** The names that the runbook declares itself. They hide built-in ones. */
@@ -21,14 +21,14 @@ export type Surroundings = {
 };
 
 /** Undefined if an expression of the text does not parse. */
-export function readText(template: string, around: Surroundings): readonly Piece[] | undefined {
-  return readParts(template, (tree) => piecesOf(tree, around));
+export function readText(template: string, scope: StepScope): readonly Piece[] | undefined {
+  return readParts(template, (tree) => piecesOf(tree, scope));
 }
 
 /** Each value of a command is quoted as one argument, so only its choices are taken apart, never its `+`. */
-export function readCommand(template: string, around: Surroundings): readonly Piece[] | undefined {
+export function readCommand(template: string, scope: StepScope): readonly Piece[] | undefined {
   const argumentOf = (node: ASTNode): readonly Piece[] => {
-    if (node.op === "?:") return choiceOf(node.args, around, argumentOf);
+    if (node.op === "?:") return choiceOf(node.args, scope, argumentOf);
     const literal = literalOf(node);
     return [literal !== undefined && NEEDS_NO_QUOTES.test(literal) ? literal : { value: sourceOf(node) }];
   };
@@ -48,19 +48,19 @@ function readParts(template: string, read: (tree: ASTNode) => readonly Piece[]):
   return joinLiterals(pieces);
 }
 
-function piecesOf(node: ASTNode, around: Surroundings, isText = givesText(node)): readonly Piece[] {
+function piecesOf(node: ASTNode, scope: StepScope, isText = isStringTyped(node)): readonly Piece[] {
   const literal = literalOf(node);
   if (literal !== undefined) return [literal];
-  if (node.op === "?:") return choiceOf(node.args, around, (branch) => piecesOf(branch, around, isText));
-  if (node.op === "+" && isText) return node.args.flatMap((side) => piecesOf(side, around, true));
+  if (node.op === "?:") return choiceOf(node.args, scope, (branch) => piecesOf(branch, scope, isText));
+  if (node.op === "+" && isText) return node.args.flatMap((side) => piecesOf(side, scope, true));
   const converted = convertedBy(node);
-  return converted === undefined ? [{ value: sourceOf(node) }] : piecesOf(converted, around);
+  return converted === undefined ? [{ value: sourceOf(node) }] : piecesOf(converted, scope);
 }
 
 /** Distinguishes the `+` of texts from that of numbers and lists. CEL adds a text only to a text, so one side is enough. */
-function givesText(node: ASTNode): boolean {
-  if (node.op === "+") return node.args.some(givesText);
-  if (node.op === "?:") return node.args.slice(1).some(givesText);
+function isStringTyped(node: ASTNode): boolean {
+  if (node.op === "+") return node.args.some(isStringTyped);
+  if (node.op === "?:") return node.args.slice(1).some(isStringTyped);
   if (node.op === "call" || node.op === "rcall") return node.args[0] === "string" || node.args[0] === "join";
   return literalOf(node) !== undefined;
 }
@@ -75,11 +75,11 @@ function convertedBy(node: ASTNode): ASTNode | undefined {
 
 function choiceOf(
   [condition, yes, no]: readonly [ASTNode, ASTNode, ASTNode],
-  around: Surroundings,
+  scope: StepScope,
   read: (branch: ASTNode) => readonly Piece[],
 ): readonly Piece[] {
   const choice = { condition, yes: joinLiterals(read(yes)), no: joinLiterals(read(no)) };
-  const name = builtInName(choice, around);
+  const name = builtInName(choice, scope);
   return [name === undefined ? choice : { value: name }];
 }
 
@@ -89,7 +89,7 @@ const ON_OPENBAO = new Map([
   ["openbao", "service"],
 ]);
 
-function builtInName(choice: Choice, { products, ownNames }: Surroundings): string | undefined {
+function builtInName(choice: Choice, { products, ownNames }: StepScope): string | undefined {
   const test = equalityOf(choice);
   if (test === undefined || !products.includes(test.left)) return undefined;
   const product = literalOf(test.right);

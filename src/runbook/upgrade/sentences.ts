@@ -1,5 +1,5 @@
 import { writeAll, type Claim } from "./conditions.ts";
-import { cutIntoSentences, standsAlone } from "./cut.ts";
+import { splitIntoSentences, standsAlone } from "./split-sentences.ts";
 import { assume, countChoices, isChoice, writeTemplate, type Piece } from "./pieces.ts";
 
 /** A sentence or a command as it is written in a list. */
@@ -29,14 +29,14 @@ export function toCommands(command: readonly Piece[]): readonly Item[] | undefin
 type Chain = readonly Version[];
 type Version = { readonly claims: readonly Claim[]; readonly text: string };
 
-type Manner = {
+type ItemStyle = {
   readonly cut: (pieces: readonly Piece[]) => readonly (readonly Piece[])[];
   readonly tidy: (text: string) => string;
 };
 
-const AS_COMMAND: Manner = { cut: (pieces) => [pieces], tidy: (text) => text };
-const AS_TEXT: Manner = {
-  cut: cutIntoSentences,
+const AS_COMMAND: ItemStyle = { cut: (pieces) => [pieces], tidy: (text) => text };
+const AS_TEXT: ItemStyle = {
+  cut: splitIntoSentences,
   tidy: (text) => {
     const content = text.trim();
     const breaks = text.slice(text.trimEnd().length).replaceAll(/[^\n]/gu, "");
@@ -55,7 +55,7 @@ function unlessTooMany(translate: () => readonly Chain[]): readonly Chain[] | un
   }
 }
 
-function chainsOf(pieces: readonly Piece[], manner: Manner, spent: { splits: number }): readonly Chain[] {
+function chainsOf(pieces: readonly Piece[], manner: ItemStyle, spent: { splits: number }): readonly Chain[] {
   return manner.cut(pieces).flatMap((sentence) => {
     const choice = sentence.find(isChoice);
     if (choice === undefined) {
@@ -85,12 +85,12 @@ function either(claim: Claim, yes: readonly Chain[], no: readonly Chain[]): read
   const differing = Array.from({ length: Math.max(ifYes.length, ifNo.length) }, (_, index) => {
     const [ofYes, ofNo] = [ifYes[index] ?? [], ifNo[index] ?? []];
     const alwaysSpeaks = ofYes.at(-1)?.claims.length === 0;
-    return [...under(claim, ofYes), ...(alwaysSpeaks ? ofNo : under({ ...claim, holds: false }, ofNo))];
+    return [...withClaim(claim, ofYes), ...(alwaysSpeaks ? ofNo : withClaim({ ...claim, holds: false }, ofNo))];
   });
   return [...yes.slice(0, first), ...differing, ...yes.slice(yes.length - last)];
 }
 
-function under(claim: Claim, chain: Chain): Chain {
+function withClaim(claim: Claim, chain: Chain): Chain {
   return chain.map(({ claims, text }) => ({ claims: [claim, ...claims], text }));
 }
 

@@ -4,7 +4,7 @@ import type { Finding } from "../../lib/finding.ts";
 import { splitTemplate } from "../expression/split-template.ts";
 import { parseTree, visitTree } from "../expression/syntax-tree.ts";
 import type { ParsedRunbook } from "../parse.ts";
-import type { Surroundings } from "./pieces.ts";
+import type { StepScope } from "./pieces.ts";
 
 /** A string of a runbook that people read, with `? :` in it. */
 export type WrittenText = SourcePosition & {
@@ -20,7 +20,7 @@ export type WrittenText = SourcePosition & {
   readonly inFlow: boolean;
   /** The step's `expect`, if this is its single `shows`. */
   readonly expect: string | undefined;
-  readonly around: Surroundings;
+  readonly around: StepScope;
 };
 
 /** Finds the texts, titles and commands that have `? :` in them. `source` is the text of a runbook that parses. */

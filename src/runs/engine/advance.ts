@@ -8,12 +8,12 @@ import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
 import { allSteps, CANCEL } from "../../runbook/steps.ts";
-import { countInside, includeAround, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
+import { countInside, enclosingInclude, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
 import { followedBy } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
-import { ENDS_HERE, finishEarly, givenBy } from "./finish.ts";
+import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
 import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
@@ -30,14 +30,14 @@ export function advance(run: OpenRun, at: Timestamp, program: Program): readonly
   let state: Run = run;
   // A loop and no recursion: a thousand steps may end at one moment.
   while (state.status === "open" && state.phase.name === "between") {
-    const next = goOnce(state, at, program);
+    const next = advanceOnce(state, at, program);
     events.push(...next);
     state = goOn(next);
   }
   return events;
 }
 
-function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
+function advanceOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
   const stop = staleStop(run);
   if (stop !== undefined) return begin(run, stop, at, program);
   const block = completedBlock(run);
@@ -45,7 +45,7 @@ function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEven
     return [requestGoal(run, { since: at }, program, block.id) ?? endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
   if (next === undefined) return [requestGoal(run, { since: at }, program) ?? endOfRun(run, at, program)];
-  const reading = isClosing(run, next) && requestGoal(run, { since: at }, program, includeAround(run, next.id));
+  const reading = isClosing(run, next) && requestGoal(run, { since: at }, program, enclosingInclude(run, next.id));
   return reading ? [reading] : beginIfDue(run, next, at, program);
 }
 
@@ -82,7 +82,7 @@ function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program
   return [started, ...failOnce(run, { step: id, failure: begun.failure, at, program })];
 }
 
-type Failed = Annotated & {
+type StepFailure = Annotated & {
   readonly step: string;
   readonly failure: Failure;
   readonly at: Timestamp;
@@ -90,11 +90,11 @@ type Failed = Annotated & {
 };
 
 /** Applies the failed step's `onFailure`. A dry run or a run that is being aborted just continues. */
-export function fail(run: OpenRun, failed: Failed): readonly RunEvent[] {
+export function fail(run: OpenRun, failed: StepFailure): readonly RunEvent[] {
   return followedBy(run, failOnce(run, failed), (state) => advance(state, failed.at, failed.program));
 }
 
-function failOnce(run: OpenRun, { step, failure, annotations, at }: Failed): readonly RunEvent[] {
+function failOnce(run: OpenRun, { step, failure, annotations, at }: StepFailure): readonly RunEvent[] {
   const { onFailure } = stepOf(run, step);
   const failed: RunEvent = { type: "StepFailed", at, step, failure, annotations };
   if (run.cancelling !== undefined || run.dryRun) return [failed];
@@ -163,7 +163,7 @@ function endOfBlock(run: OpenRun, { id }: StepRecord, at: Timestamp, program: Pr
   const result =
     block !== undefined && "items" in block
       ? { count: block.items.length, ...counts }
-      : { ...givenBy(run, id, at, program), result: "done" };
+      : { ...includeOutputs(run, id, at, program), result: "done" };
   return { type: "StepSucceeded", at, step: id, result, text, by: undefined };
 }
 
@@ -174,7 +174,7 @@ function endOfRun(run: OpenRun, at: Timestamp, program: Program): RunEvent {
   return { type: "RunFinished", at, result: "resolved", ...reachedText(run, at, program), by: undefined };
 }
 
-type Beginning = {
+type StepStart = {
   readonly path: string;
   readonly step: Step;
   readonly compiled: StepProgram;
@@ -191,7 +191,7 @@ export const MAX_STEPS = 1000;
 
 /** Throws `FailureError` if an expression cannot be evaluated. */
 // oxlint-disable-next-line complexity -- one line a kind
-function beginKind(run: OpenRun, beginning: Beginning): readonly RunEvent[] {
+function beginKind(run: OpenRun, beginning: StepStart): readonly RunEvent[] {
   const { path, step, compiled, scope, at, program } = beginning;
   if ("check" in step) return [beginCheck(step, beginning)];
   if ("wait" in step) return [run.dryRun ? beginCheck({ check: step.wait }, beginning) : beginWait(step, beginning)];
@@ -205,7 +205,7 @@ function beginKind(run: OpenRun, beginning: Beginning): readonly RunEvent[] {
 }
 
 /** After a change that a dry run left out, the text may describe something that has not happened. */
-function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginning): readonly RunEvent[] {
+function say(run: OpenRun, { path, step, compiled, scope, at, program }: StepStart): readonly RunEvent[] {
   const { text, annotations } = messageOf(compiled, scope);
   const finish = "finish" in step ? step.finish : undefined;
   if (leftOutChange(run))
@@ -229,20 +229,20 @@ function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginni
   return finishEarly(run, { finish, ended: endEvent, message: text, fullText: text, annotations }, program);
 }
 
-function beginCheck({ check }: Pick<CheckStep, "check">, { path, compiled, scope, at }: Beginning): RunEvent {
+function beginCheck({ check }: Pick<CheckStep, "check">, { path, compiled, scope, at }: StepStart): RunEvent {
   return { type: "CheckRequested", at, step: path, call: { name: check, with: compiled.input(scope) } };
 }
 
-function beginWait(step: WaitStep, { path, compiled, scope, at }: Beginning): RunEvent {
+function beginWait(step: WaitStep, { path, compiled, scope, at }: StepStart): RunEvent {
   const call = { name: step.wait, with: compiled.input(scope) };
   return { type: "WaitBegun", at, step: path, call, everyMs: step.every, deadline: at + step.timeout };
 }
 
-function callOf(step: DoStep, { compiled, scope }: Beginning) {
+function callOf(step: DoStep, { compiled, scope }: StepStart) {
   return { name: step.do, with: compiled.input(scope) };
 }
 
-function beginLoop(run: OpenRun, { forEach }: ForEachStep, { path, compiled, scope, at }: Beginning): RunEvent {
+function beginLoop(run: OpenRun, { forEach }: ForEachStep, { path, compiled, scope, at }: StepStart): RunEvent {
   const items = compiled.list(scope);
   if (items.length > MAX_ITEMS)
     throw refusedList(`"${forEach}" has ${items.length} items, and at most ${MAX_ITEMS} are worked off`);
@@ -252,7 +252,7 @@ function beginLoop(run: OpenRun, { forEach }: ForEachStep, { path, compiled, sco
 }
 
 /** An input of type cluster is always the run's own cluster, because approvals are bound to it. */
-function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, at }: Beginning): RunEvent {
+function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, at }: StepStart): RunEvent {
   const runbook = run.included[step.include];
   if (runbook === undefined) throw refusedList(`the runbook "${step.include}" was not there when the run began`);
   const given = compiled.input(scope);
@@ -270,7 +270,7 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 }
 
 /** A step with a remedy first consults the diagnosis (decide-guard.ts). */
-function beginManual(run: OpenRun, step: ManualStep, beginning: Beginning): RunEvent {
+function beginManual(run: OpenRun, step: ManualStep, beginning: StepStart): RunEvent {
   const { path, compiled, scope, at, program } = beginning;
   const remedy = compiled.remedy?.(scope);
   if (remedy === undefined) return instructionOf(step, beginning);
@@ -280,7 +280,7 @@ function beginManual(run: OpenRun, step: ManualStep, beginning: Beginning): RunE
 
 export function instructionOf(
   step: ManualStep,
-  { path, compiled, scope, at }: Omit<Beginning, "step" | "program">,
+  { path, compiled, scope, at }: Omit<StepStart, "step" | "program">,
 ): Extract<RunEvent, { type: "ManualBegun" }> {
   const watch =
     step.watch === undefined || compiled.watch === undefined
@@ -295,7 +295,7 @@ export function instructionOf(
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */
-function assume(step: Step, { path, compiled, scope, at }: Beginning): RunEvent {
+function assume(step: Step, { path, compiled, scope, at }: StepStart): RunEvent {
   const { text, annotations } = messageOf(compiled, scope);
   const answer = "ask" in step ? inputDefault(step.answer) : undefined;
   if (answer === undefined) {
@@ -311,7 +311,7 @@ function refusedList(why: string): FailureError {
   return new FailureError({ reason: "refused", retryable: false, message });
 }
 
-type Requested = {
+type CallRequest = {
   readonly path: string;
   readonly call: ResolvedCall;
   readonly at: Timestamp;
@@ -319,7 +319,7 @@ type Requested = {
 };
 
 /** Requests a call's preconditions, or first the cluster's lock if the run needs it and does not hold it. */
-export function requestCall(run: OpenRun, { path, call, at, program }: Requested): RunEvent {
+export function requestCall(run: OpenRun, { path, call, at, program }: CallRequest): RunEvent {
   const needed = !run.dryRun && !run.locked && wantsLock(run, program);
   return { type: needed ? "LockRequested" : "PlanRequested", at, step: path, call };
 }

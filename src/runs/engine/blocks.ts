@@ -34,7 +34,7 @@ export function isInside(path: string, block: string): boolean {
 }
 
 /** Gives the innermost `include` that a step is in; undefined for a step of the run's own runbook. */
-export function includeAround(run: Blocks, path: string): string | undefined {
+export function enclosingInclude(run: Blocks, path: string): string | undefined {
   let parent = parentOf(path);
   while (parent !== undefined) {
     const block = run.blocks[parent.path];
@@ -44,11 +44,11 @@ export function includeAround(run: Blocks, path: string): string | undefined {
   return undefined;
 }
 
-/** What a step's expressions can read: the inputs and results of its own runbook, and the items of enclosing loops. */
+/** The values that a step's expressions can read: the inputs and results of its own runbook, and the items of enclosing loops. */
 export function scopeAt(run: Blocks, path: string): ScopeValues {
-  const include = includeAround(run, path);
+  const include = enclosingInclude(run, path);
   const frame = include === undefined ? undefined : run.blocks[include];
-  const rounds = roundsAround(run, path, include);
+  const rounds = enclosingRounds(run, path, include);
   const own = path.startsWith(`${CANCEL}.`) ? [`${CANCEL}.`] : [];
   const prefixes = [include === undefined ? "" : `${include}.`, ...rounds.map(({ prefix }) => prefix), ...own];
   return {
@@ -60,7 +60,7 @@ export function scopeAt(run: Blocks, path: string): ScopeValues {
 
 /** The runbook that a step belongs to. */
 export function runbookAt(run: Blocks, path: string): Runbook {
-  const include = includeAround(run, path);
+  const include = enclosingInclude(run, path);
   const step = include === undefined ? undefined : stepAtPath(run, include);
   return (step !== undefined && "include" in step && run.included[step.include]) || run.runbook;
 }
@@ -96,7 +96,7 @@ export function countInside(
 type Round = { readonly prefix: string; readonly name: string; readonly item: Json };
 
 /** The loop rounds that enclose a step within its own runbook, outermost first. */
-function roundsAround(run: Blocks, path: string, include: string | undefined): readonly Round[] {
+function enclosingRounds(run: Blocks, path: string, include: string | undefined): readonly Round[] {
   const rounds: Round[] = [];
   for (let parent = parentOf(path); parent !== undefined && parent.path !== include; parent = parentOf(parent.path)) {
     const block = run.blocks[parent.path];

@@ -13,16 +13,16 @@ export type Briefing = Asides &
     readonly failure?: Failure;
   };
 
-export type Briefed = { readonly briefings?: { readonly [step: string]: Briefing } };
+export type WithBriefings = { readonly briefings?: { readonly [step: string]: Briefing } };
 
-export function briefingOf({ briefings = {} }: Briefed, step: string): Briefing {
+export function briefingOf({ briefings = {} }: WithBriefings, step: string): Briefing {
   return (Object.hasOwn(briefings, step) ? briefings[step] : undefined) ?? {};
 }
 
 const PARTS: ReadonlySet<string> = new Set([...ASIDE_KEYS, "text", "commands", "failure"]);
 
 /** Keeps those parts of a briefing that the event has. */
-export function briefed<Run extends Briefed>(run: Run, event: Briefing & { readonly step: string }): Run {
+export function withBriefing<Run extends WithBriefings>(run: Run, event: Briefing & { readonly step: string }): Run {
   const parts = Object.entries(event).filter(([key]) => PARTS.has(key));
   if (parts.length === 0) return run;
   // A new text replaces the annotations of the old one, also with none.

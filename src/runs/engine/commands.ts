@@ -4,14 +4,14 @@ import type { Site } from "../../lib/site.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { LockHolder, Origin, Plan, PreconditionValue, Printed, Values } from "./run.ts";
+import type { LockHolder, Origin, Plan, PreconditionValue, ProgramOutput, Values } from "./run.ts";
 
 /** Every command that a run accepts. Commands are never stored; only the events that they lead to are. */
 export type RunCommand = { readonly at: Timestamp } & (StartCommand | (PersonCommand & BreakGlassRule) | RunnerCommand);
 
 export type Command<T extends RunCommand["type"]> = Extract<RunCommand, { type: T }>;
 
-type StartCommand = Staffed & {
+type StartCommand = WithTeam & {
   readonly type: "start";
   readonly runId: string;
   readonly runbook: Runbook;
@@ -73,10 +73,10 @@ export type PersonCommand = { readonly by: Actor } & (
 /**
  * The role that break-glass requires; undefined if it is turned off. Comes from the configuration, NEVER the caller.
  */
-type BreakGlassRule = Staffed & { readonly breakGlassRole?: Role | undefined };
+type BreakGlassRule = WithTeam & { readonly breakGlassRole?: Role | undefined };
 
 /** From the configuration, and never stored. Absent in a runbook test. */
-type Staffed = { readonly team?: Team | undefined };
+type WithTeam = { readonly team?: Team | undefined };
 
 /** The runner's reports: the results of effects, and what happened outside the run. */
 type RunnerCommand =
@@ -104,7 +104,7 @@ type RunnerCommand =
       readonly outcome: Outcome<Values>;
       /** A description of a successful response, if the action has one. */
       readonly answered?: string | undefined;
-      readonly printed?: Printed | undefined;
+      readonly printed?: ProgramOutput | undefined;
       /** The action describes its responses, so a failed one is shown even if the proof then finds the effect. */
       readonly showsFailure?: boolean;
       /** What became of the call's token, in a sentence. */
@@ -127,11 +127,11 @@ type RunnerCommand =
 
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: Failure };
 
-/** What the check of a stop condition read. */
+/** The result of a stop condition's check. */
 export type StopReading = { readonly step: string; readonly outcome: Outcome<Values> };
 
-/** What is read before a gate opens, and again after it is approved. */
-export type PreconditionReading = Staffed & {
+/** Read before a gate opens, and again after it is approved. */
+export type PreconditionReading = WithTeam & {
   readonly clusterId: string | undefined;
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: Plan["explain"];

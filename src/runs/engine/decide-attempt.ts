@@ -4,11 +4,11 @@ import { definitionPath } from "../../runbook/steps.ts";
 import { advance, fail } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, happened, nothing, type Decision } from "./decision.ts";
+import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { resultMessage, type Program } from "./program.ts";
 import { predatesRestore } from "./restored.ts";
-import type { OpenRun, Phase, Plan, Probing } from "./run.ts";
+import type { OpenRun, Phase, Plan, ProbingPhase } from "./run.ts";
 
 /** Failures that prove that the server did nothing. After any other failure the effect is probed. */
 const NOTHING_DONE: readonly FailureReason[] = [
@@ -28,7 +28,7 @@ const UNVERIFIED = "nothing verifies its effect";
 /** Records the progress that a call reports before its response. It proves nothing. */
 export function recordProgress({ attempt, text, at }: Command<"record-progress">, { phase }: OpenRun): Decision {
   if (phase.name !== "attempted" || phase.attempt.id !== attempt || phase.progress === text) return nothing;
-  return happened({ type: "Polled", at, step: phase.step, progress: text });
+  return emit({ type: "Polled", at, step: phase.step, progress: text });
 }
 
 /** Records a call's response. Even a success does not end the step while a probe can look for the effect. */
@@ -43,20 +43,20 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   const credentialNotes: RunEvent[] =
     credential === undefined ? [] : [{ type: "Said", ...kind, at, text: credential, by: undefined }];
   if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason))
-    return happened(
+    return emit(
       ...followedBy(run, credentialNotes, (state) => fail(state, { step, failure: outcome.failure, at, program })),
     );
   const begun = probeAfter(command, phase, program);
   if (phase.plan.withoutProof !== undefined)
-    return happened(...followedBy(run, [...credentialNotes, begun], (state) => withoutProbe(state, command, program)));
+    return emit(...followedBy(run, [...credentialNotes, begun], (state) => withoutProbe(state, command, program)));
   if (!outcome.ok && command.showsFailure === true)
     credentialNotes.push({ type: "Said", at, text: outcome.failure.message, by: undefined });
-  return happened(...credentialNotes, begun);
+  return emit(...credentialNotes, begun);
 }
 
-type Attempted = Extract<Phase, { name: "attempted" }>;
+type AttemptedPhase = Extract<Phase, { name: "attempted" }>;
 
-function probeAfter(command: Command<"record-performed">, { step, plan }: Attempted, program: Program): RunEvent {
+function probeAfter(command: Command<"record-performed">, { step, plan }: AttemptedPhase, program: Program): RunEvent {
   const { outcome, at, answered, printed } = command;
   return {
     type: "ProbeBegun",
@@ -88,7 +88,7 @@ function withoutProbe(run: OpenRun, command: Command<"record-performed">, progra
  * still wake up and call until the attempt's deadline, so "not done" counts only after that. An idempotent call need
  * not wait so long.
  */
-export function interrupted(phase: Attempted, at: number, program: Program): RunEvent {
+export function interrupted(phase: AttemptedPhase, at: number, program: Program): RunEvent {
   const why = "sealwatch stopped between recording the attempt and its answer";
   const quiet = phase.plan.effect === "once" ? Math.max(at, phase.attempt.deadline) : at;
   return {
@@ -109,19 +109,19 @@ export function recordProbe(command: Command<"record-probe">, run: OpenRun, prog
   if (phase.name !== "probing" || phase.attempt.id !== command.attempt) return nothing;
   const { at } = command;
   const evidence = phase.answered === undefined ? command.evidence : `${phase.answered}; proof: ${command.evidence}`;
-  if (command.verdict === "done") return happened(...provenDone(run, phase, { at, evidence, program }));
+  if (command.verdict === "done") return emit(...provenDone(run, phase, { at, evidence, program }));
   if (command.verdict === "under-way" && evidence !== phase.progress)
-    return happened({ type: "Polled", at, step: phase.step, progress: evidence });
+    return emit({ type: "Polled", at, step: phase.step, progress: evidence });
   const { deadline, progressAt, plan } = phase;
   if (at < deadline || (progressAt !== undefined && at < progressAt + verifyWithin(plan, program))) return nothing;
   if (command.verdict === "unknown" || progressAt !== undefined)
-    return happened(...outcomeUnknown(run, phase, { at, evidence, program }));
-  return happened(...provenNotDone(run, phase, { at, evidence, program }));
+    return emit(...outcomeUnknown(run, phase, { at, evidence, program }));
+  return emit(...provenNotDone(run, phase, { at, evidence, program }));
 }
 
 type Proof = { readonly at: number; readonly evidence: string; readonly program: Program };
 
-function provenDone(run: OpenRun, phase: Probing, { at, evidence, program }: Proof): readonly RunEvent[] {
+function provenDone(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
   // An instance that cannot compile the runbook has no steps, and still records what a call did.
   const compiled = program.steps.get(definitionPath(phase.step));
   const shown = compiled?.shows && resultMessage(compiled, { ...valuesAt(run, phase.step, at), result: phase.output });
@@ -145,7 +145,7 @@ function provenDone(run: OpenRun, phase: Probing, { at, evidence, program }: Pro
 }
 
 /** People must decide. A run that is being aborted records the doubt and ends. */
-function outcomeUnknown(run: OpenRun, phase: Probing, { at, evidence, program }: Proof): readonly RunEvent[] {
+function outcomeUnknown(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
   if (run.cancelling === undefined) return [{ type: "OutcomeUnknown", at, step: phase.step, evidence }];
   const message = `whether ${phase.plan.call.name} took effect is not known: ${evidence}`;
   return fail(run, {
@@ -156,7 +156,7 @@ function outcomeUnknown(run: OpenRun, phase: Probing, { at, evidence, program }:
   });
 }
 
-function provenNotDone(run: OpenRun, phase: Probing, { at, evidence, program }: Proof): readonly RunEvent[] {
+function provenNotDone(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
   const { step, cause, plan } = phase;
   if (cause === "verify" || run.cancelling !== undefined) {
     const answered = cause === "verify" ? " was answered well, but its effect is not there" : " took no effect";
@@ -178,7 +178,7 @@ function provenNotDone(run: OpenRun, phase: Probing, { at, evidence, program }: 
   ];
 }
 
-function describe(cause: Probing["cause"]): string {
+function describe(cause: ProbingPhase["cause"]): string {
   switch (cause) {
     case "verify":
       return "the answer";

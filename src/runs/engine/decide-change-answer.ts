@@ -1,6 +1,6 @@
 import { advance } from "./advance.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, happened, lacksRole, personOf, refuse, type Decision } from "./decision.ts";
+import { followedBy, emit, lacksRole, personOf, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import { changeableAnswer } from "./rewind.ts";
@@ -20,5 +20,5 @@ export function changeAnswer({ step, by, at }: Command<"change-answer">, run: Op
   const voided: readonly RunEvent[] =
     run.phase.name === "gate" ? [{ type: "GateVoided", at, gate: run.phase.gate.id, differences: [text] }] : [];
   const said: RunEvent = { type: "Said", at, text, by: personOf(by), backTo: step };
-  return happened(...followedBy(run, [...voided, said], (state) => advance(state, at, program)));
+  return emit(...followedBy(run, [...voided, said], (state) => advance(state, at, program)));
 }

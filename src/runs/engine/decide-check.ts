@@ -4,13 +4,13 @@ import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
 import { recordGoal } from "./decide-goal.ts";
 import { recordGuard } from "./decide-guard.ts";
-import { followedBy, happened, nothing, type Decision } from "./decision.ts";
+import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import { leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { finishEarly } from "./finish.ts";
 import { guardOf, isWithdrawn } from "./guard.ts";
 import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
-import type { OpenRun, Values, Waiting } from "./run.ts";
+import type { OpenRun, Values, WaitingPhase } from "./run.ts";
 
 /** Records a reading: of a step's check, of the goal, or of the diagnosis about a remedy. */
 export function recordCheck(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
@@ -28,11 +28,11 @@ export function recordCheck(command: Command<"record-check">, run: OpenRun, prog
 function recordStep(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { step, at, outcome } = command;
   const plan = (text: string, annotations?: Annotations): Decision =>
-    happened(...followedBy(run, [plannedStep(step, text, at, annotations)], (state) => advance(state, at, program)));
+    emit(...followedBy(run, [plannedStep(step, text, at, annotations)], (state) => advance(state, at, program)));
   const later = describeRealRun(run, step);
   if (!outcome.ok) {
     if (later !== undefined) return plan(`${later}; now: ${outcome.failure.message}`);
-    return happened(...fail(run, { step, failure: outcome.failure, at, program }));
+    return emit(...fail(run, { step, failure: outcome.failure, at, program }));
   }
   const compiled = stepProgram(program, step);
   const evaluation = attemptEvaluation(() => {
@@ -45,12 +45,12 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
     };
   });
   if (!evaluation.ok && evaluation.isLater) return plan(`Would be compared; ${evaluation.failure.message}.`);
-  if (!evaluation.ok) return happened(...fail(run, { step, failure: evaluation.failure, at, program }));
+  if (!evaluation.ok) return emit(...fail(run, { step, failure: evaluation.failure, at, program }));
   const { holds, text: shown, annotations, otherwise } = evaluation.value;
   if (!holds && later !== undefined) return plan(`${later}; now: ${shown}`, annotations);
   const text = leftOutChange(run) ? `As things are now: ${shown}` : shown;
   const ending = { step, result: outcome.value, text, annotations, at };
-  return happened(...(holds ? succeed(run, ending, program) : unexpected(run, { ...ending, otherwise }, program)));
+  return emit(...(holds ? succeed(run, ending, program) : unexpected(run, { ...ending, otherwise }, program)));
 }
 
 /** Says what a real run would do, where a dry run's reading proves nothing: at a wait, or after a left-out change. */
@@ -73,18 +73,18 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   if (evaluation.done) {
     const shown =
       phase.name === "manual" ? { text: `seen by ${phase.watch?.call.name ?? "the run"}` } : { text, annotations };
-    return happened(...succeed(run, { step, result, ...shown, at }, program));
+    return emit(...succeed(run, { step, result, ...shown, at }, program));
   }
   if (phase.name === "waiting" && command.at >= phase.deadline)
-    return happened(...timeOut({ ...phase, progress: text, annotations }, run, { at, program }));
+    return emit(...timeOut({ ...phase, progress: text, annotations }, run, { at, program }));
   // Progress such as "0 of 3 key shares" would ask for what is withdrawn.
   return evaluation.text === phase.progress || isWithdrawn(phase)
     ? nothing
-    : happened({ type: "Polled", at, step, progress: text, annotations });
+    : emit({ type: "Polled", at, step, progress: text, annotations });
 }
 
 export function timeOut(
-  phase: Waiting,
+  phase: WaitingPhase,
   run: OpenRun,
   { at, program }: { readonly at: number; readonly program: Program },
 ): readonly RunEvent[] {
@@ -96,16 +96,16 @@ export function timeOut(
   return fail(run, { step, annotations, failure: { reason: "timeout", message, retryable: true }, at, program });
 }
 
-type Ending = Message & { readonly step: string; readonly result: Values; readonly at: number };
+type CheckResult = Message & { readonly step: string; readonly result: Values; readonly at: number };
 
-function succeed(run: OpenRun, ending: Ending, program: Program): readonly RunEvent[] {
+function succeed(run: OpenRun, ending: CheckResult, program: Program): readonly RunEvent[] {
   const succeeded: RunEvent = { type: "StepSucceeded", ...ending, by: undefined };
   return followedBy(run, [succeeded], (state) => advance(state, ending.at, program));
 }
 
 function unexpected(
   run: OpenRun,
-  ending: Ending & { readonly otherwise: Message },
+  ending: CheckResult & { readonly otherwise: Message },
   program: Program,
 ): readonly RunEvent[] {
   const { step, text, annotations: shown, at } = ending;

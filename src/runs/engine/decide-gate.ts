@@ -7,7 +7,7 @@ import { stepOf } from "./blocks.ts";
 import type { PreconditionReading, Command } from "./commands.ts";
 import { isHeld } from "./decide-hold.ts";
 import { approversOf, brokenBy, lapsedApprovals } from "./decide-vote.ts";
-import { followedBy, happened, nothing, personOf, refusal, type Decision } from "./decision.ts";
+import { followedBy, emit, nothing, personOf, refusal, type Decision } from "./decision.ts";
 import { leftOutChange } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
@@ -15,7 +15,7 @@ import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
 import { RESTORE_WARNING } from "./restored.ts";
 import type { Gate, OpenRun, Plan, ResolvedCall } from "./run.ts";
-import { warnAtGate } from "./shortage.ts";
+import { warnAtGate } from "./approver-shortage.ts";
 import { approvalsReached } from "./vote-expiry.ts";
 
 /** Preconditions are read twice: before the gate opens, and again after it is approved. */
@@ -26,10 +26,10 @@ export function recordPreconditions(
 ): Decision {
   const { phase } = run;
   if (phase.name === "planning" && phase.step === command.step)
-    return happened(...openGate(command, run, { call: phase.call, program }));
+    return emit(...openGate(command, run, { call: phase.call, program }));
   // An instance that has lost the run must not record an attempt that it cannot make.
   if (phase.name === "rechecking" && phase.step === command.step && command.holder === run.driver)
-    return happened(...recheck(command, run, { gate: phase.gate, program }));
+    return emit(...recheck(command, run, { gate: phase.gate, program }));
   return nothing;
 }
 

@@ -1,8 +1,8 @@
 import { goalsOf } from "../../runbook/steps.ts";
 import { advance, attemptEvaluation } from "./advance.ts";
-import { includeAround, valuesAt } from "./blocks.ts";
+import { enclosingInclude, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, happened, nothing, type Decision } from "./decision.ts";
+import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { finishInclude } from "./finish.ts";
 import { notVerified, requestGoal, withResult } from "./goal.ts";
@@ -20,12 +20,12 @@ export function recordGoal(
   program: Program,
 ): Decision {
   const { step, at, outcome } = command;
-  const include = includeAround(run, step);
+  const include = enclosingInclude(run, step);
   const check = goalsOf(run, include).find(({ id }) => id === step);
   const stop = (...events: readonly RunEvent[]): Decision =>
     goal.deferred === undefined
-      ? happened(...events)
-      : happened({ ...goal.deferred, type: "StepSucceeded", at, by: undefined }, ...events);
+      ? emit(...events)
+      : emit({ ...goal.deferred, type: "StepSucceeded", at, by: undefined }, ...events);
   const isEarly = at < goal.since + (check?.timeout ?? -Infinity);
   if (!outcome.ok) {
     const { retryable, message } = outcome.failure;
@@ -46,14 +46,19 @@ export function recordGoal(
   if (!holds && isEarly) return nothing;
   const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
   if (holds)
-    return happened(...followedBy(run, [read], (state) => goOn(state, include, { ...goal, since: at }, program)));
+    return emit(...followedBy(run, [read], (state) => continueRun(state, include, { ...goal, since: at }, program)));
   return stop(
     { ...read, unexpected: true },
     { type: "RunFinished", at, result: "stopped", text: `${verdict}: ${text}`, annotations, by: undefined },
   );
 }
 
-function goOn(run: OpenRun, include: string | undefined, goal: GoalReading, program: Program): readonly RunEvent[] {
+function continueRun(
+  run: OpenRun,
+  include: string | undefined,
+  goal: GoalReading,
+  program: Program,
+): readonly RunEvent[] {
   const { since: at, ending: text, annotations, deferred } = goal;
   if (text === undefined) return advance(run, at, program);
   if (include !== undefined && deferred !== undefined) {

@@ -1,9 +1,9 @@
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
-import type { Answer } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/schema.ts";
 import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command, Outcome } from "./commands.ts";
-import { happened, nothing, personOf, type Decision } from "./decision.ts";
+import { emit, nothing, personOf, type Decision } from "./decision.ts";
 import { CONFIRMED, CONTINUE, guardCall } from "./guard.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { Guard, OpenRun, Values } from "./run.ts";
@@ -18,16 +18,16 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
   if (guard.state === before.state && !isReworded) return nothing;
   if (guard.state === "confirming") {
     const text = `*Point of no return.* ${guard.remedy.irreversible} Continue to see the instruction.`;
-    const answer: Answer = guard.remedy.typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
-    return happened({ type: "AskBegun", at, step, text, answer, guard });
+    const answer: AnswerSpec = guard.remedy.typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
+    return emit({ type: "AskBegun", at, step, text, answer, guard });
   }
   const declared = stepOf(run, step);
   if (!("manual" in declared)) return nothing;
   const begun = attemptEvaluation(() =>
     instructionOf(declared, { path: step, compiled: stepProgram(program, step), scope: valuesAt(run, step, at), at }),
   );
-  if (!begun.ok) return happened(...fail(run, { step, failure: begun.failure, at, program }));
-  return happened({
+  if (!begun.ok) return emit(...fail(run, { step, failure: begun.failure, at, program }));
+  return emit({
     ...begun.value,
     guard,
     ...(guard.state === "withdrawn" && { text: prohibition, annotations: undefined, commands: [] }),
@@ -37,7 +37,7 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
 /** The diagnosis is consulted again, as after the approval of a call. */
 export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
   const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
-  return happened(
+  return emit(
     { type: "Said", kind: "confirmed", at, text: `${CONFIRMED}: ${guard.title}`, by: personOf(by) },
     { type: "CheckRequested", at, step, call: guardCall(guard), guard },
   );

@@ -1,7 +1,7 @@
 import type { Danger } from "../../lib/danger.ts";
 import { requestCall } from "./advance.ts";
 import type { Command } from "./commands.ts";
-import { happened, lacksRole, nothing, personOf, refuse, type Decision } from "./decision.ts";
+import { emit, lacksRole, nothing, personOf, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
@@ -19,11 +19,11 @@ export function noteAlert(command: Command<"note-alert">, run: OpenRun, program:
   const { phase } = run;
   const noted: RunEvent = { type: "AlertNoted", at, status };
   if (status === "firing" && phase.name === "held")
-    return happened(noted, requestCall(run, { path: phase.step, call: phase.call, at, program }));
+    return emit(noted, requestCall(run, { path: phase.step, call: phase.call, at, program }));
   const isAtGate = phase.name === "gate" || phase.name === "rechecking";
-  if (!isAtGate || !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)) return happened(noted);
+  if (!isAtGate || !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)) return emit(noted);
   const { gate, step } = phase;
-  return happened(
+  return emit(
     noted,
     { type: "GateVoided", at, gate: gate.id, differences: ["the alert was resolved"] },
     { type: "StepHeld", at, step, call: gate.plan.call },
@@ -37,7 +37,7 @@ export function reopen(command: Command<"reopen">, run: OpenRun, program: Progra
   const { phase } = run;
   const { at, by, step } = command;
   if (phase.name !== "held" || phase.step !== step) return refuse("not-now", "this step is not held back");
-  return happened(
+  return emit(
     { type: "RunReopened", at, by: personOf(by) },
     requestCall(run, { path: step, call: phase.call, at, program }),
   );

@@ -1,6 +1,6 @@
 import { fail } from "./advance.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, happened, lacksRole, nothing, personOf, refusal, refuse, type Decision } from "./decision.ts";
+import { followedBy, emit, lacksRole, nothing, personOf, refusal, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
@@ -12,13 +12,13 @@ export function recordLock(command: Command<"record-lock">, run: OpenRun): Decis
   const { step, at, outcome } = command;
   const holder = outcome.value;
   if (holder.runId === run.id) {
-    return happened(
+    return emit(
       { type: "LockTaken", at, step, since: holder.since },
       { type: "PlanRequested", at, step, call: phase.call },
     );
   }
   if (phase.heldBy?.runId === holder.runId && phase.heldBy.since === holder.since) return nothing;
-  return happened({ type: "LockAwaited", at, step, heldBy: holder });
+  return emit({ type: "LockAwaited", at, step, heldBy: holder });
 }
 
 /** Records the loss in this run's timeline first; only then does the run service release the lock. */
@@ -32,12 +32,12 @@ export function breakLock(command: Command<"break-lock">, run: OpenRun, program:
   if (phase.name === "attempted" || phase.name === "probing" || phase.name === "unknown")
     return refuse("not-now", "what a call of this run did is not known yet; wait for it, or abort the run");
   const lost: RunEvent = { type: "LockLost", at, by: personOf(by), reason };
-  if (phase.name !== "gate" && phase.name !== "rechecking" && phase.name !== "planning") return happened(lost);
+  if (phase.name !== "gate" && phase.name !== "rechecking" && phase.name !== "planning") return emit(lost);
   const why = `${by.name} took the cluster's lock away: ${reason}`;
   const voided: RunEvent[] =
     phase.name === "planning" ? [] : [{ type: "GateVoided", at, gate: phase.gate.id, differences: [why] }];
   const failure = refusal(`${why}; retry to wait for it again`);
-  return happened(
+  return emit(
     ...followedBy(run, [lost, ...voided], (state) => fail(state, { step: phase.step, failure, at, program })),
   );
 }

@@ -5,12 +5,12 @@ import { abortedText, advance, requestCall, startStep } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { Command } from "./commands.ts";
 import { confirmRemedy } from "./decide-guard.ts";
-import { followedBy, happened, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
+import { followedBy, emit, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { isWithdrawn, requiredPhrase } from "./guard.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
-import { warnAtGate } from "./shortage.ts";
+import { warnAtGate } from "./approver-shortage.ts";
 
 /** The longest time that an abort may take, for probing and for the steps of `onCancel`. */
 const CANCEL_WITHIN_MS = 120_000;
@@ -32,7 +32,7 @@ export function confirmManual(command: Command<"confirm-manual">, run: OpenRun, 
       "not-now",
       `this step ends by itself when the effect is seen (${phase.progress ?? "nothing seen yet"})`,
     );
-  return happened(...endStep(run, { command, result: {}, text: `done, says ${command.by.name}` }, program));
+  return emit(...endStep(run, { command, result: {}, text: `done, says ${command.by.name}` }, program));
 }
 
 export function answer(command: Command<"answer">, run: OpenRun, program: Program): Decision {
@@ -52,7 +52,7 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
   if (!read.ok) return refuse("answer", `the answer does not fit: ${read.why}`);
   if (phase.guard !== undefined) return confirmRemedy(command, phase.guard);
   const text = `${command.by.name} answered: ${command.value}`;
-  return happened(...endStep(run, { command, result: { answer: read.value }, text }, program));
+  return emit(...endStep(run, { command, result: { answer: read.value }, text }, program));
 }
 
 export function retry(command: Command<"retry">, run: OpenRun, program: Program): Decision {
@@ -63,7 +63,7 @@ export function retry(command: Command<"retry">, run: OpenRun, program: Program)
   const record = run.steps.find(({ id }) => id === command.step);
   if (record === undefined || !isAt(run.phase, command.step, ["stuck"]))
     return refuse("not-now", "this step is not waiting for a retry");
-  return happened(...startStep(run, record, command.at, program));
+  return emit(...startStep(run, record, command.at, program));
 }
 
 export function skip(command: Command<"skip">, run: OpenRun, program: Program): Decision {
@@ -74,7 +74,7 @@ export function skip(command: Command<"skip">, run: OpenRun, program: Program): 
   if (command.reason.trim() === "") return refuse("reason-missing", "say why the step is skipped");
   const text = `skipped by ${command.by.name}: ${command.reason}`;
   const skipped: RunEvent = { type: "StepSkipped", at: command.at, step: command.step, text, by: personOf(command.by) };
-  return happened(...followedBy(run, [skipped], (state) => advance(state, command.at, program)));
+  return emit(...followedBy(run, [skipped], (state) => advance(state, command.at, program)));
 }
 
 /** An approver states that a call with an unknown outcome did take effect. */
@@ -86,7 +86,7 @@ export function markDone(command: Command<"mark-done">, run: OpenRun, program: P
     return refuse("not-now", "this step's outcome is not unknown");
   if (command.reason.trim() === "") return refuse("reason-missing", "say how you know that it took effect");
   const text = `marked done by ${command.by.name}: ${command.reason}`;
-  return happened(...endStep(run, { command, result: phase.output ?? {}, text }, program));
+  return emit(...endStep(run, { command, result: phase.output ?? {}, text }, program));
 }
 
 /**
@@ -105,12 +105,12 @@ export function abort(command: Command<"abort">, run: OpenRun, program: Program)
         `${run.cancelling.by.name} is aborting this run already; abort again in a few seconds to cut that short`,
       );
     const text = `${abortedText(run)} What was left to look at was cut short by ${by.name}: ${command.reason}.`;
-    return happened({ type: "RunFinished", at, result: "aborted", text, by });
+    return emit({ type: "RunFinished", at, result: "aborted", text, by });
   }
   const cancelling = cancellingOf(command, run);
   const begun: readonly RunEvent[] = [...closing(command, run), { type: "CancelBegun", at, ...cancelling }];
-  if (cancelling.underWay !== undefined) return happened(...begun);
-  return happened(...followedBy(run, begun, (state) => advance(state, at, program)));
+  if (cancelling.underWay !== undefined) return emit(...begun);
+  return emit(...followedBy(run, begun, (state) => advance(state, at, program)));
 }
 
 function cancellingOf({ by, reason, at }: Command<"abort">, { phase, runbook }: OpenRun): Omit<Cancelling, "since"> {
@@ -136,7 +136,7 @@ export function assign({ by, to: named, at, team }: Command<"assign">, run: Open
   if (hasApproved(run, to))
     return refuse("self-approval", `${to.name} approved the call of this run; another person must be in charge of it`);
   const warnings = run.phase.name === "gate" ? warnAtGate(run.phase.gate, { ...run, assignee: to }, { team, at }) : [];
-  return happened({ type: "Assigned", at, to, by: personOf(by) }, ...warnings);
+  return emit({ type: "Assigned", at, to, by: personOf(by) }, ...warnings);
 }
 
 /** Whether the person has approved the current gate, and that gate excludes the person in charge. */
@@ -149,13 +149,13 @@ export function addNote({ by, text, at }: Command<"note">): Decision {
   const denied = lacksRole(by, "responder", "add notes");
   if (denied !== undefined) return denied;
   if (text.trim() === "") return refuse("reason-missing", "the note is empty");
-  return happened({ type: "Said", at, text, by: personOf(by) });
+  return emit({ type: "Said", at, text, by: personOf(by) });
 }
 
 export function attach({ by, at, name, sha256, bytes, text }: Command<"attach">): Decision {
   const denied = lacksRole(by, "responder", "attach evidence");
   if (denied !== undefined) return denied;
-  return happened({ type: "EvidenceAttached", at, evidence: { at, by: personOf(by), name, sha256, bytes, text } });
+  return emit({ type: "EvidenceAttached", at, evidence: { at, by: personOf(by), name, sha256, bytes, text } });
 }
 
 type Unknown = { readonly call: Extract<Phase, { name: "planning" }>["call"]; readonly program: Program };
@@ -166,7 +166,7 @@ function retryUnknown(command: Command<"retry">, run: OpenRun, { call, program }
   if (denied !== undefined) return denied;
   if (reason.trim() === "") return refuse("reason-missing", "say how you know that it took no effect");
   const text = `${by.name} asks for the call again: ${reason}. It needs a new approval.`;
-  return happened({ type: "Said", at, text, by: personOf(by) }, requestCall(run, { path: step, call, at, program }));
+  return emit({ type: "Said", at, text, by: personOf(by) }, requestCall(run, { path: step, call, at, program }));
 }
 
 type StepCompletion = {

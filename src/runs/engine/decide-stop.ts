@@ -3,14 +3,14 @@ import { attemptEvaluation } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command, Outcome, RunCommand, StopReading } from "./commands.ts";
 import { recordPreconditions } from "./decide-gate.ts";
-import { happened, nothing, type Decision } from "./decision.ts";
+import { emit, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { messageOf, resultMessage, stepProgram, type Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
 import { watchedStops } from "./stops.ts";
 
 /** A stop condition is often read right after a restart or during an election, so a failed read is repeated this long. */
-const PATIENCE_MS = 30_000;
+const RETRY_FOR_MS = 30_000;
 
 /** Decides on readings of stop conditions. Undefined if the command takes its usual course. */
 export function decideStop(command: RunCommand, run: OpenRun, program: Program): Decision | undefined {
@@ -20,23 +20,23 @@ export function decideStop(command: RunCommand, run: OpenRun, program: Program):
   const watch = run.stops?.find((each) => each.step === step);
   if (watch === undefined) return undefined;
   if (type === "record-check")
-    return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + PATIENCE_MS ? nothing : undefined;
+    return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + RETRY_FOR_MS ? nothing : undefined;
   const evaluation = evaluateStop(command, run, at, program);
-  return evaluation.ok ? happened(...evaluation.value) : nothing;
+  return evaluation.ok ? emit(...evaluation.value) : nothing;
 }
 
-/** SAFETY: an approved call leaves only if each stop condition was just read as false, or people have skipped it. */
+/** SAFETY: an approved call is sent only if each stop condition was just read as false, or people have skipped it. */
 function beforeCall(command: Command<"record-preconditions">, run: OpenRun, program: Program): Decision | undefined {
   for (const reading of command.stops ?? []) {
     const evaluation = evaluateStop(reading, run, command.at, program);
-    if (evaluation.ok && evaluation.value.length > 0) return happened(...evaluation.value);
+    if (evaluation.ok && evaluation.value.length > 0) return emit(...evaluation.value);
     const isWaived = run.steps.some(({ id, status }) => id === reading.step && status === "skipped");
     if (!evaluation.ok && !isWaived) return recordPreconditions({ ...command, outcome: evaluation }, run, program);
   }
   return undefined;
 }
 
-/** Gives the events that stop the run, and none while it may go on. */
+/** Returns the events that stop the run, and none while it may go on. */
 function evaluateStop(
   { step, outcome }: StopReading,
   run: OpenRun,

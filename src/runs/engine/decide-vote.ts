@@ -1,18 +1,18 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { isSame, mayBeSame } from "../../people/access/accounts.ts";
-import { covers, whyNot, type Actor, type Person } from "../../people/access/person.ts";
+import { covers, explainDenial, type Actor, type Person } from "../../people/access/person.ts";
 import { fail } from "./advance.ts";
 import type { Command, Rights } from "./commands.ts";
 import {
   followedBy,
-  happened,
+  emit,
   lacksRole,
   personOf,
   refusal,
   refuse,
   withAccounts,
   type Decision,
-  type Refused,
+  type CommandRefusal,
 } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
@@ -31,8 +31,8 @@ export function approve(command: Command<"approve">, run: OpenRun): Decision {
   if (refused !== undefined) return refused;
   const { at } = command;
   const vote: RunEvent = { type: "GateVoted", at, gate: gate.id, by: withAccounts(command.by) };
-  if (countingVotes(gate, at).length + 1 < gate.approvals) return happened(vote);
-  return happened(vote, { type: "GateAgreed", at, gate: gate.id });
+  if (countingVotes(gate, at).length + 1 < gate.approvals) return emit(vote);
+  return emit(vote, { type: "GateAgreed", at, gate: gate.id });
 }
 
 /** Why a person may not approve this gate now, apart from plan hash and phrase; undefined if they may. */
@@ -40,26 +40,26 @@ export function whyNotApprove(
   run: OpenRun,
   gate: Gate,
   { by, at }: { readonly by: Actor; readonly at: Timestamp },
-): Refused | undefined {
+): CommandRefusal | undefined {
   const denied = lacksRole(by, gateTerms(gate.plan.danger).role, "approve");
   if (denied !== undefined) return denied;
-  const stranger = whyNot(by, { verb: "approve", groups: gate.groups });
+  const stranger = explainDenial(by, { verb: "approve", groups: gate.groups });
   if (stranger !== undefined) return refuse("group", stranger);
   const excluded = excludedAt(run, gate, at).find(({ person }) => mayBeSame(by, person));
   if (excluded !== undefined) return refuse(excluded.code, whyExcluded(by, excluded));
   return at >= gate.expiresAt ? refuse("expired", "this gate has expired") : undefined;
 }
 
-type Excluded = { readonly person: Person; readonly code: Refused["code"]; readonly because: string };
+type ExcludedApprover = { readonly person: Person; readonly code: CommandRefusal["code"]; readonly because: string };
 
-function excludedAt(run: OpenRun, gate: Gate, at: Timestamp): readonly Excluded[] {
+function excludedAt(run: OpenRun, gate: Gate, at: Timestamp): readonly ExcludedApprover[] {
   const code = "self-approval";
-  const starter: Excluded = { person: run.startedBy, code, because: "started this run" };
-  const assignee: Excluded = { person: run.assignee, code, because: "is in charge of this run" };
+  const starter: ExcludedApprover = { person: run.startedBy, code, because: "started this run" };
+  const assignee: ExcludedApprover = { person: run.assignee, code, because: "is in charge of this run" };
   return [
     ...(gate.notTheStarter || run.origin.surface === "schedule" ? [starter] : []),
     ...(gate.notTheStarter ? [assignee] : []),
-    ...countingVotes(gate, at).map(({ by }): Excluded => ({
+    ...countingVotes(gate, at).map(({ by }): ExcludedApprover => ({
       person: by,
       code: "voted-already",
       because: "has approved already",
@@ -67,7 +67,7 @@ function excludedAt(run: OpenRun, gate: Gate, at: Timestamp): readonly Excluded[
   ];
 }
 
-function whyExcluded(by: Person, { person, code, because }: Excluded): string {
+function whyExcluded(by: Person, { person, code, because }: ExcludedApprover): string {
   const next = `another person must approve${code === "voted-already" ? " too" : ""}`;
   if (by.id === person.id) return `${by.name} ${because}; ${next}`;
   if (isSame(by, person)) return `${by.name} shares an account with ${person.name}, who ${because}; ${next}`;
@@ -103,7 +103,7 @@ export function lapsedApprovals(run: OpenRun, gate: Gate, rights: Rights, at: Ti
   });
 }
 
-function whyNotThis({ phrase, planHash: seen }: Command<"approve">, gate: Gate): Refused | undefined {
+function whyNotThis({ phrase, planHash: seen }: Command<"approve">, gate: Gate): CommandRefusal | undefined {
   if (seen !== undefined && seen !== gate.planHash)
     return refuse("changed", "the plan has changed since you saw it; review it again");
   if (gate.phrase !== undefined && phrase !== gate.phrase)
@@ -124,7 +124,7 @@ function breakGlass(command: Command<"approve">, gate: Gate, reason: string): De
   if (at >= gate.expiresAt) return refuse("expired", "this gate has expired");
   const refused = whyNotThis(command, { ...gate, phrase: gate.plan.cluster });
   if (refused !== undefined) return refused;
-  return happened(
+  return emit(
     { type: "GateBroken", at, gate: gate.id, by: withAccounts(by), reason },
     {
       type: "Said",
@@ -145,10 +145,10 @@ export function reject(command: Command<"reject">, run: OpenRun, program: Progra
   const { at, reason } = command;
   const rejected: RunEvent = { type: "GateRejected", at, gate: gate.id, by: personOf(command.by), reason };
   const failure = refusal(`${command.by.name} rejected the call: ${reason}`);
-  return happened(...followedBy(run, [rejected], (state) => fail(state, { step: gate.step, failure, at, program })));
+  return emit(...followedBy(run, [rejected], (state) => fail(state, { step: gate.step, failure, at, program })));
 }
 
-function openGateOf(run: OpenRun, id: string): Gate | Refused {
+function openGateOf(run: OpenRun, id: string): Gate | CommandRefusal {
   if (run.phase.name === "gate" && run.phase.gate.id === id) return run.phase.gate;
   const record = run.gates.find((candidate) => candidate.gate.id === id);
   if (record === undefined) return refuse("closed", "there is no such gate");

@@ -11,12 +11,12 @@ import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
 import { decideStop } from "./decide-stop.ts";
 import { approve, reject } from "./decide-vote.ts";
-import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
+import { followedBy, emit, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import { isStale, promptId } from "./prompt.ts";
 import type { OpenRun, Run } from "./run.ts";
-import { warnAtStart } from "./shortage.ts";
+import { warnAtStart } from "./approver-shortage.ts";
 import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
@@ -122,7 +122,7 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
   const { type: _type, team: _team, by, ...facts } = command;
   const lock = !command.dryRun && wantsLock(command, program) && { needsLock: true as const };
   const started: RunEvent = { ...facts, ...lock, type: "RunStarted", annotated: true, by: withAccounts(by) };
-  return happened(
+  return emit(
     ...followedBy(run, [started, ...warnAtStart(command, program.actions)], (begun) =>
       advance(begun, command.at, program),
     ),
@@ -134,11 +134,11 @@ function tick(command: Command<"tick">, run: OpenRun, program: Program): Decisio
   const { at } = command;
   if (run.cancelling !== undefined && at >= run.cancelling.deadline) {
     const text = `${abortedText(run)} The time to look at what was left is over.`;
-    return happened({ type: "RunFinished", at, result: "aborted", text, by: run.cancelling.by });
+    return emit({ type: "RunFinished", at, result: "aborted", text, by: run.cancelling.by });
   }
-  if (phase.name === "gate" && at >= phase.gate.expiresAt) return happened(...expireGate(run, phase.gate, at, program));
-  if (phase.name === "gate") return happened(...expireVotes(phase.gate, at));
-  if (phase.name === "waiting" && at >= phase.deadline) return happened(...timeOut(phase, run, { at, program }));
+  if (phase.name === "gate" && at >= phase.gate.expiresAt) return emit(...expireGate(run, phase.gate, at, program));
+  if (phase.name === "gate") return emit(...expireVotes(phase.gate, at));
+  if (phase.name === "waiting" && at >= phase.deadline) return emit(...timeOut(phase, run, { at, program }));
   return nothing;
 }
 
@@ -147,6 +147,6 @@ function takeOver(command: Command<"take-over">, run: OpenRun, program: Program)
   if (command.from !== undefined && command.from !== run.driver) return nothing;
   const changed: RunEvent[] =
     run.driver === command.driver ? [] : [{ type: "DriverChanged", at: command.at, driver: command.driver }];
-  if (run.phase.name !== "attempted") return happened(...changed);
-  return happened(...changed, interrupted(run.phase, command.at, program));
+  if (run.phase.name !== "attempted") return emit(...changed);
+  return emit(...changed, interrupted(run.phase, command.at, program));
 }

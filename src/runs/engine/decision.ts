@@ -1,23 +1,23 @@
 import type { Failure } from "../../lib/failure.ts";
-import { whyNot, type Actor, type Person, type Role } from "../../people/access/person.ts";
+import { explainDenial, type Actor, type Person, type Role } from "../../people/access/person.ts";
 import type { RefusalCode } from "./commands.ts";
 import type { RunEvent } from "./events.ts";
 import { replay } from "./evolve.ts";
 import type { OpenRun, Run } from "./run.ts";
 
 /** `refused` is the sentence that the person sees. */
-export type Refused = { readonly refused: string; readonly code: RefusalCode };
+export type CommandRefusal = { readonly refused: string; readonly code: RefusalCode };
 
-export type Decision = { readonly events: readonly RunEvent[] } | Refused;
+export type Decision = { readonly events: readonly RunEvent[] } | CommandRefusal;
 
 /** For a late or repeated result. */
 export const nothing: Decision = { events: [] };
 
-export function refuse(code: RefusalCode, why: string): Refused {
+export function refuse(code: RefusalCode, why: string): CommandRefusal {
   return { refused: why, code };
 }
 
-export function happened(...events: readonly RunEvent[]): Decision {
+export function emit(...events: readonly RunEvent[]): Decision {
   return { events };
 }
 
@@ -35,8 +35,8 @@ export function refusal(message: string): Failure {
   return { reason: "refused", message, retryable: false };
 }
 
-export function lacksRole(by: Actor, role: Role, verb: string): Refused | undefined {
-  const why = whyNot(by, { verb, role });
+export function lacksRole(by: Actor, role: Role, verb: string): CommandRefusal | undefined {
+  const why = explainDenial(by, { verb, role });
   return why === undefined ? undefined : refuse("role", why);
 }
 

@@ -4,7 +4,7 @@ import type { Json } from "../../lib/json.ts";
 import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
-import type { Answer, Runbook } from "../../runbook/schema.ts";
+import type { AnswerSpec, Runbook } from "../../runbook/schema.ts";
 import type { Asides } from "./briefing.ts";
 import type {
   Attempt,
@@ -17,7 +17,7 @@ import type {
   NoteKind,
   Origin,
   Plan,
-  Printed,
+  ProgramOutput,
   ProbeCause,
   ResolvedCall,
   RunResult,
@@ -77,7 +77,7 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly type: "AskBegun";
         readonly step: string;
         readonly text: string;
-        readonly answer: Answer;
+        readonly answer: AnswerSpec;
         readonly guard?: Guard;
       }
     | { readonly type: "LoopBegun"; readonly step: string; readonly items: readonly Json[] }
@@ -128,7 +128,7 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly why: string | undefined;
         /** A description of a successful response. Earlier versions recorded none of these three. */
         readonly answered?: string;
-        readonly printed?: Printed;
+        readonly printed?: ProgramOutput;
         /** Nothing can show the effect, so no probe follows. */
         readonly withoutProof?: true;
       }

@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { stepKind, type Step } from "../../runbook/schema.ts";
 import { cancelPaths, pathsInside, productIn, scopeAt, stepOf } from "./blocks.ts";
-import { briefed } from "./briefing.ts";
+import { withBriefing } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
@@ -16,7 +16,7 @@ import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phas
 import { withStops } from "./stops.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
 
-type Started = Extract<RunEvent, { type: "RunStarted" }>;
+type RunStartedEvent = Extract<RunEvent, { type: "RunStarted" }>;
 
 export const initialRun: Run = { status: "none" };
 
@@ -35,7 +35,7 @@ export function replay(events: Iterable<RunEvent>, from: Run = initialRun): Run 
  * returned earlier.
  */
 export function createReplay(from: Run): (events: Iterable<RunEvent>) => Run {
-  const own: Own = new WeakSet();
+  const own: OwnedObjects = new WeakSet();
   let run = from;
   return (events) => {
     for (const event of events) run = apply(run, event, own);
@@ -44,30 +44,30 @@ export function createReplay(from: Run): (events: Iterable<RunEvent>) => Run {
 }
 
 /** The lists that a replay created and may change in place. Copying them for every event would take quadratic time. */
-type Own = WeakSet<object>;
+type OwnedObjects = WeakSet<object>;
 
 /** Returns the list itself if this replay created it, and otherwise a copy that it may change. */
-function ownArray<T>(list: readonly T[], own: Own): T[] {
+function ownArray<T>(list: readonly T[], own: OwnedObjects): T[] {
   if (own.has(list)) return list as T[];
   const copy = [...list];
   own.add(copy);
   return copy;
 }
 
-function ownRecord<T>(record: Readonly<Record<string, T>>, own: Own): Record<string, T> {
+function ownRecord<T>(record: Readonly<Record<string, T>>, own: OwnedObjects): Record<string, T> {
   if (own.has(record)) return record;
   const copy = { ...record };
   own.add(copy);
   return copy;
 }
 
-function apply(run: Run, event: RunEvent, own: Own): Run {
+function apply(run: Run, event: RunEvent, own: OwnedObjects): Run {
   if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
   if (run.status !== "open") return run;
   return applyToOpen(withStops(run, event), event, own);
 }
 
-function begin(event: Started): OpenRun {
+function begin(event: RunStartedEvent): OpenRun {
   return {
     status: "open",
     phase: { name: "between" },
@@ -118,20 +118,20 @@ function pending(path: string, step: Step, scope: ScopeValues): StepRecord {
   };
 }
 
-type OpenEvent = Exclude<RunEvent, Started>;
+type OpenEvent = Exclude<RunEvent, RunStartedEvent>;
 type Apply<T extends OpenEvent["type"]> = (
   run: OpenRun,
   event: Extract<OpenEvent, { type: T }>,
-  own: Own,
+  own: OwnedObjects,
 ) => OpenRun | FinishedRun;
 
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
-  StepStarted: (run, event, own) => stepStarted(briefed(run, event), event, own),
+  StepStarted: (run, event, own) => stepStarted(withBriefing(run, event), event, own),
   CheckRequested: (run, event) => inPhase(run, { ...phaseFields(event), name: "checking" }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
   ManualBegun: (run, event) =>
-    inPhase(briefed(run, event), { ...phaseFields(event), name: "manual", progress: undefined }),
-  AskBegun: (run, event) => inPhase(briefed(run, event), { ...phaseFields(event), name: "asking" }),
+    inPhase(withBriefing(run, event), { ...phaseFields(event), name: "manual", progress: undefined }),
+  AskBegun: (run, event) => inPhase(withBriefing(run, event), { ...phaseFields(event), name: "asking" }),
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
   Polled: polled,
@@ -140,16 +140,21 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     results[step] = result;
     const status = unexpected === true ? "unexpected" : "done";
     const ending = { status, text, annotations, by, endedAt: at } as const;
-    return ended({ ...run, ...productIn(result, run, step), results }, step, ending, own);
+    return stepEnded({ ...run, ...productIn(result, run, step), results }, step, ending, own);
   },
   StepFailed: (run, { step, failure: { message: text }, annotations, at }, own) =>
-    ended(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),
+    stepEnded(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),
   StepSkipped: (run, { step, text, by, at }, own) =>
-    ended(run, step, { status: "skipped", text, by, endedAt: at }, own),
+    stepEnded(run, step, { status: "skipped", text, by, endedAt: at }, own),
   StepStuck: (run, { step, failure, annotations }) =>
-    inPhase(briefed(run, { step, failure }), { name: "stuck", step, failure, annotations }),
+    inPhase(withBriefing(run, { step, failure }), { name: "stuck", step, failure, annotations }),
   StepPlanned: (run, { step, text, annotations, at, mayBeSkipped = false }, own) =>
-    ended(withPlaceholder(run, step, mayBeSkipped), step, { status: "planned", text, annotations, endedAt: at }, own),
+    stepEnded(
+      withPlaceholder(run, step, mayBeSkipped),
+      step,
+      { status: "planned", text, annotations, endedAt: at },
+      own,
+    ),
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),
   LockAwaited: (run, { heldBy }) => (run.phase.name === "locking" ? inPhase(run, { ...run.phase, heldBy }) : run),
   LockTaken: (run) => ({ ...run, locked: true }),
@@ -184,7 +189,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   RunFinished: finished,
 };
 
-function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | FinishedRun {
+function applyToOpen(run: OpenRun, event: OpenEvent, own: OwnedObjects): OpenRun | FinishedRun {
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
   return withGuardedTitle(run, (APPLY[event.type] as Apply<OpenEvent["type"]>)(run, event, own));
@@ -208,7 +213,7 @@ function phaseFields<E extends { readonly at: Timestamp; readonly type: string }
   return fields;
 }
 
-function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRecord, own: Own): OpenRun {
+function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRecord, own: OwnedObjects): OpenRun {
   const steps = ownArray(run.steps, own);
   const position = steps.findIndex((step) => step.id === id);
   const step = steps[position];
@@ -216,9 +221,9 @@ function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRe
   return { ...run, steps };
 }
 
-type Starting = { readonly step: string; readonly title: string; readonly at: Timestamp };
+type StepStart = { readonly step: string; readonly title: string; readonly at: Timestamp };
 
-function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own): OpenRun {
+function stepStarted(run: OpenRun, { step: id, title, at }: StepStart, own: OwnedObjects): OpenRun {
   const start = (step: StepRecord): StepRecord => ({
     ...withPrinted(step, undefined),
     title,
@@ -232,12 +237,12 @@ function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own):
   return withStep(run, id, start, own);
 }
 
-type Ending = Pick<StepRecord, "status" | "text" | "annotations"> & {
+type StepOutcome = Pick<StepRecord, "status" | "text" | "annotations"> & {
   readonly by?: StepRecord["by"];
   readonly endedAt: Timestamp;
 };
 
-function ended(run: OpenRun, id: string, { by, annotations, ...how }: Ending, own: Own): OpenRun {
+function stepEnded(run: OpenRun, id: string, { by, annotations, ...how }: StepOutcome, own: OwnedObjects): OpenRun {
   const end = (step: StepRecord): StepRecord => ({
     ...step,
     ...how,
@@ -249,7 +254,7 @@ function ended(run: OpenRun, id: string, { by, annotations, ...how }: Ending, ow
 }
 
 /** Inserts the block's steps right after the block. */
-function blockBegun(run: OpenRun, path: string, block: Block, own: Own): OpenRun {
+function blockBegun(run: OpenRun, path: string, block: Block, own: OwnedObjects): OpenRun {
   const blocks = ownRecord(run.blocks, own);
   blocks[path] = block;
   const begun: OpenRun = { ...run, blocks };
@@ -324,7 +329,7 @@ function attempted(run: OpenRun, { step, plan, attempt }: Extract<RunEvent, { ty
   return { ...inPhase(run, phase), attempts: run.attempts + 1 };
 }
 
-function probing(run: OpenRun, event: Extract<RunEvent, { type: "ProbeBegun" }>, own: Own): OpenRun {
+function probing(run: OpenRun, event: Extract<RunEvent, { type: "ProbeBegun" }>, own: OwnedObjects): OpenRun {
   if (run.phase.name !== "attempted") return run;
   const shown = withStep(run, event.step, (step) => withPrinted(step, event.printed), own);
   return inPhase(shown, probingAfter(run.phase, event));

@@ -1,19 +1,19 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { mergeAnnotations, type Annotated } from "../../runbook/annotations.ts";
 import { childPath, stepAtPath } from "../../runbook/steps.ts";
-import { includeAround, isInside, valuesAt } from "./blocks.ts";
+import { enclosingInclude, isInside, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import { requestGoal, withResult } from "./goal.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { FinishedRun, GoalReading, OpenRun, StepRecord, Values } from "./run.ts";
 
-type Succeeded = Extract<RunEvent, { type: "StepSucceeded" }>;
+type SuccessEvent = Extract<RunEvent, { type: "StepSucceeded" }>;
 
 /** A step that ends its runbook early: a check's `otherwise`, or a `say`. */
-type Finishing = Annotated & {
+type EarlyFinish = Annotated & {
   readonly finish: "resolved" | "stopped";
   /** The step's end, if `message` follows as the run's final message. */
-  readonly ended: Succeeded;
+  readonly ended: SuccessEvent;
   readonly message: string;
   /** The step's text if only an included runbook ends. It includes `message`. */
   readonly fullText: string;
@@ -22,11 +22,11 @@ type Finishing = Annotated & {
 /** `resolved` in an included runbook ends only that runbook, and the run goes on behind it. */
 export function finishEarly(
   run: OpenRun,
-  { finish, ended, message, fullText, annotations }: Finishing,
+  { finish, ended, message, fullText, annotations }: EarlyFinish,
   program: Program,
 ): readonly RunEvent[] {
   const { type: _type, by: _by, at, ...deferred } = ended;
-  const include = includeAround(run, ended.step);
+  const include = enclosingInclude(run, ended.step);
   if (include !== undefined && finish === "resolved")
     return finishInclude(run, include, { since: at, ending: fullText, annotations, deferred }, program);
   const reading =
@@ -47,7 +47,7 @@ export function finishInclude(
   program: Program,
 ): readonly RunEvent[] {
   const { since: at, ending: fullText, deferred } = goal;
-  const ended: Succeeded = { ...deferred, type: "StepSucceeded", at, by: undefined };
+  const ended: SuccessEvent = { ...deferred, type: "StepSucceeded", at, by: undefined };
   const after = withResult(run, deferred);
   const reading = requestGoal(after, goal, program, include);
   if (reading !== undefined) return reading.type === "RunFinished" ? [ended, reading] : [reading];
@@ -56,7 +56,7 @@ export function finishInclude(
       ({ id, status }) => id !== ended.step && isInside(id, include) && (status === "pending" || status === "running"),
     )
     .map(({ id }): RunEvent => ({ type: "StepSkipped", at, step: id, text: "not needed any more", by: undefined }));
-  const result = { ...givenBy(after, include, at, program), result: "resolved" };
+  const result = { ...includeOutputs(after, include, at, program), result: "resolved" };
   return [
     { ...ended, text: fullText, annotations: mergeAnnotations(ended.annotations, goal.annotations) },
     ...skipped,
@@ -65,7 +65,7 @@ export function finishInclude(
 }
 
 /** Evaluates the `gives` of an included runbook, as a step after its last one would. */
-export function givenBy(run: OpenRun, include: string, at: Timestamp, program: Program): Values {
+export function includeOutputs(run: OpenRun, include: string, at: Timestamp, program: Program): Values {
   return stepProgram(program, include).gives?.(valuesAt(run, childPath(include, "$gives"), at)) ?? {};
 }
 

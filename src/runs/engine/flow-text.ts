@@ -9,15 +9,15 @@ import { calledBy } from "../../runbook/scope.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { GateTerms } from "./gate-terms.ts";
 
-type Summarised = {
+type CallSummary = {
   readonly summary: string;
   readonly output: { readonly shape: Readonly<Record<string, { readonly description?: string }>> };
 };
 
-/** What the flow needs to know of checks and actions. Their registry has this shape. */
+/** The descriptions of checks and actions that the flow needs. Their registry has this shape. */
 export type Summaries = {
-  readonly checks: ReadonlyMap<string, Summarised>;
-  readonly actions: ReadonlyMap<string, Summarised & { readonly danger: Danger; readonly remedy?: Remedy }>;
+  readonly checks: ReadonlyMap<string, CallSummary>;
+  readonly actions: ReadonlyMap<string, CallSummary & { readonly danger: Danger; readonly remedy?: Remedy }>;
 };
 
 /** A step with the number that people see: `4`, or `4.2` inside a loop or an include. */
@@ -59,7 +59,7 @@ export function vocabularyAt(position: FlowPosition): Vocabulary {
   };
 }
 
-/** The linter refuses names that form a circle. */
+/** The linter refuses names that form a cycle. */
 function expand(chain: Chain, runbook: Runbook): Chain {
   const [root = "", ...rest] = chain;
   const meant = chainIn(runbook.names, root);

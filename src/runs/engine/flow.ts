@@ -70,7 +70,7 @@ export type FlowStep = {
 export type FlowText = {
   readonly label: string;
   readonly isCommand: boolean;
-  /** `when` is "if …", "else if …" or "otherwise", and missing for what is always said. `text` previews `template`. */
+  /** `when` is "if …", "else if …" or "otherwise", and missing for what is always shown. `text` previews `template`. */
   readonly parts: readonly { readonly when?: string; readonly text: string; readonly template: string }[];
 };
 

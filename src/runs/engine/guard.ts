@@ -4,7 +4,7 @@ import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts"
 /** Passes a point of no return that needs no typed name. To decline, people skip the step or abort. */
 export const CONTINUE = "continue";
 
-/** Begins the note about it. */
+/** The prefix of the note that records the confirmation. */
 export const CONFIRMED = "Confirmed the point of no return";
 
 export function newGuard(remedy: Guard["remedy"], title: string): Guard {

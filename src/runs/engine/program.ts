@@ -6,7 +6,7 @@ import { definitionPath } from "../../runbook/steps.ts";
 import type { Asides } from "./briefing.ts";
 import type { Values } from "./run.ts";
 
-/** What an expression can read: the inputs, the results of finished steps, and the current step's `result`. */
+/** The values that an expression can read: the inputs, the results of finished steps, and the current step's `result`. */
 export type ScopeValues = {
   readonly inputs: Values;
   readonly steps: { readonly [step: string]: Values };
@@ -46,7 +46,7 @@ export type StepProgram = {
   readonly list: Evaluate<readonly Json[]>;
   /** The subjects of a table's likely causes. */
   readonly causes?: Evaluate<readonly string[]>;
-  /** What an included runbook gives. A value that cannot be evaluated is absent. */
+  /** The outputs of an included runbook. A value that cannot be evaluated is absent. */
   readonly gives?: Evaluate<Values>;
 };
 

@@ -6,9 +6,8 @@ import { guardOf } from "./guard.ts";
 import type { OpenRun } from "./run.ts";
 
 /**
- * Identifies what a step puts to people. It changes when the step begins again, is confirmed, is withdrawn or comes
- * back, and with each gate and call; not with progress, notes or a restart. Posted buttons hold it, so NEVER change how
- * it is made.
+ * Identifies a step's prompt. It changes when the step begins again, is confirmed, is withdrawn or comes back, and with
+ * each gate and call; not with progress, notes or a restart. Posted buttons hold it, so NEVER change how it is made.
  */
 export function promptId({ steps, gates, phase }: OpenRun, step: string): string {
   const isCurrent = "step" in phase && phase.step === step;

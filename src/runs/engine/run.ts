@@ -6,8 +6,8 @@ import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
-import type { Answer, Runbook, StepKind } from "../../runbook/schema.ts";
-import type { Briefed } from "./briefing.ts";
+import type { AnswerSpec, Runbook, StepKind } from "../../runbook/schema.ts";
+import type { WithBriefings } from "./briefing.ts";
 
 export type Values = { readonly [key: string]: Json };
 
@@ -47,7 +47,7 @@ export type Plan = {
 };
 
 /** The tail of a program's output. `cut`: its beginning was dropped. */
-export type Printed = { readonly text: string; readonly cut: boolean };
+export type ProgramOutput = { readonly text: string; readonly cut: boolean };
 
 export type Vote = { readonly by: Person; readonly at: Timestamp };
 
@@ -58,7 +58,7 @@ export type Gate = {
   readonly id: string;
   readonly step: string;
   readonly plan: Plan;
-  /** SHA-256 over the step and all of the plan that a yes is bound to (plan.ts). */
+  /** SHA-256 over the step and all of the plan that an approval is bound to (plan.ts). */
   readonly planHash: string;
   readonly approvals: number;
   /** Neither the starter nor the person in charge may approve. */
@@ -103,10 +103,10 @@ export type Attempt = {
 /** What an open run is doing or waiting for. `between` exists only within a decision, never after one. */
 export type Phase =
   | { readonly name: "between" }
-  | Checking
-  | Waiting
-  | Manual
-  | Asking
+  | CheckingPhase
+  | WaitingPhase
+  | ManualPhase
+  | AskingPhase
   | {
       readonly name: "locking";
       readonly step: string;
@@ -123,14 +123,14 @@ export type Phase =
       readonly step: string;
       readonly plan: Plan;
       readonly attempt: Attempt;
-      /** What a long call last said of itself. */
+      /** The latest progress that a long call reported. */
       readonly progress?: string;
     }
-  | Probing
-  | Unknown
+  | ProbingPhase
+  | UnknownPhase
   | (Annotated & { readonly name: "stuck"; readonly step: string; readonly failure: Failure });
 
-export type Checking = {
+export type CheckingPhase = {
   readonly name: "checking";
   readonly step: string;
   readonly call: ResolvedCall;
@@ -155,7 +155,7 @@ export type StepEnd = Annotated & {
   readonly unexpected?: true;
 };
 
-/** Where a manual step with a remedy stands. Only in state `shown` does the phase have its text and commands. */
+/** The state of a manual step with a remedy. Only in state `shown` does the phase have its text and commands. */
 export type Guard = {
   readonly remedy: RenderedRemedy;
   readonly state: "checking" | "confirming" | "shown" | "withdrawn";
@@ -167,7 +167,7 @@ export type Guard = {
   readonly wasShown: boolean;
 };
 
-export type Waiting = Annotated & {
+export type WaitingPhase = Annotated & {
   readonly name: "waiting";
   readonly step: string;
   readonly call: ResolvedCall;
@@ -176,17 +176,17 @@ export type Waiting = Annotated & {
   readonly progress: string | undefined;
 };
 
-export type Asking = Annotated & {
+export type AskingPhase = Annotated & {
   readonly name: "asking";
   readonly step: string;
   readonly text: string;
-  readonly answer: Answer;
+  readonly answer: AnswerSpec;
   /** Set if this confirms the point of no return of a manual step. */
   readonly guard?: Guard;
 };
 
 /** A person does the work; the run may watch for its effect. */
-export type Manual = Annotated & {
+export type ManualPhase = Annotated & {
   readonly name: "manual";
   readonly step: string;
   readonly text: string;
@@ -197,7 +197,7 @@ export type Manual = Annotated & {
 };
 
 /** A call was made, or may have been; the run checks for its effect. */
-export type Probing = {
+export type ProbingPhase = {
   readonly name: "probing";
   readonly step: string;
   readonly plan: Plan;
@@ -216,7 +216,7 @@ export type Probing = {
 };
 
 /** The probes could not determine whether the call took effect, so people must decide. */
-export type Unknown = {
+export type UnknownPhase = {
   readonly name: "unknown";
   readonly step: string;
   readonly plan: Plan;
@@ -242,15 +242,15 @@ export type StepRecord = Annotated & {
   readonly text: string | undefined;
   readonly startedAt: Timestamp | undefined;
   readonly endedAt: Timestamp | undefined;
-  /** The person who ended it; undefined if the program did. */
+  /** The person who ended it; undefined if sealwatch did. */
   readonly by: Person | undefined;
   /** How often it was begun, including retries; 0 if it was not needed. */
   readonly attempts: number;
-  /** What the program of its last call wrote, if anything. */
-  readonly printed?: Printed;
+  /** The program output of its last call, if any. */
+  readonly printed?: ProgramOutput;
 };
 
-type Begun = Briefed & {
+type RunBase = WithBriefings & {
   readonly id: string;
   readonly runbook: Runbook;
   /** The file's text as it was; editing the file never changes a run. */
@@ -350,9 +350,9 @@ export type Note = {
 /** `planned` is the result of a dry run. */
 export type RunResult = "resolved" | "stopped" | "failed" | "aborted" | "planned";
 
-export type OpenRun = Begun & { readonly status: "open"; readonly phase: Phase };
+export type OpenRun = RunBase & { readonly status: "open"; readonly phase: Phase };
 
-export type FinishedRun = Begun &
+export type FinishedRun = RunBase &
   Annotated & {
     readonly status: "finished";
     readonly result: RunResult;

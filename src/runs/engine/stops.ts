@@ -45,7 +45,7 @@ export function staleStop(run: OpenRun): StepRecord | undefined {
   return stale.find((record) => record !== undefined && record.status !== "pending");
 }
 
-/** SAFETY: a call that has left is followed to its outcome, so the phases from `attempted` on are not among these. */
+/** SAFETY: a call that was sent is followed to its outcome, so the phases from `attempted` on are not among these. */
 const STOPPABLE: ReadonlySet<Phase["name"]> = new Set([
   "waiting",
   "manual",

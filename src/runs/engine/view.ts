@@ -2,7 +2,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import type { Answer } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/schema.ts";
 import { CANCEL, parentOf } from "../../runbook/steps.ts";
 import { guardOf, requiredPhrase } from "./guard.ts";
 import { promptId } from "./prompt.ts";
@@ -63,7 +63,7 @@ export type RunView = {
   readonly gate: GateView | undefined;
   readonly choices: readonly RunChoice[];
   /** Set while `choices` has `answer`. `phrase` is the cluster's name, if the answer is to type it. */
-  readonly question: { readonly text: string; readonly answer: Answer; readonly phrase?: string } | undefined;
+  readonly question: { readonly text: string; readonly answer: AnswerSpec; readonly phrase?: string } | undefined;
   /** Set while this run waits for another run's lock. */
   readonly lockHeldBy: LockHolder | undefined;
   /**
@@ -99,7 +99,7 @@ export function viewRun(run: OpenRun | FinishedRun): RunView {
   return {
     ...common,
     ...standing,
-    ...guardedStanding(phase),
+    ...guardedPhaseView(phase),
     currentStep: phase.name === "between" ? undefined : phase.step,
     ...("step" in phase && { prompt: promptId(run, phase.step) }),
     progress: "progress" in phase ? phase.progress : undefined,
@@ -136,20 +136,20 @@ export function viewGate(gate: Gate): GateView {
   };
 }
 
-type Standing = Pick<RunView, "state" | "stateText" | "nextActor" | "choices">;
+type PhaseView = Pick<RunView, "state" | "stateText" | "nextActor" | "choices">;
 
 // oxlint-disable-next-line complexity -- one case a phase
-function describePhase(run: OpenRun): Standing {
+function describePhase(run: OpenRun): PhaseView {
   const { phase, cancelling } = run;
   if (cancelling !== undefined)
     return { state: "running", stateText: cancellingText(run), nextActor: undefined, choices: ["abort"] };
-  const running = (stateText: string): Standing => ({
+  const running = (stateText: string): PhaseView => ({
     state: "running",
     stateText,
     nextActor: undefined,
     choices: ["abort"],
   });
-  const waiting = (stateText: string, nextActor: string, choices: readonly RunChoice[]): Standing => ({
+  const waiting = (stateText: string, nextActor: string, choices: readonly RunChoice[]): PhaseView => ({
     state: "waiting",
     stateText,
     nextActor,
@@ -200,7 +200,7 @@ function describePhase(run: OpenRun): Standing {
 }
 
 /** What a goal or a remedy changes in the view of a phase. */
-function guardedStanding(phase: OpenRun["phase"]): Partial<RunView> {
+function guardedPhaseView(phase: OpenRun["phase"]): Partial<RunView> {
   if (phase.name === "checking" && phase.goal !== undefined) return { stateText: "verifying the result" };
   const guard = guardOf(phase);
   if (guard === undefined) return {};
@@ -301,7 +301,7 @@ export function expectedAnswer({ question }: RunView): string {
 }
 
 /** Describes the valid answers, as a phrase that follows "answer with". */
-export function describeValidAnswers(answer: Answer): string {
+export function describeValidAnswers(answer: AnswerSpec): string {
   switch (answer.type) {
     case "enum":
       return `one of ${answer.options.join(", ")}`;

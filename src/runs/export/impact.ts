@@ -5,7 +5,7 @@ import { toFailure } from "../../lib/failure.ts";
 
 export type Window = { readonly from: Timestamp; readonly to: Timestamp };
 
-/** What the cluster's users went through, as far as Prometheus knows. A string says why a figure is not known. */
+/** The impact on the cluster's users, as far as Prometheus knows. A string says why a figure is not known. */
 export type Impact = Window & {
   /** `unmeasuredMs` is the part of the window without a sample. */
   readonly withoutLeader: { readonly ms: number; readonly unmeasuredMs: number } | string;
@@ -14,7 +14,7 @@ export type Impact = Window & {
 };
 
 /** Prometheus refuses more than 11,000 points. */
-const MOST_POINTS = 2000;
+const MAX_POINTS = 2000;
 
 const NO_PROMETHEUS = "the configuration has no `prometheus`";
 
@@ -29,7 +29,7 @@ export async function readImpact(
 ): Promise<Impact> {
   if (prometheus === undefined)
     return { ...window, withoutLeader: NO_PROMETHEUS, failedRequests: NO_PROMETHEUS, charts: [] };
-  const stepMs = 1000 * Math.ceil((window.to - window.from + 1) / 1000 / MOST_POINTS);
+  const stepMs = 1000 * Math.ceil((window.to - window.from + 1) / 1000 / MAX_POINTS);
   const { signal } = new AbortController();
   const fetchSeries = async (query: string): Promise<readonly Series[] | string> =>
     await prometheus

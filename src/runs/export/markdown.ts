@@ -1,9 +1,9 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { formatForeign, formatLine, formatWritten, type Formatted } from "../../runbook/formatting.ts";
+import { formatUntrusted, formatLine, formatWritten, type FormattedText } from "../../runbook/formatting.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
-import { viewPrinted } from "../engine/printed.ts";
+import { viewProgramOutput } from "../engine/program-output.ts";
 import { showValue } from "../engine/program.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
@@ -100,7 +100,7 @@ export function timelineRow({ at, who, text }: Report["timeline"][number], book:
 function programs({ steps }: Report): readonly string[] {
   const outputs = steps.flatMap(({ id, title, printed, text: result }) => {
     if (printed === undefined) return [];
-    const { caption, text } = viewPrinted(printed);
+    const { caption, text } = viewProgramOutput(printed);
     return [`### ${line(title)} (${line(id)})`, caption, fenced(text), ...(result === undefined ? [] : [line(result)])];
   });
   return outputs.length === 0 ? [] : ["## Program output", ...outputs];
@@ -160,8 +160,8 @@ function proof({ head, verification, entries, runId, hashRule, exportedAt }: Exp
   ].join("\n\n");
 }
 
-/** A string is foreign text. */
-type Cell = string | Formatted;
+/** A string is untrusted text. */
+type Cell = string | FormattedText;
 
 export function table(head: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const row = (cells: readonly Cell[]): string => `| ${cells.map(cell).join(" | ")} |`;
@@ -171,7 +171,7 @@ export function table(head: readonly string[], rows: readonly (readonly Cell[])[
 function cell(text: Cell): string {
   if (typeof text !== "string") return renderCell(text);
   const indent = /^ */u.exec(text)?.[0].replaceAll("  ", "&emsp;") ?? "";
-  return indent + renderCell(formatForeign(text));
+  return indent + renderCell(formatUntrusted(text));
 }
 
 export function line(text: string): string {

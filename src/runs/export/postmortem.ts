@@ -1,4 +1,4 @@
-import { scaleOf, writeScaled, type Chart } from "../../lib/chart.ts";
+import { scaleOf, formatScaled, type Chart } from "../../lib/chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
@@ -15,7 +15,7 @@ import type { Impact, Window } from "./impact.ts";
 import { line, marks, table, time, timelineRow } from "./markdown.ts";
 import type { Report } from "./format-1/record.ts";
 
-type Facts = {
+type PostmortemFacts = {
   readonly run: OpenRun | FinishedRun;
   readonly file: ExportFile;
   /** One for each entry of the report's timeline. */
@@ -32,7 +32,7 @@ export function windowOf(run: OpenRun | FinishedRun, alertAt: Timestamp | undefi
 }
 
 /** A draft for people to finish: it has what was recorded and measured, and guesses no cause. */
-export function draftPostmortem(facts: Facts): string {
+export function draftPostmortem(facts: PostmortemFacts): string {
   const { run, file, impact } = facts;
   const { report } = file;
   const parts = [
@@ -69,7 +69,7 @@ export function draftPostmortem(facts: Facts): string {
   return `${parts.join("\n\n")}\n`;
 }
 
-function summary({ run, file: { report }, alertAt }: Facts): string {
+function summary({ run, file: { report }, alertAt }: PostmortemFacts): string {
   const { startedAt, startedBy, tookMs, runbook } = report;
   const alert =
     alertAt === undefined
@@ -98,7 +98,7 @@ function impactLines({ withoutLeader: leader, failedRequests: requests }: Impact
   return `- **Time without a leader:** ${without}\n- **Failed requests:** ${failed}`;
 }
 
-function chartSection({ run, impact }: Facts): readonly string[] {
+function chartSection({ run, impact }: PostmortemFacts): readonly string[] {
   const ofSteps = run.steps.flatMap(({ id }) => chartsOf(run, id));
   const renderedCharts = [
     ...impact.charts.flatMap((chart) => textChart(chart, impact)),
@@ -134,7 +134,7 @@ function textChart({ title, unit, series }: Chart, window?: Window): readonly st
       return value === undefined ? " " : BARS[Math.round(((BARS.length - 1) * (value - floor)) / (most - floor || 1))];
     });
     const scale = scaleOf(values, unit);
-    const range = [...new Set([least, most].map((value) => writeScaled(value, scale)))].join(" to ");
+    const range = [...new Set([least, most].map((value) => formatScaled(value, scale)))].join(" to ");
     const axis =
       time(from)
         .slice(11)
@@ -165,7 +165,7 @@ function isMilestone({ type }: RunEvent, { who }: Entry): boolean {
   return who !== undefined || MILESTONES.has(type);
 }
 
-function entries({ run, file, events }: Facts, isWanted: (event: RunEvent, entry: Entry) => boolean): string {
+function entries({ run, file, events }: PostmortemFacts, isWanted: (event: RunEvent, entry: Entry) => boolean): string {
   const wanted = file.report.timeline.filter(
     (entry, index) => events[index] !== undefined && isWanted(events[index], entry),
   );
@@ -184,7 +184,7 @@ const AFTER_PEERS_JSON = [
  * Set once people were told to recover with peers.json. `replaced` has the work on nodes that they gave up before it,
  * such as bringing the lost ones back, which would now lose data.
  */
-function peersRecovery(run: Facts["run"]): { readonly replaced: ReadonlySet<string> } | undefined {
+function peersRecovery(run: PostmortemFacts["run"]): { readonly replaced: ReadonlySet<string> } | undefined {
   const tasks = run.steps.filter(({ kind }) => kind === "manual");
   const index = tasks.findIndex(({ id, status }) => status === "done" && remedyAt(run, id) === "peers.json");
   if (index === -1) return undefined;
@@ -192,7 +192,7 @@ function peersRecovery(run: Facts["run"]): { readonly replaced: ReadonlySet<stri
 }
 
 /** A step that the runbook did not need is not undone. One that a person skipped, or that an early end cut off, is. */
-function leftUndone({ steps, gates, state, alert }: Report, run: Facts["run"]): string {
+function leftUndone({ steps, gates, state, alert }: Report, run: PostmortemFacts["run"]): string {
   const recovery = peersRecovery(run);
   const isCutOff = state !== "resolved" && state !== "planned";
   const unreached = steps.filter(

@@ -1,7 +1,7 @@
-import { renderLines, type Formatted, type Line, type Part, type Span } from "../../runbook/formatting.ts";
+import { renderLines, type FormattedText, type Line, type Part, type Span } from "../../runbook/formatting.ts";
 
 /** Writes a text as GitHub's Markdown. */
-export function renderMarkdown(text: Formatted): string {
+export function renderMarkdown(text: FormattedText): string {
   return text.flatMap((part) => renderPart(part)).join("\n\n");
 }
 
@@ -28,7 +28,7 @@ function paragraph(lines: readonly Line[], indent: string): string {
 }
 
 /** Writes a text for a cell of a table, which has only one line of Markdown. */
-export function renderCell(text: Formatted): string {
+export function renderCell(text: FormattedText): string {
   const lines = text.flatMap((part) =>
     part.kind === "block"
       ? `<pre>${part.text.split("\n").map(codeSpan).join("<br>")}</pre>`

@@ -17,7 +17,7 @@ export function reportRun(run: OpenRun | FinishedRun, events: readonly RunEvent[
   return { ...recordRun(run, events), ...redactTexts(worded) };
 }
 
-/** `who` is undefined for the program itself. */
+/** `who` is undefined for sealwatch itself. */
 type EventDescription = { readonly who: string | undefined; readonly text: string };
 
 type DescribeEvent<T extends RunEvent["type"]> = (event: Extract<RunEvent, { type: T }>) => EventDescription;

@@ -31,7 +31,7 @@ const CHAIN_START = "0".repeat(64);
 /** Verifies an export without a store: the chain from the first entry to the head, and that the report matches it. */
 export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
   const file = parse(text);
-  if (typeof file === "string") return no(file);
+  if (typeof file === "string") return invalid(file);
   const { runId, head } = file;
   const fits = (entry: Entry, index: number): boolean => {
     const previous = file.entries[index - 1]?.hash.slice(digest("").length) ?? CHAIN_START;
@@ -47,35 +47,35 @@ export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
   });
   const unfit = entries.filter((entry, index) => !fits(entry, index));
   const broken = brokenEntry(file, unfit.find(({ redacted }) => redacted !== true)?.sequence);
-  if (broken !== undefined) return no(broken);
+  if (broken !== undefined) return invalid(broken);
   const chain = { runId, head, entries: entries.length, redacted: unfit.map(({ sequence }) => sequence) };
   // SAFETY: anyone can mark an entry as redacted, and then change it and everything before it.
   if (unfit.length > 0) {
     const why = `NOT verified: entry ${chain.redacted.join(", ")} is marked as redacted, which cannot be told from an edit; verify the run in its store with \`sealwatch run verify RUN\``;
     return { ok: false, why, ...chain };
   }
-  const stray = strayReport(
+  const stray = reportMismatch(
     { ...file, entries },
     entries.some((entry, index) => entry.text !== file.entries[index]?.text),
   );
-  return stray === undefined ? { ok: true, ...chain, hashes: entries.map((entry) => entry.hash) } : no(stray);
+  return stray === undefined ? { ok: true, ...chain, hashes: entries.map((entry) => entry.hash) } : invalid(stray);
 }
 
-type Parsed = ReturnType<typeof ExportFile.parse>;
-type Entry = Parsed["entries"][number];
+type ParsedExport = ReturnType<typeof ExportFile.parse>;
+type Entry = ParsedExport["entries"][number];
 
 /** Version 0.1.0 took a snapshot's checksum in a sentence for a key share. The step's result still has it. */
 const HIDDEN = "SHA-256 <redacted key share>";
 
 /** Limits the hashes that are tried for one entry. A run takes a snapshot or two. */
-const MOST_CHECKSUMS = 20;
+const MAX_CHECKSUMS = 20;
 
-function checksumsIn({ entries }: Parsed): readonly string[] {
+function checksumsIn({ entries }: ParsedExport): readonly string[] {
   const sums = entries.flatMap(({ text }) => text.match(/(?<="sha256":")[0-9a-f]{64}/gu) ?? []);
-  return [...new Set(sums)].slice(0, MOST_CHECKSUMS);
+  return [...new Set(sums)].slice(0, MAX_CHECKSUMS);
 }
 
-function parse(text: string): Parsed | string {
+function parse(text: string): ParsedExport | string {
   const json = parseJson(text);
   if (json === undefined) return "it is no JSON";
   const parsed = parseUntrusted(ExportFile, json);
@@ -84,7 +84,10 @@ function parse(text: string): Parsed | string {
   return `it is no exported run: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "unreadable"}`;
 }
 
-function brokenEntry({ entries, head, verification, hashRule }: Parsed, unfit: number | undefined): string | undefined {
+function brokenEntry(
+  { entries, head, verification, hashRule }: ParsedExport,
+  unfit: number | undefined,
+): string | undefined {
   for (const [index, { sequence }] of entries.entries()) {
     if (sequence !== index + 1) return `entry ${index + 1} is missing: the one in its place has the number ${sequence}`;
     if (sequence === unfit) return `entry ${sequence} does not fit the chain: it was changed after it was written`;
@@ -96,7 +99,7 @@ function brokenEntry({ entries, head, verification, hashRule }: Parsed, unfit: n
 }
 
 /** The report is not hashed, so it is derived from the entries again and compared. */
-function strayReport({ entries, report }: Parsed, hidesChecksums: boolean): string | undefined {
+function reportMismatch({ entries, report }: ParsedExport, hidesChecksums: boolean): string | undefined {
   try {
     const events = entries.map(({ text }) => JSON.parse(text) as RunEvent);
     const moved = events.findIndex(({ at }, index) => new Date(at).toISOString() !== entries[index]?.at);
@@ -113,6 +116,6 @@ function strayReport({ entries, report }: Parsed, hidesChecksums: boolean): stri
   }
 }
 
-function no(why: string): ExportVerdict {
+function invalid(why: string): ExportVerdict {
   return { ok: false, why };
 }

@@ -10,7 +10,7 @@ import type { RunEvent } from "../engine/events.ts";
 import type { RunResult } from "../engine/run.ts";
 import type { ClusterLocks, ListedRun, RunStore } from "../runner/ports.ts";
 import type { RunObserver } from "../runner/run-service.ts";
-import type { Appended } from "../runner/timeline.ts";
+import type { AppendedEvents } from "../runner/timeline.ts";
 
 /** Gauges are read from the store and survive a restart; counters and histograms count what this process did. */
 export const RUN_FAMILIES = {
@@ -152,7 +152,7 @@ const LATE = {
   message: "cannot read runs for their metrics: the store did not answer in 2s; look at it",
 } as const;
 
-function count(appended: Appended, instruments: RunInstruments): void {
+function count(appended: AppendedEvents, instruments: RunInstruments): void {
   const { events, after } = appended;
   const runbook = after.runbook.id;
   for (const event of events) {
@@ -172,7 +172,7 @@ const TIMED: ReadonlySet<StepKind> = new Set(["check", "wait", "do", "ask", "man
 
 function countStep(
   { step, at }: Extract<RunEvent, { type: "StepSucceeded" | "StepFailed" }>,
-  { steps, runbook }: Appended["after"],
+  { steps, runbook }: AppendedEvents["after"],
   { stepDuration }: RunInstruments,
 ): void {
   const record = steps.find(({ id }) => id === step);
@@ -188,10 +188,10 @@ const OUTCOMES: Readonly<Partial<Record<RunEvent["type"], string>>> = {
   GateVoided: "voided",
 };
 
-type Counting = { readonly appended: Appended; readonly instruments: RunInstruments };
+type CountContext = { readonly appended: AppendedEvents; readonly instruments: RunInstruments };
 
 /** A gate counts once, when it first closes, even if it is voided after it was agreed. */
-function countGate(id: string, { type, at }: RunEvent, { appended, instruments }: Counting): void {
+function countGate(id: string, { type, at }: RunEvent, { appended, instruments }: CountContext): void {
   const { before } = appended;
   const record = before.status === "none" ? undefined : before.gates.find(({ gate }) => gate.id === id);
   const outcome = OUTCOMES[type];

@@ -1,8 +1,8 @@
 import type { Timers } from "../../lib/clock.ts";
 
 /** A call that ends sooner leaves no progress in the journal. */
-const NEWS_AFTER_MS = 1000;
-/** A text that only counts on, such as bytes and a rate, is recorded this often: 360 events in an hour. */
+const NEW_TEXT_AFTER_MS = 1000;
+/** A text in which only the numbers change, such as bytes and a rate, is recorded this often: 360 events in an hour. */
 const NUMBERS_AFTER_MS = 10_000;
 
 export type CallProgress = {
@@ -29,7 +29,7 @@ export function createCallProgress(timers: Timers, record: (text: string) => voi
       const isNews = recorded === undefined || withoutNumbers(text) !== withoutNumbers(recorded);
       if (due !== undefined && (due.isNews || !isNews)) return;
       due?.cancel();
-      due = { isNews, cancel: timers.after(isNews ? NEWS_AFTER_MS : NUMBERS_AFTER_MS, flush) };
+      due = { isNews, cancel: timers.after(isNews ? NEW_TEXT_AFTER_MS : NUMBERS_AFTER_MS, flush) };
     },
     end: () => {
       isEnded = true;

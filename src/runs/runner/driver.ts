@@ -12,7 +12,7 @@ import { createCallProgress } from "./call-progress.ts";
 import { executeEffect, type EffectDeps } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import { guardServices, checkBeforeCall } from "./check-before-call.ts";
-import type { ClusterLocks, Holders, ListedRun, RunStore } from "./ports.ts";
+import type { ClusterLocks, InstanceRegistry, ListedRun, RunStore } from "./ports.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** How often this instance sends its heartbeat and checks the open runs. */
@@ -22,13 +22,13 @@ const RECORD_AGAIN_MS = 1000;
 /**
  * Timers stop while the machine is suspended and miss changes of the clock, so long waits recheck the clock this often.
  */
-const LONGEST_SLEEP_MS = 5000;
+const MAX_SLEEP_MS = 5000;
 
 export type DriverDeps = Pick<EffectDeps, "team" | "readRights" | "holder" | "checks" | "actions"> & {
   readonly store: RunStore;
   readonly timeline: Timeline;
   readonly mutex: KeyedMutex;
-  readonly holders: Holders;
+  readonly holders: InstanceRegistry;
   readonly locks: ClusterLocks;
   readonly services: ActionServices;
   readonly clusters: ReadonlyMap<string, VaultCluster>;
@@ -50,7 +50,7 @@ export type Driver = {
   readonly stop: () => Promise<void>;
 };
 
-/** A run with its cluster as it was configured when the each on it began. */
+/** A run with its cluster as it was configured when the effect on it began. */
 type RunOnCluster = { readonly run: OpenRun; readonly cluster: VaultCluster };
 
 type RunningEffect = {
@@ -259,15 +259,15 @@ class DriverState {
     const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
     const progress = createCallProgress(timers, (text) => void this.#recordProgress(run.id, effect, text));
-    const mayLeave = async (): Promise<void> => await checkBeforeCall(effect, run.id, this.#deps);
+    const authorizeCall = async (): Promise<void> => await checkBeforeCall(effect, run.id, this.#deps);
     const context = {
-      cluster: guardCluster(cluster, mayLeave),
+      cluster: guardCluster(cluster, authorizeCall),
       clock,
       signal,
-      services: guardServices(services, mayLeave),
+      services: guardServices(services, authorizeCall),
       progress: progress.report,
     };
-    const command = await executeEffect(effect, { ...this.#deps, run, mayLeave, context });
+    const command = await executeEffect(effect, { ...this.#deps, run, authorizeCall, context });
     cancel();
     progress.end();
     const overtaken = abort.signal.aborted && this.#running.get(run.id)?.get(effect.key) === undefined;
@@ -307,7 +307,7 @@ class DriverState {
 
   #sleepUntil(runId: string, at: Timestamp): void {
     const { clock, timers, timeline } = this.#deps;
-    const left = Math.min(Math.max(0, at - clock.now()), LONGEST_SLEEP_MS);
+    const left = Math.min(Math.max(0, at - clock.now()), MAX_SLEEP_MS);
     const cancel = timers.after(left, () => {
       if (clock.now() < at) return this.#sleepUntil(runId, at);
       void timeline

@@ -24,7 +24,7 @@ export type EffectDeps = {
   readonly run: Pick<OpenRun, "id" | "epoch" | "cluster">;
   readonly locks: Pick<ClusterLocks, "acquire">;
   /** Called right before any change is sent; throws if it must not be sent. */
-  readonly mayLeave: () => Promise<void>;
+  readonly authorizeCall: () => Promise<void>;
 };
 
 /** Executes an effect and returns its result as the next command. Never throws: a failure is a result too. */
@@ -119,14 +119,14 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
   };
 }
 
-type Performed = Pick<
+type PerformResult = Pick<
   Command<"record-performed">,
   "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked"
 >;
 
 /** The credential is obtained for this one call, after its approval, and released right after it. */
-async function perform(effect: Extract<Effect, { type: "perform" }>, deps: EffectDeps): Promise<Performed> {
-  const { context, run, mayLeave } = deps;
+async function perform(effect: Extract<Effect, { type: "perform" }>, deps: EffectDeps): Promise<PerformResult> {
+  const { context, run, authorizeCall } = deps;
   const { call } = effect.plan;
   const action = actionNamed(deps, call.name);
   const { minting } = action;
@@ -134,14 +134,14 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   const credentialRequest = { action: call.name, run: run.id, step: effect.step, ttlMs: effect.withinMs, ...scope };
   const session = await outcomeOf(async () => {
     // Check before a token is minted, and also for actions that change something other than Vault.
-    await mayLeave();
+    await authorizeCall();
     if (action.grants.length === 0) return withoutCredential(context);
     return await context.cluster.operator.open(credentialRequest, { signal: context.signal });
   });
   // Without a credential no call was made, whatever the failure was.
   if (!session.ok)
     return { outcome: { ok: false, failure: { ...session.failure, reason: "refused" } }, credential: undefined };
-  const cluster = guardCluster(session.value.cluster, mayLeave);
+  const cluster = guardCluster(session.value.cluster, authorizeCall);
   const result = await performAction(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
   // A failure to revoke the token must not lose the call's result.
   const revocation = await outcomeOf(async () => await session.value.end());
@@ -159,7 +159,7 @@ async function performAction(
   action: Action,
   context: ActionContext,
   call: ResolvedCall,
-): Promise<Omit<Performed, "credential">> {
+): Promise<Omit<PerformResult, "credential">> {
   try {
     const value = await action.perform(context, call.with);
     const described = action.describeResponse?.(value);

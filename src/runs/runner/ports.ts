@@ -7,7 +7,7 @@ import type { FinishedRun, LockHolder, OpenRun, Origin } from "../engine/run.ts"
 /** `hash` is the chain's hash up to and including this event. */
 export type StoredEvent = { readonly sequence: number; readonly event: RunEvent; readonly hash: string };
 
-/** What lists and metrics need of a run. It is stored in the same transaction as the events. */
+/** The summary of a run for lists and metrics. It is stored in the same transaction as the events. */
 export type RunSummary = {
   readonly runbook: string;
   readonly cluster: string;
@@ -66,7 +66,7 @@ export type ClusterLocks = {
  * Tracks which instances are alive, so that only a dead instance's runs are taken over. Each heartbeat renews a lease
  * of 30 s. PostgreSQL uses its own clock and ignores `at`.
  */
-export type Holders = {
+export type InstanceRegistry = {
   readonly beat: (holder: string, at: Timestamp) => Promise<void>;
   readonly isAlive: (holder: string, at: Timestamp) => Promise<boolean>;
   readonly leave: (holder: string) => Promise<void>;

@@ -8,7 +8,7 @@ import type { ListedRun, RunStore } from "./ports.ts";
 const MAX_RUNS = 200;
 
 type Runs = Pick<RunStore, "list" | "read">;
-type Known = { readonly version: number; readonly run: RecordedRun | undefined };
+type CachedRun = { readonly version: number; readonly run: RecordedRun | undefined };
 
 /** Reads the runs of a cluster that are open or have ended since then. Events are read only if the run has changed. */
 export function createRecordedRuns(): (
@@ -16,12 +16,12 @@ export function createRecordedRuns(): (
   cluster: string,
   since: Timestamp,
 ) => Promise<readonly RecordedRun[]> {
-  const byCluster = new Map<string, ReadonlyMap<string, Known>>();
+  const byCluster = new Map<string, ReadonlyMap<string, CachedRun>>();
   return async (store, cluster, since) => {
     // In this order, a run that ends between the two lists is in both.
     const open = await store.list({ cluster, open: true, limit: MAX_RUNS });
     const finished = await store.list({ cluster, open: false, limit: MAX_RUNS });
-    const known = new Map<string, Known>();
+    const known = new Map<string, CachedRun>();
     for (const listed of [...open, ...finished]) {
       const { id, version, summary } = listed;
       if ((summary.finishedAt ?? Infinity) < since) continue;

@@ -16,10 +16,10 @@ import type { Values } from "../engine/run.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
 import type { LoadedRun, RunResponse, RunRequest, RunService, RunStore, StartRequest } from "./ports.ts";
-import { toRunResponse, createTimeline, type Appended, type CompileRun, type Timeline } from "./timeline.ts";
+import { toRunResponse, createTimeline, type AppendedEvents, type CompileRun, type Timeline } from "./timeline.ts";
 
 /** `digest` covers the text and all included runbooks. */
-type Startable = {
+type StartableRunbook = {
   readonly runbook: Runbook;
   readonly text: string;
   readonly digest: string;
@@ -28,12 +28,12 @@ type Startable = {
 
 /** For metrics. */
 export type RunObserver = {
-  readonly appended: (appended: Appended) => void;
+  readonly appended: (appended: AppendedEvents) => void;
   readonly refused: (request: "start" | RunRequest["type"], code: Extract<RunResponse, { ok: false }>["code"]) => void;
 };
 
 type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
-  readonly catalog: () => ReadonlyMap<string, Startable>;
+  readonly catalog: () => ReadonlyMap<string, StartableRunbook>;
   /** Explains why a runbook is missing from the catalog. */
   readonly files?: RunbookFiles;
   readonly compile: CompileRun;

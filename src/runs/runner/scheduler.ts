@@ -8,7 +8,7 @@ import type { TimedLock } from "../../lib/timed-lock.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { ClusterLocks, RunRequest, RunService, RunStore } from "./ports.ts";
 
-export type Scheduled = {
+export type RunSchedule = {
   readonly name: string;
   readonly runbook: string;
   readonly inputs: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export type Scheduled = {
   readonly canStart: boolean;
 };
 
-/** What all replicas know of a schedule. */
+/** The state of a schedule, shared by all replicas. */
 export type ScheduleRecord = {
   /** Every start that was due up to this time was made or skipped. At first, when the schedule was first seen. */
   readonly settledUntil: Timestamp;
@@ -62,7 +62,7 @@ const LOCK_MS = 20_000;
  * Starts the schedule's run if it is due, and returns the record; undefined while another replica writes the first.
  * Throws if the store fails; calling it again is always safe.
  */
-export async function keepSchedule(schedule: Scheduled, deps: SchedulerDeps): Promise<ScheduleRecord | undefined> {
+export async function startIfDue(schedule: RunSchedule, deps: SchedulerDeps): Promise<ScheduleRecord | undefined> {
   const { memory, timedLock, clock, logger } = deps;
   const key = `${schedule.name} ${schedule.timing}`;
   const seen = await memory.get(key);
@@ -87,17 +87,17 @@ export async function keepSchedule(schedule: Scheduled, deps: SchedulerDeps): Pr
   }
 }
 
-type Due = { readonly schedule: Scheduled; readonly record: ScheduleRecord; readonly dueAt: Timestamp };
+type DueStart = { readonly schedule: RunSchedule; readonly record: ScheduleRecord; readonly dueAt: Timestamp };
 
 /** Limits the missed starts that are counted at once, because finding a thousand blocks for 0.3 s. */
-const MOST_COUNTED = 1000;
+const MAX_COUNTED_MISSES = 1000;
 
 /** Only the latest start is caught up. Earlier ones count as missed, except one that a crash prevented from being recorded. */
-async function settleEarlier(due: Due, deps: SchedulerDeps): Promise<ScheduleRecord> {
+async function settleEarlier(due: DueStart, deps: SchedulerDeps): Promise<ScheduleRecord> {
   const { schedule, record, dueAt } = due;
   const earlier: Timestamp[] = [];
   let at = schedule.timetable.next(record.settledUntil);
-  for (; at !== undefined && at < dueAt && earlier.length < MOST_COUNTED; at = schedule.timetable.next(at))
+  for (; at !== undefined && at < dueAt && earlier.length < MAX_COUNTED_MISSES; at = schedule.timetable.next(at))
     earlier.push(at);
   const [first] = earlier;
   if (first === undefined) return record;
@@ -106,7 +106,7 @@ async function settleEarlier(due: Due, deps: SchedulerDeps): Promise<ScheduleRec
   return miss({ schedule, record: settled }, startedAt === undefined ? earlier : earlier.slice(1), deps);
 }
 
-async function settle(due: Due, deps: SchedulerDeps): Promise<ScheduleRecord> {
+async function settle(due: DueStart, deps: SchedulerDeps): Promise<ScheduleRecord> {
   const { schedule, record, dueAt } = due;
   const settled = { ...record, settledUntil: dueAt };
   const startedAt = await findStart(due, deps);
@@ -122,19 +122,19 @@ async function settle(due: Due, deps: SchedulerDeps): Promise<ScheduleRecord> {
  * SAFETY: the id follows from the schedule and the time, and the store takes each id once. So no crash and no lost lock
  * can start a run twice.
  */
-function runIdFor({ schedule, dueAt }: Due, { runIdOf }: SchedulerDeps): string {
+function runIdFor({ schedule, dueAt }: DueStart, { runIdOf }: SchedulerDeps): string {
   return runIdOf(`${schedule.name} ${dueAt}`);
 }
 
-async function findStart(due: Due, deps: SchedulerDeps): Promise<Timestamp | undefined> {
+async function findStart(due: DueStart, deps: SchedulerDeps): Promise<Timestamp | undefined> {
   const [started] = await deps.store.read(runIdFor(due, deps));
   return started?.event.at;
 }
 
-const MOST_OPEN_RUNS = 10_000;
+const MAX_OPEN_RUNS = 10_000;
 
-async function findOpenRun({ name }: Scheduled, { store }: SchedulerDeps): Promise<string | undefined> {
-  const open = await store.list({ open: true, limit: MOST_OPEN_RUNS });
+async function findOpenRun({ name }: RunSchedule, { store }: SchedulerDeps): Promise<string | undefined> {
+  const open = await store.list({ open: true, limit: MAX_OPEN_RUNS });
   return open.find(({ summary }) => summary.startedBy === actorOf(name).name)?.id;
 }
 
@@ -142,7 +142,7 @@ function actorOf(name: string): Actor {
   return { id: `schedule:${name}`, name: `schedule ${name}`, role: "responder", groups: [] };
 }
 
-async function start(due: Due, deps: SchedulerDeps): Promise<boolean> {
+async function start(due: DueStart, deps: SchedulerDeps): Promise<boolean> {
   const { name, runbook, inputs, mention } = due.schedule;
   const runs = await deps.runs();
   const origin = { surface: "schedule", mention } as const;
@@ -154,7 +154,11 @@ async function start(due: Due, deps: SchedulerDeps): Promise<boolean> {
 }
 
 /** Also adds a note to the open run, at most once a day, so that its thread stays readable. */
-async function skip({ schedule, record, dueAt }: Due, runId: string, deps: SchedulerDeps): Promise<ScheduleRecord> {
+async function skip(
+  { schedule, record, dueAt }: DueStart,
+  runId: string,
+  deps: SchedulerDeps,
+): Promise<ScheduleRecord> {
   const due = formatIsoTime(dueAt);
   deps.logger.warn("a schedule skipped a start; its last run is still open", {
     schedule: schedule.name,
@@ -171,7 +175,7 @@ async function skip({ schedule, record, dueAt }: Due, runId: string, deps: Sched
 }
 
 function miss(
-  { schedule, record }: Omit<Due, "dueAt">,
+  { schedule, record }: Omit<DueStart, "dueAt">,
   times: readonly Timestamp[],
   { clock, logger }: SchedulerDeps,
 ): ScheduleRecord {
@@ -188,7 +192,7 @@ function miss(
   return { ...record, skipped, lastSkipAt: clock.now() };
 }
 
-/** As long as the most patient gate waits. */
+/** The longest time that a gate waits. */
 const UNATTENDED_MS = 30 * 60_000;
 
 /**

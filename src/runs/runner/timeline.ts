@@ -14,31 +14,31 @@ import type { LoadedRun, RunResponse, RunStore, RunSummary, StoredEvent } from "
 /** How often a command is decided again because another instance appended first. */
 const MAX_TRIES = 20;
 
-type Dispatched =
+type DispatchResult =
   | { readonly ok: true; readonly appended: number }
   | { readonly ok: false; readonly why: string; readonly code: RefusalCode };
 
 /** For metrics: the new events, and the run before and after them. */
-export type Appended = {
+export type AppendedEvents = {
   readonly before: Run;
   readonly events: readonly RunEvent[];
   readonly after: OpenRun | FinishedRun;
 };
 
 /** Throws `FailureError` if this version cannot run the runbook. */
-export type CompileRun = (runbook: Runbook, included: Included) => Program;
-type Included = OpenRun["included"];
+export type CompileRun = (runbook: Runbook, included: IncludedRunbooks) => Program;
+type IncludedRunbooks = OpenRun["included"];
 
 /** `dispatch` loads the run, decides and appends, and retries if another instance appended first. */
 export type Timeline = {
   readonly load: (runId: string) => Promise<LoadedRun | undefined>;
-  readonly dispatch: (runId: string, command: RunCommand) => Promise<Dispatched>;
+  readonly dispatch: (runId: string, command: RunCommand) => Promise<DispatchResult>;
 };
 
 type TimelineDeps = {
   readonly store: RunStore;
   readonly compile: CompileRun;
-  readonly appended?: (appended: Appended) => void;
+  readonly appended?: (appended: AppendedEvents) => void;
 };
 
 /** The size of the cache of compiled runbooks, which also holds older texts that open runs still use. */
@@ -63,7 +63,7 @@ export function createTimeline({ store, compile, appended = () => {} }: Timeline
 
 type ProgramOf = (run: {
   readonly runbook: Runbook;
-  readonly included: Included;
+  readonly included: IncludedRunbooks;
   readonly runbookDigest: string;
 }) => Program;
 
@@ -71,10 +71,10 @@ type Deps = {
   readonly store: RunStore;
   readonly load: Timeline["load"];
   readonly programOf: ProgramOf;
-  readonly appended: (appended: Appended) => void;
+  readonly appended: (appended: AppendedEvents) => void;
 };
 
-async function dispatch(deps: Deps, runId: string, command: RunCommand): Promise<Dispatched> {
+async function dispatch(deps: Deps, runId: string, command: RunCommand): Promise<DispatchResult> {
   const { store, load, programOf, appended } = deps;
   for (let tries = 1; ; tries++) {
     const loaded = await load(runId);
@@ -173,6 +173,6 @@ export function summarize(run: OpenRun | FinishedRun): RunSummary {
   };
 }
 
-export function toRunResponse(runId: string, dispatched: Dispatched): RunResponse {
+export function toRunResponse(runId: string, dispatched: DispatchResult): RunResponse {
   return dispatched.ok ? { ok: true, runId } : dispatched;
 }

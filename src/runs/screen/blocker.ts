@@ -7,14 +7,14 @@ import type { AnyRun } from "./remarks.ts";
 /** Another run that holds the lock which this one needs. */
 export type Blocker = { readonly runId: string; readonly owner: string; readonly says: string };
 
-const MOST_RUNS = 100;
+const MAX_RUNS = 100;
 
 type Runs = Pick<RunService, "summaries" | "get">;
 
-/** Looks ahead, so that people hear of a lock before they have worked their way to the call. */
+/** Looks ahead, so that people learn of a lock before the run reaches the call. */
 export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | undefined> {
   if (run.status !== "open" || !mayRequestLock(run)) return undefined;
-  const open = await runs.summaries({ open: true, cluster: run.cluster, limit: MOST_RUNS });
+  const open = await runs.summaries({ open: true, cluster: run.cluster, limit: MAX_RUNS });
   // A run that cannot be read must not keep this one from being shown.
   const others = await Promise.all(
     open.filter(({ id }) => id !== run.id).map(async ({ id }) => await runs.get(id).catch(() => undefined)),
@@ -33,11 +33,11 @@ function mayRequestLock(run: OpenRun): boolean {
   if (run.phase.name === "locking") return true;
   if (run.needsLock !== true) return false;
   const calls = allSteps(run).filter(({ step }) => "do" in step);
-  // A runbook that is included under a condition is a side road: its calls count once it has begun.
-  const isSideRoad = ({ id, kind }: StepRecord): boolean =>
+  // The calls of a conditionally included runbook count only once it has begun.
+  const isConditionalInclude = ({ id, kind }: StepRecord): boolean =>
     kind === "include" && stepAtPath(run, id)?.when !== undefined;
   const ahead = run.steps
-    .filter((step) => step.status === "pending" && !isSideRoad(step))
+    .filter((step) => step.status === "pending" && !isConditionalInclude(step))
     .map(({ id }) => definitionPath(id));
   return calls.some(({ path }) => ahead.some((id) => path === id || isInside(path, id)));
 }

@@ -11,7 +11,7 @@ export type RunbookOffer = { readonly id: string; readonly title: string };
 /** Undefined for a runbook that cannot be started. */
 export type TitleOf = (runbook: string) => string | undefined;
 
-const MOST = 3;
+const MAX_OFFERS = 3;
 
 /** Those of the steps that are shown, and of the run's current message. */
 export function offersIn(run: AnyRun, shown: readonly StepRecord[], titleOf?: TitleOf): readonly RunbookOffer[] {
@@ -27,7 +27,7 @@ export function offersIn(run: AnyRun, shown: readonly StepRecord[], titleOf?: Ti
     const title = titleOf?.(id);
     return title === undefined ? [] : [{ id, title }];
   });
-  return known.slice(0, MOST);
+  return known.slice(0, MAX_OFFERS);
 }
 
 function currentAnnotations(run: AnyRun): Annotations {

@@ -1,7 +1,7 @@
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
-import { includeAround } from "../engine/blocks.ts";
+import { enclosingInclude } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
 import type { FinishedRun, OpenRun, StepRecord } from "../engine/run.ts";
@@ -56,7 +56,7 @@ function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {
 }
 
 function foldsChecks(run: AnyRun, path: string): boolean {
-  const include = includeAround(run, path);
+  const include = enclosingInclude(run, path);
   if (include === undefined) return run.runbook.foldChecks === true;
   const step = stepAtPath(run, include);
   const own = step !== undefined && "include" in step ? run.included[step.include]?.foldChecks : undefined;
@@ -78,8 +78,8 @@ export function passedChecks(run: AnyRun): string | undefined {
 }
 
 /**
- * What is still shown of an instruction after its step: it may warn of what comes next. Nothing guards a remedy by
- * then, so only its prohibitions stay.
+ * The part of an instruction that is still shown after its step: it may warn of what comes next. Nothing guards a
+ * remedy by then, so only its prohibitions stay.
  */
 export function lastingText(run: AnyRun, { id, status }: StepRecord): string {
   if (status !== "done") return "";

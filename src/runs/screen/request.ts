@@ -1,14 +1,14 @@
 import { losesData } from "../../lib/manual-remedy.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { formatWritten, type Formatted } from "../../runbook/formatting.ts";
+import { formatWritten, type FormattedText } from "../../runbook/formatting.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
 import { changesSomething, stepAtPath } from "../../runbook/steps.ts";
 import { runbookAt } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
-import type { Gate, Manual, OpenRun, Phase } from "../engine/run.ts";
+import type { Gate, ManualPhase, OpenRun, Phase } from "../engine/run.ts";
 import { isWarningFact, taskAnnotations } from "../engine/stored-annotations.ts";
 import type { AnyRun } from "./remarks.ts";
 
@@ -23,7 +23,7 @@ export type Task = {
   readonly ending: string | undefined;
 };
 
-export function taskOf(run: OpenRun, { step, text, commands, watch }: Manual): Task {
+export function taskOf(run: OpenRun, { step, text, commands, watch }: ManualPhase): Task {
   const first = run.steps.find(
     ({ id, kind, attempts }) => kind === "manual" && attempts > 0 && taskAnnotations(run, id).secrets,
   );
@@ -52,7 +52,7 @@ function nodesOf(phase: Phase): readonly string[] {
 export type AnswerOption = { readonly value: string; readonly label: string };
 
 /** More options than this are chosen from a list. */
-const MOST_BUTTONS = 8;
+const MAX_BUTTONS = 8;
 
 /** The answers that take one click; empty if the run asks nothing, or the answer needs a form. */
 export function answerOptions(run: OpenRun): readonly AnswerOption[] {
@@ -60,7 +60,7 @@ export function answerOptions(run: OpenRun): readonly AnswerOption[] {
   const step = stepAtPath(run, run.phase.step);
   const labels = new Map(Object.entries((step !== undefined && "ask" in step && step.labels) || {}));
   const values = optionsOf(run.phase.answer);
-  return values.length > MOST_BUTTONS
+  return values.length > MAX_BUTTONS
     ? []
     : values.map((value) => ({ value, label: labels.get(value) ?? plainLabel(value) }));
 }
@@ -70,22 +70,22 @@ function plainLabel(value: string): string {
   return value.replace(/^(?:y(?=es$)|n(?=o$)|c(?=ontinue$))/u, (first) => first.toUpperCase());
 }
 
-/** What the current task calls its two exits. A skip with a label needs no typed reason. */
+/** The current task's labels for "done" and "skip". A skip with a label needs no typed reason. */
 export function exitLabels(run: OpenRun): { readonly done: string; readonly skip: string | undefined } {
   const step = run.phase.name === "manual" ? stepAtPath(run, run.phase.step) : undefined;
   const labels = step !== undefined && "manual" in step ? step.labels : undefined;
   return { done: labels?.done ?? "Done", skip: labels?.skip };
 }
 
-/** What a person reads before they confirm that the current step is skipped. */
+/** The text shown before a person confirms skipping the current step. */
 export function skipConsequence(run: OpenRun): string {
   const step = "step" in run.phase ? run.phase.step : "";
   const title = guardOf(run.phase)?.title ?? currentTitle(run);
   return briefingOf(run, step).ifSkipped || `The run goes on without "${title}", and does not come back to it.`;
 }
 
-/** What an approver reads beside the call and its cost. */
-export type Motion = {
+/** The context that an approver sees beside the call and its cost. */
+export type ApprovalRequest = {
   readonly who: string;
   readonly why: string;
   readonly warnings: readonly string[];
@@ -93,7 +93,7 @@ export type Motion = {
 };
 
 /** The reason is the answer or the input that is called `reason`, or else the runbook's title. */
-export function motionOf(run: AnyRun, { step, plan }: Gate): Motion {
+export function approvalRequestOf(run: AnyRun, { step, plan }: Gate): ApprovalRequest {
   const reasonStep = run.steps.findLast(
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );
@@ -107,9 +107,9 @@ export function motionOf(run: AnyRun, { step, plan }: Gate): Motion {
   };
 }
 
-export type HelpPart = { readonly title: string; readonly text: Formatted };
+export type HelpPart = { readonly title: string; readonly text: FormattedText };
 
-/** What is behind "Not working?": the step's own help, and then what every runbook has. */
+/** The content of "Not working?": the step's own help, and then the help that every runbook has. */
 export function helpOf(run: OpenRun): readonly HelpPart[] {
   const { escalate } = run.runbook;
   const step = "step" in run.phase ? run.phase.step : "";
@@ -122,9 +122,9 @@ export function helpOf(run: OpenRun): readonly HelpPart[] {
   ];
 }
 
-/** The step's own way back, or else that of the runbook that it belongs to, if that can be about this step. */
+/** The step's own rollback, or else that of the runbook that it belongs to, if that can be about this step. */
 function rollbackOf(run: OpenRun, path: string): readonly HelpPart[] {
-  // A way back may stop or start nodes too.
+  // A rollback may stop or start nodes too.
   if (isWithdrawn(run.phase)) return [];
   const { rollback: own = "" } = briefingOf(run, path);
   if (own !== "") return [{ title: "Rollback", text: formatRunText(run, own, path) }];

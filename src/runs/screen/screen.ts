@@ -13,7 +13,7 @@ import { currentTitle } from "./request.ts";
 import { situationOf, type Situation } from "./situation.ts";
 
 /** What a run's first screen needs besides the run. */
-export type Surroundings = {
+export type ScreenContext = {
   readonly now: Timestamp;
   /** The state of the run's cluster; undefined until it has been read. */
   readonly facts?: ClusterStatusView | undefined;
@@ -35,7 +35,7 @@ export type Screen = {
   readonly changeable: StepRecord | undefined;
 };
 
-export function screenOf(run: AnyRun, { now, facts, titleOf }: Surroundings): Screen {
+export function screenOf(run: AnyRun, { now, facts, titleOf }: ScreenContext): Screen {
   const remarks = latestRemarks(run);
   const open = run.status === "open" ? run : undefined;
   const latest = run.steps.filter(({ attempts }) => attempts > 0).slice(-1);

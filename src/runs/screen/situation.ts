@@ -16,7 +16,7 @@ export function situationOf(run: OpenRun, view: ClusterStatusView | undefined, n
   if (isOutdated(run, view, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
   const { condition, problems, doNot, gaps, firingNames = [] } = view;
   if (condition === "Healthy") return { condition, sentences: [] };
-  const worst = leadingProblem(run, problems);
+  const worst = primaryProblem(run, problems);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =
@@ -25,8 +25,8 @@ export function situationOf(run: OpenRun, view: ClusterStatusView | undefined, n
   return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
 }
 
-/** The gravest, and among those the run's own. An overdue backup must not read as the cause of an incident. */
-function leadingProblem(run: OpenRun, problems: readonly ProblemView[]): ProblemView | undefined {
+/** The most severe problem, and among those the run's own. An overdue backup must not read as the cause of an incident. */
+function primaryProblem(run: OpenRun, problems: readonly ProblemView[]): ProblemView | undefined {
   const isOwn = ({ runbook }: ProblemView): boolean => runbook === run.runbook.id;
   const relevant = problems.filter(
     (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),

@@ -53,7 +53,7 @@ export function firstBreak(runId: string, entries: readonly ChainEntry[], head: 
   return previous === head.head ? undefined : Math.max(1, entries.length);
 }
 
-/** What every event has, whichever version wrote it. */
+/** The fields that every event has, whichever version wrote it. */
 const Envelope = z.looseObject({ type: z.string().min(1), at: z.number() });
 
 /** The text that is stored and hashed. Keys whose value is undefined are left out. */
@@ -85,14 +85,14 @@ export function readEvent(runId: string, entry: ChainEntry, where: string): Stor
 const REFERENCE = /\n(?<digest>[0-9a-f]{64})/gu;
 
 /** Shorter parts stay in the event, because a reference takes 65 characters itself. */
-const SHORTEST = 200;
+const MIN_SHARED_LENGTH = 200;
 
 /** The parts that other runs probably share. Sorted, so that replicas lock their rows in the same order. */
 export function sharedParts(events: readonly RunEvent[]): readonly string[] {
   const parts = events.flatMap((event): readonly unknown[] =>
     event.type === "RunStarted" ? [event.runbook, event.runbookText, ...Object.values(event.included ?? {})] : [],
   );
-  const texts = parts.map((part) => canonicalJson(part as Json)).filter((text) => text.length >= SHORTEST);
+  const texts = parts.map((part) => canonicalJson(part as Json)).filter((text) => text.length >= MIN_SHARED_LENGTH);
   return [...new Set(texts)].sort();
 }
 

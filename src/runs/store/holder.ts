@@ -16,7 +16,7 @@ export const thisMachine: Machine = { host: hostname(), processExists };
  * gone. That can be known only on this host, so `host` MUST name one space of process ids. A pod's name does; a node's
  * name that several containers share does not.
  */
-export function holderLives(
+export function isHolderAlive(
   holder: string,
   seen: { beatAt: Timestamp | undefined; at: Timestamp },
   machine: Machine,

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { endAllSessions } from "../../people/identity/sessions.ts";
+import { revokeAllSessions } from "../../people/identity/sessions.ts";
 import { replay } from "../engine/evolve.ts";
 import { afterRestore } from "../engine/restored.ts";
 import { summarize } from "../runner/timeline.ts";
@@ -17,7 +17,7 @@ export async function settleRestore({ runs, records }: Store, at: Timestamp): Pr
     const after = replay(events, run);
     if (after.status !== "none") await runs.append(id, stored.length, events, summarize(after));
   }
-  await endAllSessions(records, at);
+  await revokeAllSessions(records, at);
   await records.put(RESTORED.key, "settled");
 }
 

@@ -5,7 +5,7 @@ import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
 import type {
   AlertStore,
   ClusterLocks,
-  Holders,
+  InstanceRegistry,
   Inbox,
   MessageStore,
   Outbox,
@@ -24,7 +24,7 @@ export type Store = {
   readonly pruning: Pruning;
   readonly outbox: Outbox;
   readonly inbox: Inbox;
-  readonly holders: Holders;
+  readonly holders: InstanceRegistry;
   readonly identities: IdentityMemory;
   readonly diagnoses: DiagnosisStore;
   readonly timedLock: TimedLock;
@@ -36,7 +36,7 @@ export type Store = {
 export const RESTORED = { key: "restore:state", value: "pending" } as const;
 
 /** What the store knows about clusters, for commands that only read. */
-export type SeenClusters = {
+export type StoredClusters = {
   readonly identities: ReadonlyMap<string, ClusterIdentity | undefined>;
   readonly memories: Awaited<ReturnType<DiagnosisStore["list"]>>;
 };

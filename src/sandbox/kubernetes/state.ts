@@ -19,7 +19,7 @@ export type Servers = {
   readonly start: (pod: string, how: { readonly image: string; readonly isEmpty: boolean }) => Promise<void>;
 };
 
-/** What is true of the simulated Kubernetes, apart from its pods and claims. Tests change it in place. */
+/** The state of the simulated Kubernetes, apart from its pods and claims. Tests change it in place. */
 export type Conditions = {
   isApiUp: boolean;
   /** Permissions that the Role lacks, such as `create pods/eviction`. */
@@ -34,7 +34,7 @@ export type Conditions = {
   managers: readonly Manager[];
   /** `maxUnavailable` of the PodDisruptionBudget; undefined if there is none. */
   maxUnavailable: number | undefined;
-  /** Pods whose host is away: once deleted, they stay terminating. */
+  /** Pods whose host is unreachable: once deleted, they stay terminating. */
   stranded: readonly string[];
   /** Pods whose server does not start. */
   broken: readonly string[];
@@ -43,22 +43,22 @@ export type Conditions = {
   events: readonly ObjectEvent[];
 };
 
-type Held = { readonly uid: string; isTerminating: boolean };
+type SimulatedObject = { readonly uid: string; isTerminating: boolean };
 
 export type KubernetesState = {
   readonly name: string;
   readonly servers: Servers;
   readonly conditions: Conditions;
   /** By the name of the pod. */
-  readonly pods: Map<string, Held>;
-  readonly claims: Map<string, Held>;
+  readonly pods: Map<string, SimulatedObject>;
+  readonly claims: Map<string, SimulatedObject>;
   /** How many pods and claims have been made, for their uids. */
   made: number;
   healers: readonly SelfHealerState[];
 };
 
 /** As the official charts install it. */
-export function usualConditions(replicas: number, image: string): Conditions {
+export function defaultConditions(replicas: number, image: string): Conditions {
   return {
     isApiUp: true,
     denied: [],
@@ -87,7 +87,7 @@ export function makeObject(state: KubernetesState, kind: "pods" | "claims", pod:
   state[kind].set(pod, { uid: `${kind === "pods" ? "pod" : "claim"}-${++state.made}`, isTerminating: false });
 }
 
-/** Does at once what the kubelet and the controller of StatefulSets do. It plays no rolling update. */
+/** Does at once what the kubelet and the controller of StatefulSets do. It does not simulate a rolling update. */
 export async function reconcile(state: KubernetesState): Promise<void> {
   const { pods, claims, conditions, servers } = state;
   const wanted = podNames(state);

@@ -2,7 +2,7 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 
-/* Certificates and CRLs with any dates, which `openssl` cannot give a process that starts no program. */
+/* Builds certificates and CRLs with arbitrary dates, without spawning `openssl`. */
 
 const ED25519 = Buffer.from("300506032b6570", "hex");
 const COMMON_NAME = Buffer.from("0603550403", "hex");

@@ -1,9 +1,9 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterState, NodeState, Slowness } from "./state.ts";
+import type { SimulatedClusterState, NodeState, Slowness } from "./state.ts";
 import { unsealsItself } from "./transitions.ts";
 
 /** A short version of `sys/metrics?format=prometheus`. Some gauges appear only on the active node, as in Vault. */
-export function metricsPage(state: ClusterState, node: NodeState, now: Timestamp): string {
+export function metricsPage(state: SimulatedClusterState, node: NodeState, now: Timestamp): string {
   const cluster = `cluster=${JSON.stringify(state.settings.clusterName)}`;
   const active = state.leader === node.name;
   const busy = busySummaries(state, node, now).filter(
@@ -41,7 +41,7 @@ function byName([left = ""]: readonly string[], [right = ""]: readonly string[])
   return left < right ? -1 : 1;
 }
 
-function activeOnly(state: ClusterState, now: Timestamp): string[][] {
+function activeOnly(state: SimulatedClusterState, now: Timestamp): string[][] {
   const irrevocable = Object.values(state.leases.irrevocable).reduce((sum, count) => sum + count, 0);
   return [
     ...(state.settings.storage === "raft" ? [gauge("vault_autopilot_healthy", 1)] : []),
@@ -142,7 +142,7 @@ function diskOf(milliseconds: number): Work {
 }
 
 /** The summaries of a slow cluster, counted since it started. Empty while the cluster has no requests. */
-function busySummaries(state: ClusterState, node: NodeState, now: Timestamp): readonly Summary[] {
+function busySummaries(state: SimulatedClusterState, node: NodeState, now: Timestamp): readonly Summary[] {
   const { slowness, startedAt } = state.system;
   if (slowness === "none") return [];
   const seconds = (now - startedAt) / 1000;
@@ -170,7 +170,7 @@ function workOf(slowness: Exclude<Slowness, "none">, leads: boolean): Work {
 
 /** The gauges of a lease storm, which grows with time. Empty for any other cluster. */
 function busyGauges(
-  { system: { slowness, startedAt } }: ClusterState,
+  { system: { slowness, startedAt } }: SimulatedClusterState,
   now: Timestamp,
 ): Readonly<Record<string, number>> {
   if (slowness !== "leases") return {};

@@ -1,13 +1,13 @@
 import { RESPONSES, enveloped, errors, type Route, type RouteContext, type SimulatedResponse } from "./route.ts";
-import type { ClusterState, NamespaceState } from "./state.ts";
+import type { SimulatedClusterState, NamespaceState } from "./state.ts";
 
 export const NAMESPACE_ROUTES: readonly Route[] = [
   { method: "GET", path: "sys/namespaces/", needs: ["list"], onStandby: "read", handle: handleList },
 ];
 
 /** Creates it and its parents if they are new. Each has the mounts that the root namespace begins with. */
-export function setNamespace({ system }: ClusterState, name: string, state: NamespaceState["state"]): void {
-  const paths = lineOf(`${name}/`);
+export function setNamespace({ system }: SimulatedClusterState, name: string, state: NamespaceState["state"]): void {
+  const paths = ancestorsOf(`${name}/`);
   for (const path of paths) {
     const held = system.namespaces.get(path) ?? { state: "unsealed", authMethods: ["approle", "token", "userpass"] };
     system.namespaces.set(path, path === paths.at(-1) ? { ...held, state } : held);
@@ -15,19 +15,19 @@ export function setNamespace({ system }: ClusterState, name: string, state: Name
 }
 
 /** `team/` and `team/sub/` for `team/sub/rest`. */
-function lineOf(path: string): readonly string[] {
+function ancestorsOf(path: string): readonly string[] {
   return [...path.matchAll(/[^/]\//gu)].map(({ index }) => path.slice(0, index + 2));
 }
 
 type NamespacedPath = { readonly namespace: string; readonly path: string };
 
-export function splitNamespace({ system }: ClusterState, whole: string): NamespacedPath {
-  const namespace = lineOf(whole).findLast((path) => system.namespaces.has(path)) ?? "";
+export function splitNamespace({ system }: SimulatedClusterState, whole: string): NamespacedPath {
+  const namespace = ancestorsOf(whole).findLast((path) => system.namespaces.has(path)) ?? "";
   return { namespace, path: whole.slice(namespace.length) };
 }
 
-/** What holds the auth methods of a namespace. */
-export function tablesOf({ system }: ClusterState, namespace = ""): Pick<NamespaceState, "authMethods"> {
+/** The object that holds the auth methods of a namespace. */
+export function tablesOf({ system }: SimulatedClusterState, namespace = ""): Pick<NamespaceState, "authMethods"> {
   return system.namespaces.get(namespace) ?? system;
 }
 
@@ -49,15 +49,18 @@ export function enterNamespace(
   return target.namespace === "" ? target : (refusalAt(state, target) ?? target);
 }
 
-function refusalAt({ system }: ClusterState, { namespace, path }: NamespacedPath): SimulatedResponse | undefined {
-  const states = lineOf(namespace).map((each) => system.namespaces.get(each)?.state);
+function refusalAt(
+  { system }: SimulatedClusterState,
+  { namespace, path }: NamespacedPath,
+): SimulatedResponse | undefined {
+  const states = ancestorsOf(namespace).map((each) => system.namespaces.get(each)?.state);
   if (states.includes("sealed")) return errors(503, "namespace is sealed");
   if (states.includes("locked")) return errors(503, "API access to this namespace has been locked by an administrator");
   return ROOT_ONLY.test(path) ? errors(400, "operation only available in root namespace") : undefined;
 }
 
 function handleList({ state, namespace = "" }: RouteContext): SimulatedResponse {
-  const children = [...state.system.namespaces.keys()].filter((path) => (lineOf(path).at(-2) ?? "") === namespace);
+  const children = [...state.system.namespaces.keys()].filter((path) => (ancestorsOf(path).at(-2) ?? "") === namespace);
   return children.length === 0
     ? RESPONSES.nothing
     : enveloped({ keys: children.map((path) => path.slice(namespace.length)) });

@@ -1,4 +1,4 @@
-/** A cluster's part in the replication of Vault Enterprise. */
+/** A cluster's role in the replication of Vault Enterprise. */
 export const REPLICATION_ROLES = [
   "disabled",
   "primary",

@@ -1,15 +1,19 @@
 import { randomUUID } from "node:crypto";
-import type { ClusterState } from "./state.ts";
+import type { SimulatedClusterState } from "./state.ts";
 import type { TokenAccess } from "./token-access.ts";
 
-/** What the key holders and their administrator do on the way to a root token. */
+/** The steps that the key holders and their administrator take to generate a root token. */
 export const ROOT_TOKEN_STEPS = ["without login", "with login", "begun", "share", "made", "revoked"] as const;
 export type RootTokenStep = (typeof ROOT_TOKEN_STEPS)[number];
 
 /** Always the same, so that a runbook test can name its accessor. */
-export const MADE_ROOT_TOKEN = "of the key holders";
+export const GENERATED_ROOT_TOKEN = "of the key holders";
 
-export function takeRootTokenStep({ system, settings }: ClusterState, access: TokenAccess, step: RootTokenStep): void {
+export function takeRootTokenStep(
+  { system, settings }: SimulatedClusterState,
+  access: TokenAccess,
+  step: RootTokenStep,
+): void {
   const open = system.rootGeneration;
   const { shares, threshold } = settings;
   switch (step) {
@@ -22,8 +26,8 @@ export function takeRootTokenStep({ system, settings }: ClusterState, access: To
       return void (system.rootGeneration = open && { ...open, progress: (open.progress ?? 0) + 1 });
     case "made":
       system.rootGeneration = undefined;
-      return access.grantRoot(MADE_ROOT_TOKEN);
+      return access.grantRoot(GENERATED_ROOT_TOKEN);
     case "revoked":
-      return access.withdraw(MADE_ROOT_TOKEN);
+      return access.withdraw(GENERATED_ROOT_TOKEN);
   }
 }

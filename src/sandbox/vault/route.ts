@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Capability } from "../../lib/vault-policy.ts";
-import type { ClusterSettings, ClusterState, NodeState } from "./state.ts";
+import type { ClusterSettings, SimulatedClusterState, NodeState } from "./state.ts";
 import type { TokenAccess } from "./token-access.ts";
 
 export type Route = {
@@ -10,7 +10,7 @@ export type Route = {
   /** The major version of HashiCorp's Vault that has the path in this form; default: all. */
   readonly major?: 1 | 2;
   /** For a path that a server has in this form only with some configuration. */
-  readonly isConfigured?: (state: ClusterState) => boolean;
+  readonly isConfigured?: (state: SimulatedClusterState) => boolean;
   readonly method: "GET" | "PUT" | "DELETE";
   /** `+` matches one segment, a final `*` the rest. A trailing slash is a list (`?list=true`). */
   readonly path: string;
@@ -26,7 +26,7 @@ export type Route = {
 };
 
 export type RouteContext = {
-  readonly state: ClusterState;
+  readonly state: SimulatedClusterState;
   readonly node: NodeState;
   readonly access: TokenAccess;
   readonly now: Timestamp;

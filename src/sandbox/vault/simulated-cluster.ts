@@ -8,7 +8,7 @@ import { takeRootTokenStep, type RootTokenStep } from "./root-token.ts";
 import {
   createState,
   nodeOf,
-  type ClusterState,
+  type SimulatedClusterState,
   type NamespaceState,
   type NodeState,
   type SimulationOptions,
@@ -82,8 +82,8 @@ type Controls = {
   /** Makes the metrics show slow requests, or resets them. Requests really hang only in runbook tests. */
   readonly setSlowness: (slowness: Slowness) => void;
   /** Mounts `pki/`, or changes its dates. */
-  readonly setPki: (pki: NonNullable<ClusterState["system"]["pki"]>) => void;
-  readonly setLeases: (leases: ClusterState["leases"]) => void;
+  readonly setPki: (pki: NonNullable<SimulatedClusterState["system"]["pki"]>) => void;
+  readonly setLeases: (leases: SimulatedClusterState["leases"]) => void;
 };
 
 /** A request that a simulated node received, without its token and body. */
@@ -91,7 +91,7 @@ type SimulatedCall = { readonly method: string; readonly path: string; readonly 
 
 /** A running simulation: the state, the servers that respond from it, and what delays them. */
 export type Simulation = {
-  readonly state: ClusterState;
+  readonly state: SimulatedClusterState;
   readonly clock: Clock;
   readonly access: TokenAccess;
   readonly faults: Faults;

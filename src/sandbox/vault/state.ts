@@ -3,7 +3,7 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { ReplicationRole } from "./replication.ts";
 
 /** The whole state of a simulated cluster. Only this folder's functions change it. */
-export type ClusterState = {
+export type SimulatedClusterState = {
   readonly settings: ClusterSettings;
   readonly nodes: readonly NodeState[];
   members: readonly Member[];
@@ -87,7 +87,7 @@ export type NodeState = {
   appliedIndex: number;
   /**
    * The leader that this node last heard from, and when; a restart forgets the time. Undefined for the leader itself,
-   * also after it has lost the lead.
+   * also after it has lost leadership.
    */
   follows: { readonly leader: string; readonly heardAt: Timestamp | undefined } | undefined;
   /** When the leader last heard from it. */
@@ -159,25 +159,25 @@ export const SLOWNESSES = [
 
 export type Slowness = (typeof SLOWNESSES)[number];
 
-export function nodeOf(state: ClusterState, name: string): NodeState {
+export function nodeOf(state: SimulatedClusterState, name: string): NodeState {
   const found = state.nodes.find((node) => node.name === name);
   if (found === undefined) throw new Error(`no simulated node is called ${name}`);
   return found;
 }
 
 /** Whether a node takes part in raft. */
-export function takesPart(state: ClusterState, node: NodeState): boolean {
+export function participatesInRaft(state: SimulatedClusterState, node: NodeState): boolean {
   const member = state.members.some(({ raftNodeId }) => raftNodeId === node.raftNodeId);
   return member && node.running && !node.frozen && node.initialized && !node.sealed && !node.severed;
 }
 
 /** The leader as a node sees it: standbys keep naming a dead leader until there is a new one. */
-export function leaderSeenBy(state: ClusterState, node: NodeState): NodeState | undefined {
+export function leaderSeenBy(state: SimulatedClusterState, node: NodeState): NodeState | undefined {
   const name = state.leader === node.name ? node.name : node.follows?.leader;
   return name === undefined ? undefined : nodeOf(state, name);
 }
 
-export function isVoter(state: ClusterState, member: Member, now: Timestamp): boolean {
+export function isVoter(state: SimulatedClusterState, member: Member, now: Timestamp): boolean {
   return (
     !state.settings.nonVoters.includes(member.raftNodeId) && now - member.joinedAt >= state.settings.stabilizationMs
   );
@@ -229,7 +229,7 @@ export type SimulationOptions = {
 const DEFAULT_VERSIONS = { openbao: "2.7.2", vault: "1.21.2" } as const;
 
 /** The cluster starts initialized and unsealed. */
-export function createState(options: SimulationOptions, now: Timestamp): ClusterState {
+export function createState(options: SimulationOptions, now: Timestamp): SimulatedClusterState {
   const count = options.names?.length ?? options.nodes ?? (hasHa(options.storage ?? "raft") ? 3 : 1);
   const names = options.names ?? Array.from({ length: count }, (_, index) => `vault-${index}`);
   const settings = createSettings(options);

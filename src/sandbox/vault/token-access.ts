@@ -107,7 +107,7 @@ export type LoginRole = {
   readonly rules: readonly PolicyRule[];
 };
 
-export type Issued = {
+export type IssuedToken = {
   readonly token: string;
   readonly role: LoginRole;
   readonly issuedAt: Timestamp;
@@ -119,9 +119,9 @@ export type Logins = {
   /** Replaces a role with the same mount and name. */
   readonly allow: (role: LoginRole) => void;
   /** Undefined if the role or its secret is wrong. */
-  readonly logIn: (mount: string, role: unknown, secret: unknown, now: Timestamp) => Issued | undefined;
+  readonly logIn: (mount: string, role: unknown, secret: unknown, now: Timestamp) => IssuedToken | undefined;
   /** Undefined for a token that did not come from a login. */
-  readonly renew: (token: string | undefined, now: Timestamp) => Issued | undefined;
+  readonly renew: (token: string | undefined, now: Timestamp) => IssuedToken | undefined;
   readonly revoke: (token: string | undefined) => void;
   readonly expire: (now: Timestamp) => void;
   /** Oldest first. */
@@ -135,7 +135,7 @@ type Grants = {
 
 function createLogins({ grant, withdraw }: Grants): Logins {
   const roles: LoginRole[] = [];
-  const living = new Map<string, Issued>();
+  const living = new Map<string, IssuedToken>();
   const revoke = (token: string | undefined): void => {
     if (token !== undefined && living.delete(token)) withdraw(token);
   };
@@ -165,7 +165,7 @@ function createLogins({ grant, withdraw }: Grants): Logins {
   };
 }
 
-function prolong(issued: Issued, now: Timestamp): Issued {
+function prolong(issued: IssuedToken, now: Timestamp): IssuedToken {
   const { ttlSeconds, maxTtlSeconds = Infinity } = issued.role;
   const left = maxTtlSeconds - (now - issued.issuedAt) / 1000;
   issued.ttlSeconds = Math.max(0, Math.floor(Math.min(ttlSeconds, left)));

@@ -3,7 +3,7 @@ import { findSecret } from "../../lib/secret.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
 import { requiredPhrase } from "../../runs/engine/guard.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
-import type { Asking, OpenRun } from "../../runs/engine/run.ts";
+import type { AskingPhase, OpenRun } from "../../runs/engine/run.ts";
 import { describeValidAnswers } from "../../runs/engine/view.ts";
 import { answerOptions } from "../../runs/screen/request.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -29,7 +29,7 @@ export const answerStep: ButtonHandler = async (bot, { value, triggerId, locatio
 
 type AnswerForm = {
   readonly run: OpenRun;
-  readonly phase: Asking;
+  readonly phase: AskingPhase;
   readonly clusters: readonly VaultCluster[];
   readonly location: MessageLocation;
 };
@@ -53,7 +53,7 @@ export function answerModal({ run, phase, clusters, location }: AnswerForm): typ
   ]);
 }
 
-function listedAnswers(run: OpenRun, { answer }: Asking, clusters: readonly VaultCluster[]): readonly string[] {
+function listedAnswers(run: OpenRun, { answer }: AskingPhase, clusters: readonly VaultCluster[]): readonly string[] {
   if (answer.type !== "node") return optionsOf(answer);
   const cluster = clusters.find(({ name }) => name === run.cluster);
   return (cluster?.nodes ?? []).map(({ name }) => name);

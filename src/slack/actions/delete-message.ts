@@ -1,7 +1,7 @@
 import { sha256 } from "../../lib/sha256.ts";
 import { covers } from "../../people/access/person.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 import type { ButtonHandler } from "./button.ts";
 
 export const DELETE_YOURSELF = "hover over it (or hold it, on a phone), then *More actions* → *Delete message*";
@@ -25,7 +25,7 @@ export const deleteMessage: ButtonHandler = async (bot, { identify, slackId, val
   try {
     await deleteAsUser(pasted.channel, pasted.ts);
   } catch (error) {
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     if (failure.kind === "refused" && failure.error === GONE)
       return "The message is already gone. You still need to rotate the secret.";
     bot.logger.warn("cannot delete a message with a secret", { kind: failure.kind });
@@ -36,17 +36,20 @@ export const deleteMessage: ButtonHandler = async (bot, { identify, slackId, val
 };
 
 /** The location and author of a message with a secret. Its text is NEVER stored. */
-type Pasted = { readonly channel: string; readonly ts: string; readonly author: string };
+type PastedSecretMessage = { readonly channel: string; readonly ts: string; readonly author: string };
 
 /** Stores the message's location, so that its author can have it deleted. Returns the opaque value for the button. */
-export async function rememberPasted(messages: MessageStore, { channel, ts, author }: Pasted): Promise<string> {
+export async function rememberPasted(
+  messages: MessageStore,
+  { channel, ts, author }: PastedSecretMessage,
+): Promise<string> {
   const id = (await sha256(`${channel}:${ts}`)).slice(0, 16);
   await messages.put({ key: keyOf(id), channel, ts, digest: `by:${author}` });
   return id;
 }
 
 /** Undefined for a value that `rememberPasted` did not return. */
-async function findPasted(messages: MessageStore, id: string): Promise<Pasted | undefined> {
+async function findPasted(messages: MessageStore, id: string): Promise<PastedSecretMessage | undefined> {
   const found = await messages.get(keyOf(id));
   if (found?.ts === undefined || !found.digest.startsWith("by:")) return undefined;
   return { channel: found.channel, ts: found.ts, author: found.digest.slice("by:".length) };

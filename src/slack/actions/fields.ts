@@ -23,7 +23,7 @@ const LONGEST_TEXT = 200;
 const LONGEST_HINT = 900;
 
 /** Slack's limit for a list. With more options, people search instead. */
-export const MOST_OPTIONS = 100;
+export const MAX_OPTIONS = 100;
 const LONGEST_OPTION = 75;
 
 /** Renders the field for one input of a runbook. An input with a default is optional. */
@@ -86,7 +86,7 @@ function selectElement(
   const names = [...new Set(filled.flatMap((group) => group.names))];
   if (names.length === 0) return textInput(value, actionId);
   const chosen = value !== undefined && names.includes(value) ? { initial_option: optionOf(value) } : {};
-  if (names.length > MOST_OPTIONS || !names.every(fitsOption))
+  if (names.length > MAX_OPTIONS || !names.every(fitsOption))
     return { type: "external_select", action_id: actionId, min_query_length: 0, ...chosen };
   return { type: "static_select", action_id: actionId, ...listed(filled, names), ...chosen };
 }
@@ -128,7 +128,7 @@ function textInput(value: string | undefined, actionId: string = ACTIONS.input):
 /** A list to choose from; undefined if Slack would refuse it (at most 100 options of 75 characters). */
 export function chooser(blockId: string, label: string, options: readonly string[]): Block | undefined {
   const isTaken = (option: string): boolean => option.length <= LONGEST_OPTION && option.trim() !== "";
-  if (options.length === 0 || options.length > MOST_OPTIONS || !options.every(isTaken)) return undefined;
+  if (options.length === 0 || options.length > MAX_OPTIONS || !options.every(isTaken)) return undefined;
   return {
     type: "input",
     block_id: blockId,

@@ -12,7 +12,7 @@ import { describeRunStatus, stepTitle } from "../render/run-status.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
 import type { OpenedView, MessageLocation } from "../outgoing.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 
 /** Slack's trigger is valid for three seconds and opens one modal. */
 type FormToOpen = { readonly triggerId: string; readonly title: string };
@@ -41,7 +41,7 @@ export async function openForm(
       noticeModal(title, [section(":hourglass_flowing_sand: One moment…")]),
     );
   } catch (error) {
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     // Slack sometimes delivers a click twice; the other delivery has used the trigger and opened the form.
     if (failure.kind === "refused" && failure.error === "exchanged_trigger_id") return undefined;
     return failed(bot, "cannot open a form in slack", error, TOO_LATE);
@@ -52,7 +52,7 @@ export async function openForm(
     return undefined;
   } catch (error) {
     // The person has closed the modal meanwhile and needs no message.
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     if (failure.kind === "refused" && failure.error === "not_found") return undefined;
     return failed(bot, "cannot show a form in slack", error, NOT_SHOWN);
   }

@@ -11,7 +11,7 @@ import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
 import { openForm } from "./form.ts";
 import { readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
 import { START_TITLE, startRunModal, type StartRunForm } from "./start-form.ts";
-import { openAlready, openStartForm, describeStartedRun, startRun } from "./start-run.ts";
+import { describeOpenDuplicate, openStartForm, describeStartedRun, startRun } from "./start-run.ts";
 
 /** Starts an alert's runbook with inputs from its labels. Opens the form if any are missing or the alerts disagree. */
 export const openRunbook: ButtonHandler = async (bot, click) => {
@@ -70,7 +70,8 @@ async function findOffer(bot: Bot, value: string): Promise<Offer | string> {
   const inputs = settledInputs(runbook, matched, bot.clusters);
   const choices = await readChoices(bot, group, runbook.id);
   // While there is a choice, an open run may be for a different node than the one the person will choose.
-  const running = choices.size > 0 ? undefined : await openAlready(bot, group.key, { runbook: runbook.id, inputs });
+  const running =
+    choices.size > 0 ? undefined : await describeOpenDuplicate(bot, group.key, { runbook: runbook.id, inputs });
   return running ?? { group, runbook, digest: found.digest, inputs, choices };
 }
 
@@ -100,7 +101,7 @@ async function start(
   return outcome.ok ? { runId: outcome.runId } : (refusalOf(outcome) ?? "");
 }
 
-type Offered = Required<Pick<AlertCard, "runbook" | "others" | "broken">>;
+type OfferedRunbooks = Required<Pick<AlertCard, "runbook" | "others" | "broken">>;
 
 /**
  * The runbooks for an alert's card: the one that matches, whether it needs more inputs, and others that match or list
@@ -109,7 +110,7 @@ type Offered = Required<Pick<AlertCard, "runbook" | "others" | "broken">>;
 export function offeredRunbooks(
   { catalog, clusters, match, files }: Pick<Bot, "catalog" | "clusters" | "match" | "files">,
   group: AlertGroup,
-): Offered {
+): OfferedRunbooks {
   const runbooks = catalog();
   const matched = match(group);
   const matchedRunbook = matched === undefined ? undefined : runbooks.get(matched.runbook)?.runbook;

@@ -18,7 +18,7 @@ import { START_TITLE, startRunModal } from "./start-form.ts";
 const GONE = "This run can no longer be found.";
 
 /** The whole plan of an open gate, the cluster's nodes, and the trace. */
-export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "see a run" }, async (bot, run) => {
+export const showDetails = runModalButton({ title: "Details", role: "viewer", verb: "see a run" }, async (bot, run) => {
   const gate = run.gates.find((record) => isAwaitingApproval(run, record))?.gate;
   const clusterStatus = run.status === "open" ? await bot.insight.cluster(run.cluster) : undefined;
   const page = pageOf(run, bot.externalUrl);
@@ -40,20 +40,23 @@ export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "s
   ]);
 });
 
-export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: "see a run" }, async (bot, run) => {
-  if (run.status !== "open") return `The run ended: ${describeRunStatus(run)}`;
-  const clusterStatus = await bot.insight.cluster(run.cluster);
-  return noticeModal("Not working?", [
-    section(describeRunStatus(run)),
-    ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${renderText(text)}`)),
-    ...(clusterStatus === undefined
-      ? []
-      : [section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
-  ]);
-});
+export const showHelp = runModalButton(
+  { title: "Not working?", role: "viewer", verb: "see a run" },
+  async (bot, run) => {
+    if (run.status !== "open") return `The run ended: ${describeRunStatus(run)}`;
+    const clusterStatus = await bot.insight.cluster(run.cluster);
+    return noticeModal("Not working?", [
+      section(describeRunStatus(run)),
+      ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${renderText(text)}`)),
+      ...(clusterStatus === undefined
+        ? []
+        : [section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
+    ]);
+  },
+);
 
-/** Shows where the other run stands before it is aborted. The reason is posted in its thread and in the channel. */
-export const stopBlocker = aboutRun(
+/** Shows the other run's status before it is aborted. The reason is posted in its thread and in the channel. */
+export const stopBlocker = runModalButton(
   { title: "Stop the other run", role: "responder", verb: "abort runs" },
   async (bot, run, { value, location }) => {
     const other = (await bot.runs.get(readValue(value).what))?.run;
@@ -72,7 +75,7 @@ export const stopBlocker = aboutRun(
 );
 
 /** Opens the form of an offered runbook, for the same cluster. After a dry run or a drill it proposes the same. */
-export const followUp = aboutRun(
+export const followUp = runModalButton(
   { title: START_TITLE, role: "responder", verb: "start a runbook" },
   (bot, run, { value, location }) => {
     const found = bot.catalog().get(readValue(value).what);
@@ -85,12 +88,12 @@ export const followUp = aboutRun(
   },
 );
 
-type Opening = { readonly title: string; readonly role: Role; readonly verb: string };
+type ModalOptions = { readonly title: string; readonly role: Role; readonly verb: string };
 type View = types.ModalView | string;
 
 /** A button that opens a modal about its run, for people with the role. */
-function aboutRun(
-  { title, role, verb }: Opening,
+function runModalButton(
+  { title, role, verb }: ModalOptions,
   render: (bot: Bot, run: AnyRun, click: Click) => Promise<View> | View,
 ): ButtonHandler {
   return async (bot, click) =>

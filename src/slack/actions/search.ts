@@ -5,7 +5,7 @@ import type { Bot } from "../bot.ts";
 import { ACTIONS, VIEWS } from "../ids.ts";
 import { SuggestBody } from "../payloads.ts";
 import { within } from "../timing.ts";
-import { MOST_OPTIONS, optionOf } from "./fields.ts";
+import { MAX_OPTIONS, optionOf } from "./fields.ts";
 import { readMetadata } from "./form.ts";
 import { filledIn, inputNameOf, nodeGroups, readStartForm } from "./start-form.ts";
 
@@ -23,7 +23,7 @@ const LONGEST_ID = 75;
 export async function handleSuggestion(bot: Bot, body: unknown): Promise<Suggestions> {
   const read = SuggestBody.safeParse(body);
   if (!read.success || !(await maySee(bot, read.data.user.id))) return { options: [] };
-  return { options: optionsFor(bot, read.data).slice(0, MOST_OPTIONS) };
+  return { options: optionsFor(bot, read.data).slice(0, MAX_OPTIONS) };
 }
 
 async function maySee(bot: Bot, slackId: string): Promise<boolean> {
@@ -38,7 +38,7 @@ async function maySee(bot: Bot, slackId: string): Promise<boolean> {
 function optionsFor(bot: Bot, body: SuggestBody): types.PlainTextOption[] {
   if (body.action_id === ACTIONS.pickRunbook) return runbookOptions(bot, body.value);
   if (body.view?.callback_id !== VIEWS.startRun) return [];
-  return namesFor(bot, body.view, body.block_id, body.value).slice(0, MOST_OPTIONS).map(optionOf);
+  return namesFor(bot, body.view, body.block_id, body.value).slice(0, MAX_OPTIONS).map(optionOf);
 }
 
 /** The option's value is the runbook's id, so a runbook whose id is too long for a value is left out. */
@@ -66,11 +66,11 @@ function namesFor(bot: Bot, form: NonNullable<SuggestBody["view"]>, blockId: str
       : input.type === "node"
         ? nodeGroups(runbook, inputs, bot.clusters).flatMap(({ names }) => names)
         : [];
-  return fitting([...new Set(all)], wordsOf(typed));
+  return matchingNames([...new Set(all)], wordsOf(typed));
 }
 
 /** The names that contain every word; those that begin with the first word come first. */
-function fitting(names: readonly string[], words: readonly string[]): readonly string[] {
+function matchingNames(names: readonly string[], words: readonly string[]): readonly string[] {
   const fits = names.filter((name) => name.trim() !== "" && words.every((word) => name.toLowerCase().includes(word)));
   const begins = (name: string): boolean => name.toLowerCase().startsWith(words[0] ?? "");
   return [...fits.filter(begins), ...fits.filter((name) => !begins(name))];

@@ -1,7 +1,7 @@
 import type { types } from "@slack/bolt";
 import type { Silencer } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { covers, whyNot, type Actor } from "../../people/access/person.ts";
+import { covers, explainDenial, type Actor } from "../../people/access/person.ts";
 import type { Bot } from "../bot.ts";
 import { context, section, type Block } from "../render/content.ts";
 import { code, escape } from "../render/mrkdwn.ts";
@@ -19,11 +19,15 @@ export const NOT_CONFIGURED =
 /** Counts the refusal and says why (plain text); undefined if the person may. */
 export function silenceRefusal({ observer }: Pick<Bot, "observer">, actor: Actor, verb: string): string | undefined {
   if (!covers(actor.role, "responder")) observer.refused("role");
-  return whyNot(actor, { verb, role: "responder" });
+  return explainDenial(actor, { verb, role: "responder" });
 }
 
 /** The form's origin: a card (`alert:<short id>`), or the arguments of a command. */
-type Opening = { readonly location: MessageLocation; readonly alert?: string; readonly words?: readonly string[] };
+type SilenceFormOrigin = {
+  readonly location: MessageLocation;
+  readonly alert?: string;
+  readonly words?: readonly string[];
+};
 
 /** The button of a card carries its group; that of the list carries `new`. */
 export const openSilence: ButtonHandler = async (bot, click) =>
@@ -35,7 +39,7 @@ export const openSilence: ButtonHandler = async (bot, click) =>
 export async function openSilenceForm(
   bot: Bot,
   { triggerId, slackId }: FormRequester,
-  { location, alert = "", words = [] }: Opening,
+  { location, alert = "", words = [] }: SilenceFormOrigin,
 ): Promise<string | undefined> {
   const { silencer } = bot;
   if (silencer === undefined) return NOT_CONFIGURED;

@@ -2,20 +2,20 @@ import { writeAuthor } from "../../alerting/records/silences.ts";
 import type { Matcher, Silence } from "../../alerting/silence.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { silenceStart } from "../../lib/silence-start.ts";
-import { claim } from "../admission.ts";
+import { claimDelivery } from "../admission.ts";
 import type { Bot } from "../bot.ts";
 import { escape, time } from "../render/mrkdwn.ts";
 import { formatMatchers, describeExpiry } from "../render/silences.ts";
 import { BLOCKS } from "../ids.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
 import type { Choices, Field } from "../silences/choices.ts";
-import { announce, inSilenceTurn, ourSilences, storeSilences, type SilencingBot } from "../silences/follow.ts";
+import { announce, withSilenceLock, ourSilences, storeSilences, type SilencingBot } from "../silences/watch.ts";
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
 import { CLOSED, type ModalHandler, type Outcome } from "./form.ts";
 import { NOT_CONFIGURED, readChoices, silenceRefusal } from "./silence-form.ts";
 
-type Request = Pick<Silence, "matchers" | "createdBy" | "comment"> & { readonly milliseconds: number };
+type SilenceRequest = Pick<Silence, "matchers" | "createdBy" | "comment"> & { readonly milliseconds: number };
 
 export const submitSilence: ModalHandler = async (bot, { actor, slackId, body, metadata }) => {
   const { silencer } = bot;
@@ -28,7 +28,7 @@ export const submitSilence: ModalHandler = async (bot, { actor, slackId, body, m
   const filled = readForm(body, choices);
   if ("errors" in filled) return filled;
   const request = { ...filled, createdBy: writeAuthor(actor.name, slackId) };
-  return await inSilenceTurn(silencing, async () => await makeSilence(silencing, request, body.view.id));
+  return await withSilenceLock(silencing, async () => await makeSilence(silencing, request, body.view.id));
 };
 
 const CHANGED = "This is no longer offered, because the alerts have changed. Close the form and open it again.";
@@ -36,7 +36,7 @@ const CHANGED = "This is no longer offered, because the alerts have changed. Clo
 function readForm(
   body: SubmitBody,
   choices: Choices,
-): Omit<Request, "createdBy"> | Extract<Outcome, { errors: object }> {
+): Omit<SilenceRequest, "createdBy"> | Extract<Outcome, { errors: object }> {
   const chosen = <T extends { readonly label: string }>(blockId: string, { options }: Field<T>): T | undefined =>
     options.find(({ label }) => optionOf(label).value === inputValue(body, blockId));
   const alert = chosen(BLOCKS.silenceAlert, choices.alert);
@@ -51,14 +51,14 @@ function readForm(
 }
 
 /** A silence with the same matchers that covers this much of the wanted time makes a second one needless. */
-const NEARLY = 0.9;
+const MIN_COVERAGE = 0.9;
 
-async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: string): Promise<Outcome> {
+async function makeSilence(bot: Bot & SilencingBot, request: SilenceRequest, formId: string): Promise<Outcome> {
   const { silencer, clock, logger } = bot;
   const { milliseconds, ...wanted } = request;
   const now = clock.now();
   const isEnough = ({ state, matchers, endsAt }: Silence): boolean =>
-    state === "active" && isSame(matchers, wanted.matchers) && endsAt >= now + milliseconds * NEARLY;
+    state === "active" && isSame(matchers, wanted.matchers) && endsAt >= now + milliseconds * MIN_COVERAGE;
   const before = await readSilences(bot);
   if (typeof before === "string") return { errors: { [BLOCKS.reason]: `Nothing was silenced: ${before}` } };
   const existing = before.find(isEnough);
@@ -67,7 +67,7 @@ async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: st
       say: `${formatMatchers(existing)} is already silenced ${describeExpiry(existing)}, so no second silence was made.`,
     };
   // The form closes from here on, so its second submission is a double click, perhaps on another replica.
-  if (!(await claim(bot, [`silence:${formId}`]))) return CLOSED;
+  if (!(await claimDelivery(bot, [`silence:${formId}`]))) return CLOSED;
   const endsAt = now + milliseconds;
   const created = await silencer.create({ ...wanted, startsAt: silenceStart(now), endsAt });
   if (created.outcome !== "made") logger.warn("cannot make a silence", { outcome: created.outcome, why: created.why });
@@ -99,7 +99,7 @@ export const removeSilence: ButtonHandler = async (bot, { identify, value }) => 
   const refusal = silenceRefusal(bot, actor, "remove a silence");
   if (refusal !== undefined) return escape(refusal);
   const silencing = { ...bot, silencer };
-  return await inSilenceTurn(silencing, async () => await expireSilence(silencing, value, actor.name));
+  return await withSilenceLock(silencing, async () => await expireSilence(silencing, value, actor.name));
 };
 
 async function expireSilence(bot: Bot & SilencingBot, id: string, removedBy: string): Promise<string> {

@@ -9,7 +9,7 @@ import { clean, code, cut, escape } from "../render/mrkdwn.ts";
 import { headerText } from "../render/runbook-text.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
 import type { MessageLocation } from "../outgoing.ts";
-import { inputValue, type Filled } from "../payloads.ts";
+import { inputValue, type FormPayload } from "../payloads.ts";
 import { namedBy, runField, type Group } from "./fields.ts";
 import { metadataOf, modal, NO_METADATA, writePlan, type FormMetadata } from "./form.ts";
 import type { Choice, Choices, Inputs } from "./inputs.ts";
@@ -21,26 +21,26 @@ export type StartRunForm = {
   readonly inputs: Inputs;
   /** Initial values of the fields. */
   readonly filled?: Inputs;
-  /** What was typed and not used, as mrkdwn. */
+  /** A warning (mrkdwn) about typed arguments that were not used. */
   readonly warning?: string | undefined;
   /** Inputs on which the alerts of the group disagree. */
   readonly choices?: Choices | undefined;
   readonly clusters: readonly VaultCluster[];
   readonly location: MessageLocation;
   readonly alertGroup: string | undefined;
-  readonly how?: StartHow;
+  readonly how?: RunMode;
   /** Digest of the runbook's text. The start is refused if the runbook has changed since the form was opened. */
   readonly digest?: string | undefined;
 };
 
-export type StartHow = { readonly dryRun: boolean; readonly drill: boolean };
+export type RunMode = { readonly dryRun: boolean; readonly drill: boolean };
 
 export const START_TITLE = "Start a runbook";
 
 /** Slack stores at most 3,000 characters with a modal. Inputs whose JSON is longer than this become fields again. */
 const LONGEST_INPUTS = 2000;
 const LONGEST_SHOWN_VALUE = 200;
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 /** Shows what the runbook is about, the settled inputs, and a field for every other input. */
 export function startRunModal(form: StartRunForm): types.ModalView {
@@ -62,7 +62,7 @@ export function startRunModal(form: StartRunForm): types.ModalView {
     ...(form.warning === undefined ? [] : [section(`:warning: ${form.warning}`)]),
     ...[...(choices ?? [])].map(([name, choice]) => renderChoice(name, choice)),
     ...fields(runbook, { inputs, filled, clusters, choices }),
-    howBlock(form.how),
+    runModeBlock(form.how),
     context("Checks run automatically. Any step that changes something asks for approval first."),
   ]);
 }
@@ -103,7 +103,7 @@ function renderChoice(name: string, { withoutRun, withRun }: Choice): Block {
     ...withoutRun.map((value) => code(value, 60)),
     ...withRun.map((value) => `${code(value, 60)} (has a run)`),
   ];
-  return section(`Which *${escape(name)}*? The alerts name ${shortList(all, MOST_NAMED)}.`);
+  return section(`Which *${escape(name)}*? The alerts name ${shortList(all, MAX_NAMED)}.`);
 }
 
 /** Nodes that an alert names come first, and among them those without a run. */
@@ -117,9 +117,9 @@ function alertsFirst(groups: readonly Group[], { withoutRun, withRun }: Choice):
   ];
 }
 
-type Known = Pick<StartRunForm, "inputs" | "clusters" | "choices"> & { readonly filled: Inputs };
+type FieldContext = Pick<StartRunForm, "inputs" | "clusters" | "choices"> & { readonly filled: Inputs };
 
-function fields(runbook: Runbook, { inputs, filled, clusters, choices }: Known): readonly Block[] {
+function fields(runbook: Runbook, { inputs, filled, clusters, choices }: FieldContext): readonly Block[] {
   const known = withDefaults(runbook, { ...filled, ...inputs }, clusters);
   return missingInputs(runbook, inputs).flatMap((name) => {
     const input = runbook.inputs[name];
@@ -130,7 +130,7 @@ function fields(runbook: Runbook, { inputs, filled, clusters, choices }: Known):
         : input.type === "node"
           ? nodeGroups(runbook, known, clusters)
           : [];
-    const part = input.type === "node" ? partOf(chosenClusters(runbook, filled)) : "";
+    const part = input.type === "node" ? blockIdSuffix(chosenClusters(runbook, filled)) : "";
     const choice = choices?.get(name);
     const offered = choice === undefined ? groups : alertsFirst(groups, choice);
     return [runField({ name, input, value: known[name], groups: offered, part })];
@@ -138,15 +138,15 @@ function fields(runbook: Runbook, { inputs, filled, clusters, choices }: Known):
 }
 
 /** Cut short, because Slack limits a block id to 255 characters. */
-function partOf(chosen: readonly string[]): string {
+function blockIdSuffix(chosen: readonly string[]): string {
   return chosen.join("+").slice(0, 100);
 }
 
-const HOW = { dryRun: "dry-run", drill: "drill" } as const;
+const RUN_MODES = { dryRun: "dry-run", drill: "drill" } as const;
 
-function howBlock(how: StartHow = { dryRun: false, drill: false }): Block {
-  const dryRun = checkbox("Dry run", "reads and plans; changes nothing", HOW.dryRun);
-  const drill = checkbox("Drill", DRILL_WARNING, HOW.drill);
+function runModeBlock(how: RunMode = { dryRun: false, drill: false }): Block {
+  const dryRun = checkbox("Dry run", "reads and plans; changes nothing", RUN_MODES.dryRun);
+  const drill = checkbox("Drill", DRILL_WARNING, RUN_MODES.drill);
   const initial = [...(how.dryRun ? [dryRun] : []), ...(how.drill ? [drill] : [])];
   return {
     type: "input",
@@ -172,7 +172,7 @@ export type FormInput = { readonly blockId: string; readonly name: string; reado
 /** Reads the fields in the order of the runbook's inputs. */
 export function readStartForm(
   runbook: Pick<Runbook, "inputs">,
-  body: Filled,
+  body: FormPayload,
   clusters: readonly VaultCluster[],
 ): readonly FormInput[] {
   const names = clusters.flatMap((cluster) => [cluster.name, ...cluster.nodes.map((node) => node.name)]);
@@ -197,9 +197,9 @@ export function filledIn(formInputs: readonly FormInput[]): Inputs {
 }
 
 /** If the form has no checkboxes, the values with which it was opened apply. */
-export function readHow(body: Filled, metadata: Pick<FormMetadata, "dryRun" | "drill">): StartHow {
+export function readRunMode(body: FormPayload, metadata: Pick<FormMetadata, "dryRun" | "drill">): RunMode {
   const [state] = Object.values(body.view.state.values[BLOCKS.runHow] ?? {});
   if (state === undefined) return { dryRun: metadata.dryRun, drill: metadata.drill };
   const ticked = (state.selected_options ?? []).map(({ value }) => value);
-  return { dryRun: ticked.includes(HOW.dryRun), drill: ticked.includes(HOW.drill) };
+  return { dryRun: ticked.includes(RUN_MODES.dryRun), drill: ticked.includes(RUN_MODES.drill) };
 }

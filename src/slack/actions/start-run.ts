@@ -23,7 +23,7 @@ import {
   filledIn,
   nodeGroups,
   readDigest,
-  readHow,
+  readRunMode,
   readStartForm,
   START_TITLE,
   startRunModal,
@@ -97,7 +97,7 @@ export const changeCluster: ButtonHandler = async (bot, { form }) => {
     clusters: bot.clusters,
     location: locationOf(metadata),
     alertGroup: metadata.alert === "" ? undefined : metadata.alert,
-    how: readHow({ view: form }, metadata),
+    how: readRunMode({ view: form }, metadata),
     digest: readDigest(metadata),
   });
   // Without the hash, or Slack would refuse the update for the second of two quick choices.
@@ -115,7 +115,7 @@ export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata 
   const inputs = { ...metadata.inputs, ...filledIn(formInputs) };
   const errors = formInputs.flatMap((one) => fieldErrors(bot, { runbook: found.runbook, inputs }, one));
   if (errors.length > 0) return { errors: Object.fromEntries(errors) };
-  const how = readHow(body, metadata);
+  const how = readRunMode(body, metadata);
   const outcome = await startRun(bot, {
     runbook: found.runbook.id,
     inputs,
@@ -157,11 +157,15 @@ function blockIdForRefusal(
   return refused.code === "role" ? BLOCKS.runHow : (formInputs[0]?.blockId ?? first);
 }
 
-type Given = { readonly runbook: Runbook; readonly inputs: Inputs };
+type RunbookWithInputs = { readonly runbook: Runbook; readonly inputs: Inputs };
 type FieldError = readonly [blockId: string, text: string];
 
 /** Checks one field. Whatever needs more than the inputs is checked by the run service. */
-function fieldErrors(bot: Bot, { runbook, inputs }: Given, { blockId, name, value }: FormInput): readonly FieldError[] {
+function fieldErrors(
+  bot: Bot,
+  { runbook, inputs }: RunbookWithInputs,
+  { blockId, name, value }: FormInput,
+): readonly FieldError[] {
   const input = runbook.inputs[name];
   if (value === undefined || input === undefined) return [];
   const secret = findSecret(value);
@@ -177,7 +181,11 @@ function fieldErrors(bot: Bot, { runbook, inputs }: Given, { blockId, name, valu
     : [[blockId, `There is no such ${input.type} here${suggestion(value, known.slice(0, 20))}.`]];
 }
 
-function namesFor(type: string, { runbook, inputs }: Given, clusters: readonly VaultCluster[]): readonly string[] {
+function namesFor(
+  type: string,
+  { runbook, inputs }: RunbookWithInputs,
+  clusters: readonly VaultCluster[],
+): readonly string[] {
   if (type === "cluster") return clusters.map(({ name }) => name);
   return type === "node" ? nodeGroups(runbook, inputs, clusters).flatMap(({ names }) => names) : [];
 }
@@ -187,20 +195,20 @@ async function originOf(bot: Bot, alert: string): Promise<{ surface: "slack"; al
   return group === undefined ? { surface: "slack" } : { surface: "slack", alertGroup: group.key };
 }
 
-type Starter = Pick<Bot, "runs" | "inTurn" | "externalUrl">;
+type Starter = Pick<Bot, "runs" | "serialize" | "externalUrl">;
 
 /** The run service's result, or a message (mrkdwn) that names the run that is already open. */
-type Started = RunResponse | { readonly already: string };
+type StartResult = RunResponse | { readonly already: string };
 
 /**
  * Starts a run. For an alert group, starts are serialised and duplicates refused: if two people press at the same time,
  * the second is told about the first one's run.
  */
-export async function startRun(bot: Starter, request: StartRequest): Promise<Started> {
+export async function startRun(bot: Starter, request: StartRequest): Promise<StartResult> {
   const { alertGroup } = request.origin;
   if (alertGroup === undefined) return await bot.runs.start(request);
-  return await bot.inTurn(alertGroup, async () => {
-    const already = await openAlready(bot, alertGroup, request);
+  return await bot.serialize(alertGroup, async () => {
+    const already = await describeOpenDuplicate(bot, alertGroup, request);
     return already === undefined ? await bot.runs.start(request) : { already };
   });
 }
@@ -208,7 +216,7 @@ export async function startRun(bot: Starter, request: StartRequest): Promise<Sta
 type RequestedRun = Pick<StartRequest, "runbook" | "inputs">;
 
 /** A message (mrkdwn) if the same runbook is already open for this alert group and target; otherwise undefined. */
-export async function openAlready(
+export async function describeOpenDuplicate(
   bot: Starter,
   alertGroup: string,
   requested: RequestedRun,

@@ -1,7 +1,7 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { context, say, type Content } from "../render/content.ts";
+import { context, textContent, type Content } from "../render/content.ts";
 import { code, line, time } from "../render/mrkdwn.ts";
 import { isBackupJobFailing, worstFirst } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
@@ -25,16 +25,16 @@ export const backup: Subcommand = {
     const found = (await insight.backups()).filter(({ cluster }) => wanted.has(cluster));
     const without = [...wanted].filter((name) => !found.some(({ cluster }) => cluster === name));
     if (found.length === 0)
-      return say(`${NONE} ${without.length === 1 ? `for ${code(without[0] ?? "", 80)}` : ""}`.trim());
+      return textContent(`${NONE} ${without.length === 1 ? `for ${code(without[0] ?? "", 80)}` : ""}`.trim());
     return render(found, { without, now: clock.now(), page: webPage(externalUrl) });
   },
 };
 
 const NONE = "No backup location is configured (`clusters[].backups`), so backups are not monitored";
 
-type Shown = { readonly without: readonly string[]; readonly now: Timestamp; readonly page: string };
+type RenderOptions = { readonly without: readonly string[]; readonly now: Timestamp; readonly page: string };
 
-function render(found: readonly BackupFacts[], { without, now, page }: Shown): Content {
+function render(found: readonly BackupFacts[], { without, now, page }: RenderOptions): Content {
   const sorted = worstFirst(found);
   const unwatched = without.map((name) => `:grey_question: ${code(name, 80)} has no backup location configured`);
   const lines = [...sorted.map((each) => backupLine(each, now)), ...unwatched];

@@ -5,7 +5,7 @@ import { code, escape, line } from "../render/mrkdwn.ts";
 import type { Subcommand } from "./subcommand.ts";
 
 /** What each role adds to those before it. */
-const MAY: Readonly<Record<Role, string>> = {
+const ROLE_PERMISSIONS: Readonly<Record<Role, string>> = {
   viewer: "see clusters, backups, leases, silences, runs and runbooks, and start dry runs",
   responder:
     "start runs and drills, take them over, answer, confirm, retry, skip and abort, silence alerts, and approve what can be undone",
@@ -22,7 +22,11 @@ export function helpContent(subcommands: Readonly<Record<string, Subcommand>>, {
     text: "What /vault can do",
     blocks: [
       section(lines.join("\n")),
-      section(role === undefined ? needsRole("viewer", "see more") : `With the role ${role} you may ${MAY[role]}.`),
+      section(
+        role === undefined
+          ? needsRole("viewer", "see more")
+          : `With the role ${role} you may ${ROLE_PERMISSIONS[role]}.`,
+      ),
       context("never type a token or a key share here; sealwatch never asks for one"),
     ],
   };
@@ -59,5 +63,5 @@ function whoamiContent(actor: Actor, mayBreakGlass: boolean): Content {
 
 function may({ role }: Actor): string {
   const held = role === undefined ? [] : ROLES.slice(0, ROLES.indexOf(role) + 1);
-  return ["You may", ...held.map((each) => `• ${MAY[each]}`)].join("\n");
+  return ["You may", ...held.map((each) => `• ${ROLE_PERMISSIONS[each]}`)].join("\n");
 }

@@ -1,13 +1,13 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { say, type Content } from "../render/content.ts";
+import { textContent, type Content } from "../render/content.ts";
 import { code, line } from "../render/mrkdwn.ts";
 import type { LeaseFacts } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
 const BUDGET = 8000;
 /** With more clusters than this, fewer mounts are listed for each. */
-const IN_FULL = 3;
+const MAX_DETAILED_CLUSTERS = 3;
 const MOUNTS = { inFull: 10, short: 2 };
 
 export const leases: Subcommand = {
@@ -17,9 +17,9 @@ export const leases: Subcommand = {
   handle: async ({ clusters, insight, clock, externalUrl }, { words }) => {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
-    if (named.clusters.length === 0) return say("No cluster is configured.");
+    if (named.clusters.length === 0) return textContent("No cluster is configured.");
     const found = await Promise.all(named.clusters.map(async ({ name }) => await insight.leases(name)));
-    const mounts = found.length <= IN_FULL ? MOUNTS.inFull : MOUNTS.short;
+    const mounts = found.length <= MAX_DETAILED_CLUSTERS ? MOUNTS.inFull : MOUNTS.short;
     const lines = found.flatMap((facts) => leaseLines(facts, clock.now(), mounts));
     return render(lines, webPage(externalUrl));
   },

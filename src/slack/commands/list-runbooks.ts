@@ -4,28 +4,28 @@ import { usualFirst, usualRunbooks } from "../../runbook/request/search.ts";
 import { findTarget } from "../../runbook/request/targets.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
-import type { StartHow } from "../actions/start-form.ts";
+import type { RunMode } from "../actions/start-form.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes, type Fix } from "../current-fixes.ts";
 import { alertCardText } from "../render/alert-card.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
 import { problemLine } from "../render/cluster-status.ts";
-import { context, say, section, type Block, type Content } from "../render/content.ts";
+import { context, textContent, section, type Block, type Content } from "../render/content.ts";
 import { bold, code, line } from "../render/mrkdwn.ts";
 import { startRow } from "../render/start-button.ts";
 import { ACTIONS } from "../ids.ts";
 import { names, webPage } from "./subcommand.ts";
 
 /** `words` may name a cluster or node for the buttons' forms. */
-type MenuRequest = { readonly actor: Actor; readonly words: readonly string[]; readonly how: StartHow };
+type MenuRequest = { readonly actor: Actor; readonly words: readonly string[]; readonly how: RunMode };
 
-const MOST_CURRENT = 3;
-const MOST_HITS = 8;
+const MAX_CURRENT = 3;
+const MAX_HITS = 8;
 /** Slack allows 50 blocks in a message. */
-const MOST_ROWS = 40;
+const MAX_ROWS = 40;
 const FEW = 5;
 
-/** What fits the current problems, then the usual runbooks, then a search field. `head` is mrkdwn. */
+/** Runbooks for the current problems, then the usual runbooks, then a search field. `head` is mrkdwn. */
 export async function runbookMenu(bot: Bot, request: MenuRequest, head?: string): Promise<Content> {
   const all = runbooksOf(bot);
   const usual = usualRunbooks(all);
@@ -39,7 +39,7 @@ export async function runbookMenu(bot: Bot, request: MenuRequest, head?: string)
 }
 
 export function listAll(bot: Bot, request: MenuRequest): Content {
-  return framed(bot, request, rows(bot, request, usualFirst(runbooksOf(bot)), MOST_ROWS));
+  return framed(bot, request, rows(bot, request, usualFirst(runbooksOf(bot)), MAX_ROWS));
 }
 
 export function listHits(
@@ -51,7 +51,7 @@ export function listHits(
   const count = hits.length === 1 ? "1 runbook matches" : `${hits.length} runbooks match`;
   return framed(bot, request, [
     section(`${count} ${code(searched.join(" "), 80)}:`),
-    ...rows(bot, request, hits, MOST_HITS),
+    ...rows(bot, request, hits, MAX_HITS),
   ]);
 }
 
@@ -63,7 +63,7 @@ function framed(bot: Bot, { actor }: MenuRequest, blocks: readonly Block[]): Con
   const broken = brokenRunbooks(bot.files, bot.catalog);
   if (bot.catalog().size === 0) {
     const why = bot.files?.isLoaded() === false ? "The runbooks are not loaded yet." : "There are no runbooks.";
-    return broken.length === 0 ? say(why) : { text: why, blocks: broken };
+    return broken.length === 0 ? textContent(why) : { text: why, blocks: broken };
   }
   const limit = covers(actor.role, "responder") ? undefined : "Your role allows only a dry run.";
   return {
@@ -107,8 +107,8 @@ async function currentRows(bot: Bot, { words, how }: MenuRequest): Promise<reado
   const byRunbook = Map.groupBy([...critical, ...alerted, ...found], ({ id, inputs }) => `${id} ${inputs["cluster"]}`);
   const all = [...byRunbook.values()].flatMap((same) => same.slice(0, 1));
   return [
-    ...all.slice(0, MOST_CURRENT).map((fix) => startRow(`${bold(fix.title)}\n${fix.why}`, { ...fix, how })),
-    ...(all.length > MOST_CURRENT ? [context(`${all.length - MOST_CURRENT} more in \`/vault status\``)] : []),
+    ...all.slice(0, MAX_CURRENT).map((fix) => startRow(`${bold(fix.title)}\n${fix.why}`, { ...fix, how })),
+    ...(all.length > MAX_CURRENT ? [context(`${all.length - MAX_CURRENT} more in \`/vault status\``)] : []),
     ...(unread.length > 0
       ? [context(`:grey_question: No answer yet from ${names(unread)}: see \`/vault status\``)]
       : []),

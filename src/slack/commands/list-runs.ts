@@ -1,12 +1,12 @@
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { say, section, type Block, type Content } from "../render/content.ts";
+import { textContent, section, type Block, type Content } from "../render/content.ts";
 import { bold, code, cutMarkup, line, link, time } from "../render/mrkdwn.ts";
 import { pageOf } from "../render/run-card.ts";
 import { formatModePrefix, describeRunStatus } from "../render/run-status.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
-const OPEN = 20;
-const ENDED = 5;
+const MAX_OPEN_RUNS = 20;
+const MAX_ENDED_RUNS = 5;
 const NOW = 240;
 const BUDGET = { open: 6000, ended: 1500 };
 
@@ -18,20 +18,20 @@ export const runs: Subcommand = {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
     const cluster = words.length === 0 ? {} : { cluster: named.clusters[0]?.name ?? "" };
-    const open = await service.list({ ...cluster, open: true, limit: OPEN + 1 });
-    const ended = await service.list({ ...cluster, open: false, limit: ENDED });
+    const open = await service.list({ ...cluster, open: true, limit: MAX_OPEN_RUNS + 1 });
+    const ended = await service.list({ ...cluster, open: false, limit: MAX_ENDED_RUNS });
     if (open.length + ended.length === 0)
-      return say("There are no runs yet. `/vault runbook` lists what can be started.");
+      return textContent("There are no runs yet. `/vault runbook` lists what can be started.");
     return render({ open, ended }, externalUrl);
   },
 };
 
-type Listed = { readonly open: readonly LoadedRun[]; readonly ended: readonly LoadedRun[] };
+type RunLists = { readonly open: readonly LoadedRun[]; readonly ended: readonly LoadedRun[] };
 
-function render({ open, ended }: Listed, externalUrl: string): Content {
+function render({ open, ended }: RunLists, externalUrl: string): Content {
   const page = webPage(externalUrl);
-  const more = open.length > OPEN ? [`_more are open: ${page}_`] : [];
-  const lines = [...open.slice(0, OPEN).map((loaded) => runLine(loaded, externalUrl)), ...more];
+  const more = open.length > MAX_OPEN_RUNS ? [`_more are open: ${page}_`] : [];
+  const lines = [...open.slice(0, MAX_OPEN_RUNS).map((loaded) => runLine(loaded, externalUrl)), ...more];
   return {
     text: "Runs",
     blocks: [

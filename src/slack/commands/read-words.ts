@@ -1,5 +1,5 @@
 /** How Slack wraps what people type: `<@U123|bob>`, `<#C123|prod>`, `<https://vault.example|vault.example>`. */
-const WRAPPED = /<(?:[@#](?<id>[A-Z0-9]+)|(?<address>(?:https?|mailto):[^|>]+))(?:\|(?<label>[^>]*))?>/gu;
+const SLACK_MARKUP = /<(?:[@#](?<id>[A-Z0-9]+)|(?<address>(?:https?|mailto):[^|>]+))(?:\|(?<label>[^>]*))?>/gu;
 const ENTITIES: Readonly<Record<string, string>> = { "&amp;": "&", "&lt;": "<", "&gt;": ">" };
 
 /**
@@ -9,20 +9,20 @@ const ENTITIES: Readonly<Record<string, string>> = { "&amp;": "&", "&lt;": "<", 
 export function readWords(text: string): readonly string[] {
   const plain = text
     .normalize("NFC")
-    .replaceAll(WRAPPED, (...found) => unwrap(found.at(-1) as Wrapped))
+    .replaceAll(SLACK_MARKUP, (...found) => unwrap(found.at(-1) as MarkupMatch))
     .replaceAll(/&(?:amp|lt|gt);/gu, (entity) => ENTITIES[entity] ?? entity)
     .replaceAll(/[\u200B-\u200D\u2060\uFEFF]/gu, "")
     .replaceAll(/[\u201C-\u201F\u00AB\u00BB]/gu, '"')
     .replaceAll(/[\u2018-\u201B]/gu, "'");
   // A lone quote or an empty pair of quotes is not a word.
   return split(plain)
-    .map(straighten)
+    .map(normalizeDashes)
     .filter((word) => word !== "");
 }
 
-type Wrapped = { readonly id?: string; readonly address?: string; readonly label?: string };
+type MarkupMatch = { readonly id?: string; readonly address?: string; readonly label?: string };
 
-function unwrap({ id, address, label }: Wrapped): string {
+function unwrap({ id, address, label }: MarkupMatch): string {
   return label === undefined || label === ""
     ? (id ?? address?.replace(/^mailto:/u, "") ?? "")
     : label.replace(/^@/u, "");
@@ -41,7 +41,7 @@ function split(text: string): readonly string[] {
 }
 
 /** Phones turn `--` into a dash, and pasted text may contain Unicode hyphens. */
-function straighten(word: string): string {
+function normalizeDashes(word: string): string {
   return word
     .replace(/^[\u2013\u2014\u2015](?=\p{Letter})/u, "--")
     .replace(/^-(?=[a-z]{2})/u, "--")

@@ -4,7 +4,7 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import { needsRole } from "../actions/button.ts";
 import { openStartForm, type FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { say, section, type Content } from "../render/content.ts";
+import { textContent, section, type Content } from "../render/content.ts";
 import { secretRefusal } from "../secrets.ts";
 import { backup } from "./backup.ts";
 import { helpContent, whoami } from "./help.ts";
@@ -15,7 +15,7 @@ import { run } from "./run.ts";
 import { guessedRunbook, requestOf, runbook } from "./runbook.ts";
 import { silence } from "./silence.ts";
 import { status } from "./status.ts";
-import { meant, shown, type Subcommand, type Typed } from "./subcommand.ts";
+import { didYouMean, quoteArgument, type Subcommand, type SubcommandRequest } from "./subcommand.ts";
 
 const help: Subcommand = {
   usage: "help",
@@ -36,7 +36,7 @@ const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   help,
 };
 
-/** What people type instead, on a phone or out of habit. */
+/** Alternative names that people type, on a phone or out of habit. */
 const ALIASES: Readonly<Record<string, string>> = {
   runbooks: "runbook",
   backups: "backup",
@@ -58,7 +58,7 @@ export async function handleSlashCommand(
   const secret = findSecret(text) ?? findSecret(all.join(" "));
   if (secret !== undefined) {
     bot.observer.refused("secret");
-    return say(secretRefusal(secret));
+    return textContent(secretRefusal(secret));
   }
   const [typedName = "help", ...rest] = all;
   const guessed = runbookArguments(bot, typedName, rest);
@@ -68,19 +68,19 @@ export async function handleSlashCommand(
   const form = found.formFor?.(bot, words);
   if (form !== undefined) {
     const why = await openStartForm(bot, requester, form);
-    return why === undefined ? undefined : say(`${why} ${WITHOUT_FORM}`);
+    return why === undefined ? undefined : textContent(`${why} ${WITHOUT_FORM}`);
   }
   if (found.ownForm !== undefined && words.length > 0) {
     const why = await found.ownForm(bot, requester, words);
-    return why === undefined ? undefined : say(why);
+    return why === undefined ? undefined : textContent(why);
   }
   return await handleWithRoleCheck(bot, found, { actor: await requester.identify(), words });
 }
 
-async function handleWithRoleCheck(bot: Bot, found: Subcommand, { actor, words }: Typed): Promise<Content> {
+async function handleWithRoleCheck(bot: Bot, found: Subcommand, { actor, words }: SubcommandRequest): Promise<Content> {
   if (found.open || covers(actor.role, "viewer")) return await found.handle(bot, { actor, words });
   bot.observer.refused("role");
-  return say(needsRole("viewer", `use \`/vault ${found.usage.split(" ")[0] ?? ""}\``));
+  return textContent(needsRole("viewer", `use \`/vault ${found.usage.split(" ")[0] ?? ""}\``));
 }
 
 const WITHOUT_FORM =
@@ -121,13 +121,13 @@ function argumentsWithoutSubcommand(bot: Bot, name: string, rest: readonly strin
 }
 
 function unknownSubcommand(name: string, actor: Actor): Content {
-  const text = `There is no ${shown(name)}.${hint(name)}`;
+  const text = `There is no ${quoteArgument(name)}.${hint(name)}`;
   return { text, blocks: [section(text), ...helpContent(SUBCOMMANDS, actor).blocks] };
 }
 
 function hint(name: string): string {
   const known = Object.keys(SUBCOMMANDS);
-  return meant(name, known)
+  return didYouMean(name, known)
     .replaceAll("`", "")
     .replace(/mean (\S+)\?/u, "mean `/vault $1`?");
 }

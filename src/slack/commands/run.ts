@@ -4,8 +4,8 @@ import type { Gate, GateRecord, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { latestRemarks } from "../../runs/screen/remarks.ts";
 import type { Bot } from "../bot.ts";
-import { remarkBlocks } from "../render/carried-remarks.ts";
-import { buttons, context, say, section, type Block, type Button, type Content } from "../render/content.ts";
+import { remarkBlocks } from "../render/remarks.ts";
+import { buttons, context, textContent, section, type Block, type Button, type Content } from "../render/content.ts";
 import { gateMessage } from "../render/gate.ts";
 import { bold, code, line, link, time } from "../render/mrkdwn.ts";
 import { requestBlocks } from "../render/questions.ts";
@@ -16,7 +16,7 @@ import { formatModePrefix, describeRunStatus, type AnyRun } from "../render/run-
 import { couldApprove } from "../home/home-state.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { runs } from "./list-runs.ts";
-import { meant, names, shown, type Subcommand } from "./subcommand.ts";
+import { didYouMean, names, quoteArgument, type Subcommand } from "./subcommand.ts";
 
 const LAST_REMARKS = 5;
 const KNOWN_RUNS = 200;
@@ -27,7 +27,7 @@ export const run: Subcommand = {
   open: false,
   handle: async (bot, { actor, words }) => {
     const [typed, extra] = words;
-    if (extra !== undefined) return say(`${shown(extra)} is one word too many: name one run.`);
+    if (extra !== undefined) return textContent(`${quoteArgument(extra)} is one word too many: name one run.`);
     const id = typed === undefined ? await onlyOpen(bot) : idOf(typed);
     if (id === undefined) return await runs.handle(bot, { actor, words: [] });
     const loaded = (await bot.runs.get(id)) ?? (await bot.runs.get(id.toLowerCase()));
@@ -48,7 +48,7 @@ async function onlyOpen({ runs: service }: Bot): Promise<string | undefined> {
 async function unknownRun({ runs: service }: Bot, id: string): Promise<Content> {
   const known = (await service.summaries({ limit: KNOWN_RUNS })).map((each) => each.id);
   const latest = known.length === 0 ? "There are no runs yet." : `The latest: ${names(known, 3)}.`;
-  return say(`There is no run ${shown(id)}.${meant(id, known, latest)}`);
+  return textContent(`There is no run ${quoteArgument(id)}.${didYouMean(id, known, latest)}`);
 }
 
 async function render(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {

@@ -4,15 +4,15 @@ import { describeMistake } from "../../runbook/request/describe-mistake.ts";
 import type { Mistake } from "../../runbook/request/read-inputs.ts";
 import { readRequest, type Candidate, type RunbookRequest } from "../../runbook/request/read-request.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import { type StartRunForm, chosenClusters, type StartHow } from "../actions/start-form.ts";
+import { type StartRunForm, chosenClusters, type RunMode } from "../actions/start-form.ts";
 import { describeStartedRun } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
 import { describeMissingRunbook } from "../render/broken-runbooks.ts";
-import { section, say, type Content } from "../render/content.ts";
+import { section, textContent, type Content } from "../render/content.ts";
 import { bold, escape } from "../render/mrkdwn.ts";
 import { startRow } from "../render/start-button.ts";
 import { listAll, listHits, runbookMenu, runbooksOf } from "./list-runbooks.ts";
-import { meant, names, shown, type Subcommand } from "./subcommand.ts";
+import { didYouMean, names, quoteArgument, type Subcommand } from "./subcommand.ts";
 
 /** Lists, searches or starts runbooks. Only an exact and complete command starts a run; a guess opens the form. */
 export const runbook: Subcommand = subcommand(true);
@@ -31,7 +31,7 @@ function subcommand(mayStart: boolean): Subcommand {
     },
     handle: async (bot, { actor, words }) => {
       const plan = planRunbook(bot, words, mayStart);
-      if (plan.kind === "refusal") return say(plan.text);
+      if (plan.kind === "refusal") return textContent(plan.text);
       const { how } = plan;
       const menuRequest = { actor, words, how };
       if (plan.kind === "all") return listAll(bot, menuRequest);
@@ -49,7 +49,7 @@ function subcommand(mayStart: boolean): Subcommand {
   };
 }
 
-type RunbookPlan = { readonly how: StartHow } & (
+type RunbookPlan = { readonly how: RunMode } & (
   | { readonly kind: "refusal"; readonly text: string }
   | { readonly kind: "all" }
   | { readonly kind: "menu"; readonly head?: string }
@@ -76,7 +76,8 @@ function planRunbook(bot: Bot, words: readonly string[], mayStart: boolean): Run
   const flags = words.filter(isFlag).map((flag) => flag.toLowerCase());
   const how = { dryRun: flags.includes("--dry-run"), drill: flags.includes("--drill") };
   const stray = flags.find((flag) => !FLAGS.includes(flag));
-  if (stray !== undefined) return { kind: "refusal", how, text: `There is no ${shown(stray)}.${meant(stray, FLAGS)}` };
+  if (stray !== undefined)
+    return { kind: "refusal", how, text: `There is no ${quoteArgument(stray)}.${didYouMean(stray, FLAGS)}` };
   const [first, second] = words.filter((word) => !isFlag(word)).map((word) => word.toLowerCase());
   if (first !== undefined && !bot.catalog().has(first)) {
     if (LIST.test(first) && second === undefined) return { kind: "all", how };
@@ -90,11 +91,11 @@ function planRunbook(bot: Bot, words: readonly string[], mayStart: boolean): Run
   return {
     kind: "menu",
     how,
-    ...(searched.length > 0 && { head: `There is no runbook ${shown(searched.join(" "))}.` }),
+    ...(searched.length > 0 && { head: `There is no runbook ${quoteArgument(searched.join(" "))}.` }),
   };
 }
 
-function planOne({ clusters }: Bot, found: RunbookRequest<Runbook> & { kind: "one" }, how: StartHow): RunbookPlan {
+function planOne({ clusters }: Bot, found: RunbookRequest<Runbook> & { kind: "one" }, how: RunMode): RunbookPlan {
   // "dry run" without its dashes must not prepare a real run.
   const isDry = found.rest.some((word) => /^dry(?:-?run)?$/iu.test(word));
   if (isDry) return { kind: "form", found, how: { ...how, dryRun: true } };
@@ -105,14 +106,14 @@ function planOne({ clusters }: Bot, found: RunbookRequest<Runbook> & { kind: "on
 }
 
 function explain(mistake: Mistake): string {
-  return describeMistake(mistake, { quote: shown, escape });
+  return describeMistake(mistake, { quote: quoteArgument, escape });
 }
 
 /** Guessed values stay in their fields, where they can be changed. */
 function formOf(
   bot: Bot,
   { runbook: found, inputs, hasGuess, mistakes }: Candidate<Runbook>,
-  how: StartHow,
+  how: RunMode,
 ): StartRunForm {
   const ignored = mistakes.flatMap((each) => ("word" in each && !/^dry/iu.test(each.word) ? [each.word] : []));
   const warnings = [
@@ -135,7 +136,7 @@ async function startNow(
   bot: Bot,
   actor: Actor,
   { runbook: found, inputs }: Candidate<Runbook>,
-  how: StartHow,
+  how: RunMode,
 ): Promise<Content> {
   const result = await bot.runs.start({
     runbook: found.id,
@@ -145,6 +146,6 @@ async function startNow(
     ...(how.dryRun && { dryRun: true }),
     ...(how.drill && { drill: true }),
   });
-  if (!result.ok) return say(escape(result.why));
-  return say(describeStartedRun(bot, { runId: result.runId, cluster: chosenClusters(found, inputs)[0], how }));
+  if (!result.ok) return textContent(escape(result.why));
+  return textContent(describeStartedRun(bot, { runId: result.runId, cluster: chosenClusters(found, inputs)[0], how }));
 }

@@ -2,11 +2,11 @@ import type { Silence } from "../../alerting/silence.ts";
 import { covers } from "../../people/access/person.ts";
 import { NOT_CONFIGURED, openSilenceForm } from "../actions/silence-form.ts";
 import { readSilences } from "../actions/silence.ts";
-import { buttons, context, say, section, type Content } from "../render/content.ts";
+import { buttons, context, textContent, section, type Content } from "../render/content.ts";
 import { bytesOf, escape } from "../render/mrkdwn.ts";
 import { silenceBlocks } from "../render/silences.ts";
 import { ACTIONS } from "../ids.ts";
-import { ourSilences } from "../silences/follow.ts";
+import { ourSilences } from "../silences/watch.ts";
 import type { Subcommand } from "./subcommand.ts";
 
 /** Bytes of JSON. A longer message would be cut, and its buttons might lose the silences that they belong to. */
@@ -20,9 +20,9 @@ export const silence: Subcommand = {
     await openSilenceForm(bot, requester, { location: { channel: bot.channel, threadTs: undefined }, words }),
   handle: async (bot, { actor }) => {
     const { silencer } = bot;
-    if (silencer === undefined) return say(NOT_CONFIGURED);
+    if (silencer === undefined) return textContent(NOT_CONFIGURED);
     const listed = await readSilences({ ...bot, silencer });
-    if (typeof listed === "string") return say(`It is not known what is silenced: ${escape(listed)}`);
+    if (typeof listed === "string") return textContent(`It is not known what is silenced: ${escape(listed)}`);
     return render(await ourSilences({ ...bot, silencer }, listed), covers(actor.role, "responder"));
   },
 };

@@ -12,8 +12,8 @@ import { within } from "../timing.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
 /** With more clusters than this, advice and healthy nodes are left out. */
-const IN_FULL = 3;
-const MOST_ALERTS = 5;
+const MAX_DETAILED_CLUSTERS = 3;
+const MAX_ALERTS = 5;
 const BUDGET = 8000;
 const LONGEST = 380;
 const STORE_WITHIN_MS = 500;
@@ -30,7 +30,7 @@ export const status: Subcommand = {
     const found = await Promise.all(
       named.clusters.map(async ({ name }) => ({ name, view: await insight.cluster(name) })),
     );
-    const inFull = named.clusters.length <= IN_FULL;
+    const inFull = named.clusters.length <= MAX_DETAILED_CLUSTERS;
     const lines = found.flatMap(({ name, view }) => clusterLines(bot, name, view, inFull));
     return render([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
@@ -48,7 +48,7 @@ type RenderOptions = { readonly oldest: Timestamp | undefined; readonly now: Tim
 type Row = { readonly lines: readonly string[]; readonly fix: Fix | undefined };
 
 /** Each takes up to two of the 50 blocks that Slack allows. */
-const MOST_BUTTONS = 20;
+const MAX_BUTTONS = 20;
 
 function toBlocks(all: readonly (string | Row)[], more: (left: number) => string): readonly Block[] {
   const blocks: Block[] = [];
@@ -57,7 +57,7 @@ function toBlocks(all: readonly (string | Row)[], more: (left: number) => string
   let [budget, buttons] = [BUDGET, 0];
   for (const { lines, fix } of rows) {
     const size = [...plain, ...lines].join("\n").length;
-    if (fix === undefined || size > budget || buttons++ >= MOST_BUTTONS) plain.push(...lines);
+    if (fix === undefined || size > budget || buttons++ >= MAX_BUTTONS) plain.push(...lines);
     else {
       blocks.push(...fitLines(plain, Infinity, more), startRow(lines.join("\n"), fix, "Runbook…"));
       budget -= size;
@@ -100,7 +100,7 @@ function clusterLines(
       ],
     })),
     ...doNot.map((text) => `:no_entry: ${line(text, LONGEST)}`),
-    ...(inFull && firing.length <= MOST_ALERTS
+    ...(inFull && firing.length <= MAX_ALERTS
       ? firing.map((alert) => ({
           lines: [`:bell: *Firing:* ${line(alert.says, LONGEST)}`],
           fix: alert.isOver ? undefined : fixFor(bot, name, alert),

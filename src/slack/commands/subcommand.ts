@@ -5,7 +5,7 @@ import type { VaultCluster } from "../../vault/cluster.ts";
 import type { StartRunForm } from "../actions/start-form.ts";
 import type { FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { say, section, type Block, type Content } from "../render/content.ts";
+import { textContent, section, type Block, type Content } from "../render/content.ts";
 import { code, cutMarkup, link } from "../render/mrkdwn.ts";
 
 /** Handles `/vault <name> …`; only the person who typed it sees the reply. */
@@ -18,19 +18,19 @@ export type Subcommand = {
   readonly formFor?: (bot: Bot, words: readonly string[]) => StartRunForm | undefined;
   /** Opens a form instead of replying if any words were typed. Returns the reason (mrkdwn) if Slack shows none. */
   readonly ownForm?: (bot: Bot, requester: FormRequester, words: readonly string[]) => Promise<string | undefined>;
-  readonly handle: (bot: Bot, typed: Typed) => Promise<Content>;
+  readonly handle: (bot: Bot, typed: SubcommandRequest) => Promise<Content>;
 };
 
-export type Typed = { readonly actor: Actor; readonly words: readonly string[] };
+export type SubcommandRequest = { readonly actor: Actor; readonly words: readonly string[] };
 
-type Named = { readonly clusters: readonly VaultCluster[] } | { readonly refusal: Content };
+type ClusterSelection = { readonly clusters: readonly VaultCluster[] } | { readonly refusal: Content };
 
 /** Reads the optional argument `[cluster]`, ignoring case. Without it, returns all clusters. */
-export function clustersNamed(all: readonly VaultCluster[], words: readonly string[]): Named {
+export function clustersNamed(all: readonly VaultCluster[], words: readonly string[]): ClusterSelection {
   const [name, extra] = words;
   if (name === undefined) return { clusters: all };
   if (extra !== undefined)
-    return { refusal: say(`${shown(extra)} is one word too many: name one cluster, or none for all.`) };
+    return { refusal: textContent(`${quoteArgument(extra)} is one word too many: name one cluster, or none for all.`) };
   const found = findCluster(all, name);
   return found === undefined ? { refusal: unknownCluster(name, all) } : { clusters: [found] };
 }
@@ -44,19 +44,21 @@ export function findCluster<C extends Pick<VaultCluster, "name">>(all: readonly 
 
 function unknownCluster(name: string, all: readonly Pick<VaultCluster, "name">[]): Content {
   const known = all.map((cluster) => cluster.name);
-  return say(`There is no cluster ${shown(name)}.${meant(name, known, `Known: ${names(known)}.`)}`);
+  return textContent(
+    `There is no cluster ${quoteArgument(name)}.${didYouMean(name, known, `Known: ${names(known)}.`)}`,
+  );
 }
 
 /** For a longer word, no similar name is searched. */
 const LONGEST_NAME = 100;
 
 /** Quotes (mrkdwn) a word that the person typed, cut to a safe length. */
-export function shown(word: string): string {
+export function quoteArgument(word: string): string {
   return code(word, 80);
 }
 
 /** ` Did you mean …?` (mrkdwn) if a known name is similar; else `otherwise`. */
-export function meant(word: string, known: readonly string[], otherwise = ""): string {
+export function didYouMean(word: string, known: readonly string[], otherwise = ""): string {
   const near = word.length > LONGEST_NAME ? undefined : nearest(word, known);
   if (near !== undefined) return ` Did you mean ${code(near, 80)}?`;
   return otherwise === "" ? "" : ` ${otherwise}`;

@@ -37,7 +37,7 @@ type HomeReader = Pick<Bot, "runs" | "insight" | "clusters" | "messages" | "cloc
 
 const OPEN_RUNS = 200;
 /** At most this many waiting runs are loaded in full; the others appear only in the list of open runs. */
-const MOST = { gates: 60, others: 30 } as const;
+const LIMITS = { gates: 60, others: 30 } as const;
 
 /** Rejects if the store fails. A cluster that cannot be read is only marked as unknown. */
 export async function readHomeState(reader: HomeReader): Promise<HomeState> {
@@ -51,7 +51,7 @@ export async function readHomeState(reader: HomeReader): Promise<HomeState> {
   ]);
   const oldest = open.filter(({ summary }) => summary.state === "waiting").toReversed();
   const [gates, others] = [oldest.filter(isAtGate), oldest.filter((run) => !isAtGate(run))];
-  const chosen = [...gates.slice(0, MOST.gates), ...others.slice(0, MOST.others)];
+  const chosen = [...gates.slice(0, LIMITS.gates), ...others.slice(0, LIMITS.others)];
   const waiting = await Promise.all(chosen.map(async ({ id }) => await readWaiting(reader, id)));
   return { open, clusters: facts, backups, drills, refusals, waiting: waiting.filter((held) => held !== undefined) };
 }

@@ -29,7 +29,7 @@ type HomePage = {
 };
 
 /** Limits for each list; together they keep Home below Slack's 100 blocks. */
-const MOST = { refusals: 3, gates: 6, waiting: 10, open: 20, clusters: 20, backups: 12, drills: 8 } as const;
+const LIMITS = { refusals: 3, gates: 6, waiting: 10, open: 20, clusters: 20, backups: 12, drills: 8 } as const;
 
 /** First what waits for this person, then the state of runs and clusters, then what they may start. */
 export function renderHome(page: HomePage): readonly Block[] {
@@ -38,13 +38,13 @@ export function renderHome(page: HomePage): readonly Block[] {
   const waiting = waitingLines(state.waiting, actor);
   return [
     header(mine.length + waiting.length === 0 ? "Nothing is waiting for you" : "Waiting for you"),
-    ...state.refusals.slice(0, MOST.refusals).map(section),
+    ...state.refusals.slice(0, LIMITS.refusals).map(section),
     ...mine,
-    ...titled("Your turn", waiting, MOST.waiting),
-    ...titled("Open runs", openLines(state, { catalog, externalUrl }), MOST.open),
-    ...titled("Clusters", clusterLines(state.clusters), MOST.clusters),
-    ...titled("Backups", backupLines(state.backups), MOST.backups),
-    ...titled("Drills due", drillLines(state.drills, now), MOST.drills),
+    ...titled("Your turn", waiting, LIMITS.waiting),
+    ...titled("Open runs", openLines(state, { catalog, externalUrl }), LIMITS.open),
+    ...titled("Clusters", clusterLines(state.clusters), LIMITS.clusters),
+    ...titled("Backups", backupLines(state.backups), LIMITS.backups),
+    ...titled("Drills due", drillLines(state.drills, now), LIMITS.drills),
     ...(covers(actor.role, "responder") ? runbookBlocks(catalog) : []),
     ...brokenRunbooks(page.files, catalog),
   ];
@@ -57,9 +57,9 @@ function gatesOf({ actor, state, now }: HomePage): readonly Block[] {
       ? [{ waiting, gate: phase.gate }]
       : [];
   });
-  const rest = mine.length - MOST.gates;
+  const rest = mine.length - LIMITS.gates;
   return [
-    ...mine.slice(0, MOST.gates).flatMap(({ waiting, gate }) => gateBlocks(waiting, gate)),
+    ...mine.slice(0, LIMITS.gates).flatMap(({ waiting, gate }) => gateBlocks(waiting, gate)),
     ...(rest > 0 ? [context(`and ${rest} more gates; they will appear here once these are decided`)] : []),
   ];
 }
@@ -85,7 +85,7 @@ export function footer(now: string): Block {
 }
 
 /** Limit for a gate's facts; the gate's own message has all of them. */
-const MOST_FACTS = 4;
+const MAX_FACTS = 4;
 
 function gateBlocks({ run, gateLink }: WaitingRun, gate: Gate): readonly Block[] {
   const view = viewGate(gate);
@@ -113,11 +113,11 @@ function gateBlocks({ run, gateLink }: WaitingRun, gate: Gate): readonly Block[]
 }
 
 function factLines({ facts, differences }: GateView): readonly string[] {
-  const rest = facts.length - MOST_FACTS;
+  const rest = facts.length - MAX_FACTS;
   const changed = `:warning: changed since the plan that was shown before: ${line(differences.join("; "), 400)}`;
   return [
     ...(differences.length === 0 ? [] : [changed]),
-    ...facts.slice(0, MOST_FACTS).map((fact) => `:white_check_mark: ${line(fact, 200)}`),
+    ...facts.slice(0, MAX_FACTS).map((fact) => `:white_check_mark: ${line(fact, 200)}`),
     ...(rest > 0 ? [`_${rest} more facts are in the gate's own message_`] : []),
   ];
 }
@@ -164,9 +164,9 @@ function describePhase(phase: string): string {
 
 /** Clusters with problems come first, each with its worst problem. */
 function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
-  const isWell = ({ view }: HomeState["clusters"][number]): boolean =>
+  const isHealthy = ({ view }: HomeState["clusters"][number]): boolean =>
     view?.serves === true && view.problems.length === 0 && view.isAlerting !== true;
-  return [...clusters.filter((each) => !isWell(each)), ...clusters.filter(isWell)].map(({ name, view }) => {
+  return [...clusters.filter((each) => !isHealthy(each)), ...clusters.filter(isHealthy)].map(({ name, view }) => {
     if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
     const [worst, ...others] = view.problems;
     const leader = view.nodes.find(({ state }) => state === "active");
@@ -227,12 +227,12 @@ function drillLines(drills: readonly DrillFacts[], now: Timestamp): readonly str
 }
 
 /** With more runbooks than this, only the usual ones get a button, below a search field. */
-const MOST_BUTTONS = 5;
+const MAX_BUTTONS = 5;
 
 function runbookBlocks(catalog: Catalog): readonly Block[] {
   const runbooks = [...catalog().values()].map(({ runbook }) => runbook);
   if (runbooks.length === 0) return [];
-  if (runbooks.length <= MOST_BUTTONS)
+  if (runbooks.length <= MAX_BUTTONS)
     return [{ type: "divider" }, section("*Start a runbook*"), ...runbooks.map(runbookButton)];
   return [
     { type: "divider" },

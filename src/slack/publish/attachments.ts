@@ -1,17 +1,17 @@
-import { scaleOf, writeScaled, type Chart, type ChartSeries, type Scale } from "../../lib/chart.ts";
+import { scaleOf, formatScaled, type Chart, type ChartSeries, type Scale } from "../../lib/chart.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { canonicalJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
-import type { Block, Content, Wanted } from "../render/content.ts";
+import type { Block, Content, DesiredMessage } from "../render/content.ts";
 import { clean, code, cut } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
-import type { Outgoing, MessageLocation } from "../outgoing.ts";
+import type { OutgoingClient, MessageLocation } from "../outgoing.ts";
 import { createUploads, type Job, type UploadStatus, type Uploads } from "./uploads.ts";
 
 /** A message with the images that are ready. */
-export type Attached = Content & {
+export type ContentWithAttachments = Content & {
   /** When to check again for the remaining images or the file; undefined if none is pending. */
   readonly againMs: number | undefined;
 };
@@ -24,13 +24,13 @@ export type Attached = Content & {
  */
 export type Attachments = {
   /** Does not wait for uploads: starts the missing ones in the background. Never throws. */
-  readonly resolve: (wanted: Wanted, location: MessageLocation) => Promise<Attached>;
+  readonly resolve: (wanted: DesiredMessage, location: MessageLocation) => Promise<ContentWithAttachments>;
   /** Reports that Slack refused the images, which it may still be processing. Returns when to try again, if at all. */
-  readonly refused: (wanted: Wanted, location: MessageLocation) => Promise<number | undefined>;
+  readonly refused: (wanted: DesiredMessage, location: MessageLocation) => Promise<number | undefined>;
 };
 
 export type AttachmentsOptions = {
-  readonly outgoing: Pick<Outgoing, "upload" | "whoAmI">;
+  readonly outgoing: Pick<OutgoingClient, "upload" | "whoAmI">;
   readonly messages: MessageStore;
   readonly renderChart: (chart: Chart) => Promise<Uint8Array>;
   readonly clock: Clock;
@@ -59,9 +59,9 @@ export function createAttachments(options: AttachmentsOptions): Attachments {
 async function resolve(
   options: AttachmentsOptions,
   uploads: Uploads,
-  wanted: Wanted,
+  wanted: DesiredMessage,
   location: MessageLocation,
-): Promise<Attached> {
+): Promise<ContentWithAttachments> {
   const images = await Promise.all(
     chartsOf(wanted).map(async (chart) => {
       const status = await uploads.request(await imageJob(options, chart, location));
@@ -77,7 +77,7 @@ async function resolve(
   };
 }
 
-function chartsOf({ charts = [] }: Wanted): readonly Chart[] {
+function chartsOf({ charts = [] }: DesiredMessage): readonly Chart[] {
   return charts.slice(0, MAX_CHARTS).map((chart) => clean(chart));
 }
 
@@ -116,7 +116,7 @@ function bounded(bytes: Uint8Array): Uint8Array {
 /** A file goes into the message's thread. A message outside a thread gets no file. */
 async function fileJob(
   { outgoing, logger }: AttachmentsOptions,
-  { key, file }: Wanted,
+  { key, file }: DesiredMessage,
   location: MessageLocation,
 ): Promise<Job | undefined> {
   if (file === undefined) return undefined;
@@ -158,8 +158,8 @@ function describeSeries({ name, points }: ChartSeries, scale: Scale): string {
   const numbers = points.filter(([, value]) => Number.isFinite(value));
   const [first, last] = [numbers[0]?.[1], numbers.at(-1)?.[1]];
   if (first === undefined || last === undefined) return `${name} without values`;
-  if (numbers.length === 1) return `${name} ${writeScaled(last, scale)}`;
-  return `${name} from ${writeScaled(first, scale)} to ${writeScaled(last, scale)} now`;
+  if (numbers.length === 1) return `${name} ${formatScaled(last, scale)}`;
+  return `${name} from ${formatScaled(first, scale)} to ${formatScaled(last, scale)} now`;
 }
 
 function clockTime(at: number): string {

@@ -1,7 +1,7 @@
 import { webApi, type types } from "@slack/bolt";
 import type { Logger } from "../../lib/logger.ts";
 import { section, type Block } from "../render/content.ts";
-import { partsAt, type Part } from "../render/limits.ts";
+import { nodesAt, type BlockNode } from "../render/limits.ts";
 import { line } from "../render/mrkdwn.ts";
 import { TONE_SIGNS } from "../render/run-status.ts";
 
@@ -69,7 +69,7 @@ function newerKindOf(block: Block): string | undefined {
 function classicBlock(block: Block): Block {
   if (block.type === "header") return section(`*${line(block.text.text).replaceAll("*", "∗")}*`);
   if (block.type === "plan")
-    return section([`*${line(block.title)}*`, ...partsAt({ ...block }, "tasks").map(taskLine)].join("\n"));
+    return section([`*${line(block.title)}*`, ...nodesAt({ ...block }, "tasks").map(taskLine)].join("\n"));
   return block.type === "input" && block.element.type === "number_input"
     ? { ...block, element: textInput(block.element) }
     : block;
@@ -81,7 +81,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   error: TONE_SIGNS.bad,
 };
 
-function taskLine(task: Part): string {
+function taskLine(task: BlockNode): string {
   return `${SIGNS[String(task["status"])] ?? TONE_SIGNS.pending} ${line(String(task["title"]))}`;
 }
 

@@ -7,8 +7,14 @@ import type { Block, Content } from "../render/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../render/limits.ts";
 import { clean, cut } from "../render/mrkdwn.ts";
 import { noopObserver, type CallResult, type SlackObserver } from "../observer.ts";
-import type { Outgoing, MessageLocation, Upload } from "../outgoing.ts";
-import { createSlackFetch, createWebClient, sortSlackError, type SlackFetch, type SlackRoute } from "../web-client.ts";
+import type { OutgoingClient, MessageLocation, Upload } from "../outgoing.ts";
+import {
+  createSlackFetch,
+  createWebClient,
+  classifySlackError,
+  type SlackFetch,
+  type SlackRoute,
+} from "../web-client.ts";
 import { createBlockFallback, type WithFallback } from "./block-fallback.ts";
 import { findKeys, metadataOf, type ReadPage } from "./message-keys.ts";
 
@@ -28,9 +34,9 @@ const INTERACTIVE_MS = 2000;
 const BACKGROUND_MS = 10_000;
 
 /** Uses one client with a short timeout for replies to people, and one for the rest, which the publisher retries. */
-export function createOutgoing(options: OutgoingOptions): Outgoing {
+export function createOutgoing(options: OutgoingOptions): OutgoingClient {
   const { botToken, deletionToken, clock, observer = noopObserver, backgroundMs = BACKGROUND_MS } = options;
-  const counted: Counted = counting(observer, clock);
+  const instrumented: InstrumentedCall = instrumentCalls(observer, clock);
   const fetch = createSlackFetch(options);
   const client = (token: Secret, timeoutMs: number) => createWebClient(token, { ...options, timeoutMs, fetch });
   const interactive = client(botToken, INTERACTIVE_MS);
@@ -38,22 +44,22 @@ export function createOutgoing(options: OutgoingOptions): Outgoing {
   const admin = deletionToken === undefined ? undefined : client(deletionToken, INTERACTIVE_MS);
   const withFallback = createBlockFallback(options.logger);
   return {
-    ...messageCalls(background, counted, withFallback, clock),
-    ...replyCalls(interactive, counted, fetch, withFallback),
-    ...viewCalls({ interactive, background, counted, withFallback }),
-    ...fileCalls(background, counted, fetch),
-    findKeys: async (location, since) => await findKeys(pagesOf(background, counted, location), location, since),
+    ...messageCalls(background, instrumented, withFallback, clock),
+    ...replyCalls(interactive, instrumented, fetch, withFallback),
+    ...viewCalls({ interactive, background, counted: instrumented, withFallback }),
+    ...fileCalls(background, instrumented, fetch),
+    findKeys: async (location, since) => await findKeys(pagesOf(background, instrumented, location), location, since),
     deleteAsUser:
       admin &&
       (async (channel, ts) =>
-        void (await counted("chat.delete", async () => await admin.chat.delete({ channel, ts })))),
+        void (await instrumented("chat.delete", async () => await admin.chat.delete({ channel, ts })))),
   };
 }
 
 /** Makes a Web API call, and reports its result and duration to the observer. */
-type Counted = <T>(method: string, call: () => Promise<T>) => Promise<T>;
+type InstrumentedCall = <T>(method: string, call: () => Promise<T>) => Promise<T>;
 
-function counting(observer: SlackObserver, clock: Clock): Counted {
+function instrumentCalls(observer: SlackObserver, clock: Clock): InstrumentedCall {
   return async (method, call) => {
     const from = clock.now();
     const report = (result: CallResult): void => observer.called(method, result, (clock.now() - from) / 1000);
@@ -71,7 +77,7 @@ function counting(observer: SlackObserver, clock: Clock): Counted {
 const RESULTS = { "rate-limited": "rate_limited", refused: "refused", uncertain: "uncertain" } as const;
 
 function resultOf(error: unknown): CallResult {
-  return RESULTS[sortSlackError(error).kind];
+  return RESULTS[classifySlackError(error).kind];
 }
 
 /** Redacts a message and cuts it to Slack's limits. This must be the last step before it is sent. */
@@ -84,32 +90,32 @@ const QUIET = { unfurl_links: false, unfurl_media: false, parse: "none", link_na
 
 function messageCalls(
   client: webApi.WebClient,
-  counted: Counted,
+  instrumented: InstrumentedCall,
   withFallback: WithFallback,
   clock: Clock,
-): Pick<Outgoing, "post" | "update" | "direct" | "whoAmI"> {
+): Pick<OutgoingClient, "post" | "update" | "direct" | "whoAmI"> {
   return {
     post: async ({ channel, threadTs }, keys, content, broadcast) => {
       const thread = threadTs === undefined ? {} : { thread_ts: threadTs, reply_broadcast: broadcast };
       const metadata = metadataOf(keys, clock.now());
       const response = await withFallback(content, async (form) => {
         const message = { channel, ...fitted(form), ...QUIET, ...(thread as { thread_ts: string }), metadata };
-        return await counted("chat.postMessage", async () => await client.chat.postMessage(message));
+        return await instrumented("chat.postMessage", async () => await client.chat.postMessage(message));
       });
       return response.ts ?? "";
     },
     update: async (channel, ts, content) =>
       await withFallback(content, async (form) => {
         const message = { channel, ts, ...fitted(form), parse: "none", link_names: false } as const;
-        await counted("chat.update", async () => await client.chat.update(message));
+        await instrumented("chat.update", async () => await client.chat.update(message));
       }),
     direct: async (userId, content) =>
       await withFallback(content, async (form) => {
         const message = { channel: userId, ...fitted(form), ...QUIET };
-        await counted("chat.postMessage", async () => await client.chat.postMessage(message));
+        await instrumented("chat.postMessage", async () => await client.chat.postMessage(message));
       }),
     whoAmI: async () => {
-      const response = await counted("auth.test", async () => await client.auth.test());
+      const response = await instrumented("auth.test", async () => await client.auth.test());
       return {
         userId: response.user_id ?? "",
         teamId: response.team_id ?? "",
@@ -124,25 +130,25 @@ const RESPOND_TIMEOUT_MS = 5000;
 
 function replyCalls(
   client: webApi.WebClient,
-  counted: Counted,
+  instrumented: InstrumentedCall,
   fetch: SlackFetch,
   withFallback: WithFallback,
-): Pick<Outgoing, "whisper" | "respond" | "permalink" | "viewErrors"> {
+): Pick<OutgoingClient, "postEphemeral" | "respond" | "permalink" | "viewErrors"> {
   return {
-    whisper: async ({ channel, threadTs }, user, content) => {
+    postEphemeral: async ({ channel, threadTs }, user, content) => {
       const thread = threadTs === undefined ? {} : { thread_ts: threadTs };
       await withFallback(content, async (form) => {
         const message = { channel, user, ...thread, ...fitted(form), parse: "none", link_names: false } as const;
-        await counted("chat.postEphemeral", async () => await client.chat.postEphemeral(message));
+        await instrumented("chat.postEphemeral", async () => await client.chat.postEphemeral(message));
       });
     },
     respond: async (responseUrl, content) =>
       await withFallback(
         content,
-        async (form) => await counted("response_url", async () => await respond(fetch, responseUrl, form)),
+        async (form) => await instrumented("response_url", async () => await respond(fetch, responseUrl, form)),
       ),
     permalink: async (channel, message_ts) => {
-      const response = await counted(
+      const response = await instrumented(
         "chat.getPermalink",
         async () => await client.chat.getPermalink({ channel, message_ts }),
       );
@@ -173,40 +179,47 @@ async function respond(fetch: SlackFetch, responseUrl: string, content: Content)
 type ViewClients = {
   readonly interactive: webApi.WebClient;
   readonly background: webApi.WebClient;
-  readonly counted: Counted;
+  readonly counted: InstrumentedCall;
   readonly withFallback: WithFallback;
 };
 
 function viewCalls({
   interactive,
   background,
-  counted,
+  counted: instrumented,
   withFallback,
-}: ViewClients): Pick<Outgoing, "openView" | "updateView" | "publishHome"> {
+}: ViewClients): Pick<OutgoingClient, "openView" | "updateView" | "publishHome"> {
   return {
     openView: async (trigger_id, wanted) =>
       await withFallback(wanted, async (form) => {
         const view = fitView(clean(form));
-        const response = await counted("views.open", async () => await interactive.views.open({ trigger_id, view }));
+        const response = await instrumented(
+          "views.open",
+          async () => await interactive.views.open({ trigger_id, view }),
+        );
         return { id: response.view?.id ?? "", hash: response.view?.hash ?? "" };
       }),
     updateView: async ({ id: view_id, hash }, wanted) =>
       await withFallback(wanted, async (form) => {
         const view = fitView(clean(form));
         const known = hash === "" ? {} : { hash };
-        await counted("views.update", async () => await interactive.views.update({ view_id, ...known, view }));
+        await instrumented("views.update", async () => await interactive.views.update({ view_id, ...known, view }));
       }),
     publishHome: async (user_id, wanted) =>
       await withFallback(wanted, async (form) => {
         const view = fitHome(clean(form));
-        await counted("views.publish", async () => await background.views.publish({ user_id, view }));
+        await instrumented("views.publish", async () => await background.views.publish({ user_id, view }));
       }),
   };
 }
 
 const UPLOAD_TIMEOUT_MS = 10_000;
 
-function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch): Pick<Outgoing, "upload"> {
+function fileCalls(
+  client: webApi.WebClient,
+  instrumented: InstrumentedCall,
+  fetch: SlackFetch,
+): Pick<OutgoingClient, "upload"> {
   return {
     upload: async (file, share) => {
       const args = {
@@ -214,12 +227,12 @@ function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch
         length: file.bytes.byteLength,
         ...(file.snippetType === undefined ? {} : { snippet_type: file.snippetType }),
       };
-      const ticket = await counted(
+      const ticket = await instrumented(
         "files.getUploadURLExternal",
         async () => await client.files.getUploadURLExternal(args),
       );
       const id = ticket.file_id ?? "";
-      await counted("files.upload", async () => await send(fetch, ticket.upload_url ?? "", file));
+      await instrumented("files.upload", async () => await send(fetch, ticket.upload_url ?? "", file));
       const location =
         share === undefined
           ? {}
@@ -229,7 +242,7 @@ function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch
               ...(share.location.threadTs === undefined ? {} : { thread_ts: share.location.threadTs }),
             };
       const done = { files: [{ id, title: clean(file.title) }] as [{ id: string; title: string }], ...location };
-      await counted(
+      await instrumented(
         "files.completeUploadExternal",
         async () =>
           await client.files.completeUploadExternal(done as Parameters<typeof client.files.completeUploadExternal>[0]),
@@ -253,11 +266,15 @@ async function send(fetch: SlackFetch, address: string, { name, bytes }: Upload)
   throw new FailureError({ reason: "server-error", message, retryable: true });
 }
 
-function pagesOf(client: webApi.WebClient, counted: Counted, { channel, threadTs: ts }: MessageLocation): ReadPage {
+function pagesOf(
+  client: webApi.WebClient,
+  instrumented: InstrumentedCall,
+  { channel, threadTs: ts }: MessageLocation,
+): ReadPage {
   return async (page) => {
     const args = { channel, include_all_metadata: true, ...page };
     return ts === undefined
-      ? await counted("conversations.history", async () => await client.conversations.history(args))
-      : await counted("conversations.replies", async () => await client.conversations.replies({ ...args, ts }));
+      ? await instrumented("conversations.history", async () => await client.conversations.history(args))
+      : await instrumented("conversations.replies", async () => await client.conversations.replies({ ...args, ts }));
   };
 }

@@ -8,7 +8,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Outbox, OutboxItem } from "../../runs/runner/ports.ts";
 import type { Delay } from "../timing.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 import { EDIT_LANE, type Lane } from "./lanes.ts";
 import type { Plan, SlackCall } from "./plan.ts";
 import { LaterError, LostLockError, refusalOf } from "./sender.ts";
@@ -19,7 +19,7 @@ export type Dispatcher = {
   readonly run: () => Promise<void>;
   /** Makes the loop read the outbox at once. */
   readonly notify: () => void;
-  readonly awaySince: () => Timestamp | undefined;
+  readonly unavailableSince: () => Timestamp | undefined;
   /** Since when the longest-waiting item has made no progress; undefined when none is pending. */
   readonly waitingSince: () => Timestamp | undefined;
 };
@@ -104,7 +104,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       loop.mustRead = true;
       wake();
     },
-    awaySince: loop.availability.awaySince,
+    unavailableSince: loop.availability.unavailableSince,
     waitingSince: () =>
       loop.pending.size === 0 ? undefined : Math.min(...[...loop.pending.values()].map(({ progressAt }) => progressAt)),
   };
@@ -146,7 +146,7 @@ function makeStale(entry: PendingItem): void {
 /** Starts the plans and calls that can start now. Returns the milliseconds until the next one can, if any waits. */
 function startTasks(loop: Loop): number | undefined {
   const { pending, availability, clock, backoff, signal } = loop;
-  if (availability.awaySince() !== undefined || signal.aborted) return undefined;
+  if (availability.unavailableSince() !== undefined || signal.aborted) return undefined;
   const now = clock.now();
   const stale = [...pending.values()].filter(({ state }) => state === "stale");
   const ready = stale.filter(({ item }) => backoff.until(item.subject) <= now).toSorted(runsFirst);
@@ -200,11 +200,11 @@ async function plan(loop: Loop, entry: PendingItem): Promise<void> {
   }
 }
 
-type Queued = { readonly call: SlackCall; readonly entry: PendingItem };
+type QueuedCall = { readonly call: SlackCall; readonly entry: PendingItem };
 
 /** Lists each call once, although several items may need it: the runs of one alert all need its card. */
-function queuedCalls({ pending, inFlight }: Loop): readonly Queued[] {
-  const found = new Map<string, Queued>();
+function queuedCalls({ pending, inFlight }: Loop): readonly QueuedCall[] {
+  const found = new Map<string, QueuedCall>();
   for (const entry of pending.values())
     for (const call of entry.calls)
       if (!inFlight.has(call.id) && !found.has(call.id)) found.set(call.id, { call, entry });
@@ -212,16 +212,20 @@ function queuedCalls({ pending, inFlight }: Loop): readonly Queued[] {
 }
 
 /** Chooses calls by rank while the lane has room. `nextAt` is when another could start; infinity if none waits. */
-function chooseInLane(loop: Loop, name: string, queued: readonly Queued[]): { chosen: Queued[]; nextAt: Timestamp } {
+function chooseInLane(
+  loop: Loop,
+  name: string,
+  queued: readonly QueuedCall[],
+): { chosen: QueuedCall[]; nextAt: Timestamp } {
   const { lanes, clock, backoff, inFlight, throttledUntil } = loop;
   const now = clock.now();
-  const readyAt = ({ call }: Queued): Timestamp => Math.max(call.notBefore, backoff.until(call.id));
+  const readyAt = ({ call }: QueuedCall): Timestamp => Math.max(call.notBefore, backoff.until(call.id));
   const ready = queued.filter((each) => readyAt(each) <= now).toSorted(byRank);
   const later = queued.map(readyAt).filter((at) => at > now);
   const busy = [...inFlight.values()].filter((lane) => lane === name).length;
   const atOnce = (throttledUntil.get(name) ?? 0) > now ? 1 : CALLS_AT_ONCE;
   const lane = lanes(name);
-  const chosen: Queued[] = [];
+  const chosen: QueuedCall[] = [];
   // The slots are taken only to see how many calls fit. `send` takes them for good, before anything else can.
   const releases: (() => void)[] = [];
   for (const each of ready) {
@@ -235,12 +239,12 @@ function chooseInLane(loop: Loop, name: string, queued: readonly Queued[]): { ch
   return { chosen, nextAt: Math.min(...later) };
 }
 
-function byRank(left: Queued, right: Queued): number {
+function byRank(left: QueuedCall, right: QueuedCall): number {
   return left.call.rank - right.call.rank || left.call.order - right.call.order || left.entry.since - right.entry.since;
 }
 
 /** Makes a call if it is still needed. However it ends, the items that needed it are planned again. */
-async function send(loop: Loop, { call, entry }: Queued): Promise<void> {
+async function send(loop: Loop, { call, entry }: QueuedCall): Promise<void> {
   const { inFlight, lanes, clock, backoff, pending, signal } = loop;
   inFlight.set(call.id, call.lane);
   const release = lanes(call.lane).take(clock.now());
@@ -293,7 +297,7 @@ function handleFailure(loop: Loop, call: SlackCall, error: unknown): void {
 /** A 429 pauses the call's lane, an unclear response pauses everything until Slack responds, a refusal delays the call. */
 function handleSlackError(loop: Loop, { id, lane }: SlackCall, error: unknown): void {
   const { backoff, lanes, clock, availability, throttledUntil, logger } = loop;
-  const failure = sortSlackError(error);
+  const failure = classifySlackError(error);
   if (failure.kind === "rate-limited") {
     logger.warn("slack asks for a pause", { lane, milliseconds: failure.waitMs });
     throttledUntil.set(lane, clock.now() + failure.waitMs + THROTTLED_MS);

@@ -3,7 +3,7 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore, SentMessage } from "../../runs/runner/ports.ts";
-import type { Content, Wanted } from "../render/content.ts";
+import type { Content, DesiredMessage } from "../render/content.ts";
 import type { MessageLocation } from "../outgoing.ts";
 
 export type Records = ReadonlyMap<string, SentMessage>;
@@ -95,7 +95,7 @@ const PARTIAL = "partial:";
 const CLOSED = "closed:";
 
 /** Covers images and files too. A message whose digest is unchanged needs no edit. */
-export async function digestOf({ mode, text, blocks, charts, file }: Wanted): Promise<string> {
+export async function digestOf({ mode, text, blocks, charts, file }: DesiredMessage): Promise<string> {
   const parts = { text, blocks, ...(charts === undefined ? {} : { charts }), ...(file === undefined ? {} : { file }) };
   return `${mode}:${await sha256(canonicalJson(parts as unknown as Json))}`;
 }

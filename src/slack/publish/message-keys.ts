@@ -12,9 +12,11 @@ export function metadataOf(keys: readonly string[], now: Timestamp): types.Messa
   return { event_type: METADATA_TYPE, event_payload: { ...named, sent: Math.floor(now / 1000) } };
 }
 
-const One = z.object({ key: z.string() });
+const KeyEntry = z.object({ key: z.string() });
 /** `sent` is the Unix time by the sender's clock. Version 1.0.0 did not write it. */
-const Payload = z.union([One, z.object({ keys: z.array(One) })]).and(z.object({ sent: z.number().default(0) }));
+const Payload = z
+  .union([KeyEntry, z.object({ keys: z.array(KeyEntry) })])
+  .and(z.object({ sent: z.number().default(0) }));
 
 type Page = Pick<webApi.ConversationsHistoryResponse, "messages" | "response_metadata">;
 type Message = NonNullable<Page["messages"]>[number];

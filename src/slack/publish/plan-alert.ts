@@ -12,7 +12,7 @@ import type {
   SentMessage,
 } from "../../runs/runner/ports.ts";
 import { alertMessages, type AlertCard } from "../render/alert-card.ts";
-import { type Wanted } from "../render/content.ts";
+import { type DesiredMessage } from "../render/content.ts";
 import { earlierCard, firingAgain } from "../render/repeated-alert.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
@@ -96,7 +96,7 @@ function currentMessages(
   { offered, externalUrl }: AlertPlanner,
   input: AlertRenderInput,
   intent: Pick<AlertCard, "notices" | "reopens">,
-): readonly Wanted[] {
+): readonly DesiredMessage[] {
   const { group, id, records, silences } = input;
   // "Resolved" from before the alert came back must not stand beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
@@ -106,7 +106,7 @@ function currentMessages(
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
   if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
   const card = { group, id, ...offered(group), runs, silences, ...intent, externalUrl };
-  const again = againMessages(card, records);
+  const again = firingAgainMessages(card, records);
   // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
   return [...again, ...alertMessages(card)];
@@ -116,7 +116,7 @@ function currentMessages(
 function earlierCards(
   { externalUrl }: AlertPlanner,
   { group, id, records, runs }: AlertRenderInput,
-): readonly Wanted[] {
+): readonly DesiredMessage[] {
   return (group.earlier ?? []).flatMap((incident) => {
     const key = KEYS.alertCard(id, incident.incidentAt);
     const record = records.get(key);
@@ -136,7 +136,7 @@ function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: S
 }
 
 /** An edit notifies no one, so an alert that fires again under its old card gets a reply, also sent to the channel. */
-function againMessages(alertCard: AlertCard, records: Records): readonly Wanted[] {
+function firingAgainMessages(alertCard: AlertCard, records: Records): readonly DesiredMessage[] {
   const { group, id } = alertCard;
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   if (card?.ts === undefined || group.status !== "firing" || !card.digest.startsWith("resolved")) return [];

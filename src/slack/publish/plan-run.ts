@@ -5,15 +5,15 @@ import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { isOutdated } from "../../runs/screen/situation.ts";
-import { carryRemarks, withRemarks } from "../render/carried-remarks.ts";
+import { assignRemarks, withRemarks } from "../render/remarks.ts";
 import { closedMessage } from "../render/closed-request.ts";
-import type { RenderedMessages, Wanted } from "../render/content.ts";
+import type { RenderedMessages, DesiredMessage } from "../render/content.ts";
 import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../render/run-context.ts";
 import { runMessages } from "../render/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
 import type { Insight } from "../insight.ts";
 import type { Delay } from "../timing.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 import { close } from "./edit.ts";
 import { EDIT_LANE, type Rank } from "./lanes.ts";
 import { isClosed, isClosedButPartial, type Records } from "./ledger.ts";
@@ -49,7 +49,7 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   // The alert's card, the root of the thread, must be posted first.
   if (alert?.root === "missing") return { calls: alert.calls, againAt: undefined };
   const rendered = await renderRun({ ...rendering, blocker: await findBlocker(runs, run) }, loaded, records);
-  const location = placing(planner, { run, records, root: alert?.root });
+  const location = createThreadResolver(planner, { run, records, root: alert?.root });
   const calls = await planMessages(sender, {
     subject: KEYS.run(runId),
     wanted: rendered.messages,
@@ -63,7 +63,7 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
 }
 
 /** Questions to people come first, then the card, then the reports of what happened. */
-function rankOfRunMessage({ key, mode, urgent }: Wanted): Rank {
+function rankOfRunMessage({ key, mode, urgent }: DesiredMessage): Rank {
   if (key.endsWith("/card")) return 1;
   return urgent === true || mode === "open" ? 0 : 2;
 }
@@ -75,7 +75,7 @@ type ThreadContext = {
 };
 
 /** A run's messages are replies to its alert's card or, without an alert, to its own card. */
-function placing(
+function createThreadResolver(
   { channelOf }: RunPlanner,
   { run, records, root }: ThreadContext,
 ): (message: { key: string }) => Thread {
@@ -90,7 +90,7 @@ function placing(
 }
 
 type ClosingContext = {
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly DesiredMessage[];
   readonly records: Records;
   readonly location: (message: { key: string }) => Thread;
 };
@@ -106,7 +106,7 @@ function closingCalls(
     const prompt = parseOpenKey(record.key);
     const isPosting = sender.ledger.posting.has(record.key);
     if (prompt === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
-    const { before } = carryRemarks(run, (key) => records.get(key)?.ts !== undefined);
+    const { before } = assignRemarks(run, (key) => records.get(key)?.ts !== undefined);
     const content = withRemarks(run, before.get(prompt.step), {
       key: record.key,
       ...closedMessage(run, prompt.kind, prompt.step),
@@ -187,7 +187,7 @@ async function withLinks(
     } catch (error) {
       logger.warn("cannot get a message's permalink; escalating without it", {
         key,
-        error: sortSlackError(error).kind,
+        error: classifySlackError(error).kind,
       });
     }
   }

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Wanted } from "../render/content.ts";
+import type { DesiredMessage } from "../render/content.ts";
 import { edit, type PostedMessage } from "./edit.ts";
 import { EDIT_LANE, postLane, type Rank } from "./lanes.ts";
 import { digestOf, isPartial, partial, type Records } from "./ledger.ts";
@@ -33,13 +33,13 @@ type DesiredMessages = {
   /** Part of the id of the call that posts to the thread. */
   readonly subject: string;
   /** In the order in which they are posted. */
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly DesiredMessage[];
   readonly records: Records;
   /** Where a message belongs. A run's card may itself be the root of the thread. */
-  readonly threadOf: (wanted: Wanted) => Thread;
+  readonly threadOf: (wanted: DesiredMessage) => Thread;
   /** Within a rank, the lowest goes first. */
   readonly order: number;
-  readonly rankOf: (wanted: Wanted) => Rank;
+  readonly rankOf: (wanted: DesiredMessage) => Rank;
 };
 
 /**
@@ -66,7 +66,7 @@ export async function planMessages(sender: Sender, desired: DesiredMessages): Pr
   ];
 }
 
-type Queue = { readonly id: string; readonly missing: readonly Wanted[]; readonly thread: Thread };
+type Queue = { readonly id: string; readonly missing: readonly DesiredMessage[]; readonly thread: Thread };
 
 function postCall(sender: Sender, { rankOf, order }: DesiredMessages, { id, missing, thread }: Queue): SlackCall {
   const batch = batchOf(missing);
@@ -80,7 +80,11 @@ function postCall(sender: Sender, { rankOf, order }: DesiredMessages, { id, miss
   };
 }
 
-async function editCall(sender: Sender, desired: DesiredMessages, wanted: Wanted): Promise<readonly SlackCall[]> {
+async function editCall(
+  sender: Sender,
+  desired: DesiredMessages,
+  wanted: DesiredMessage,
+): Promise<readonly SlackCall[]> {
   const { records, threadOf, rankOf, order } = desired;
   const { recent } = sender;
   const record = records.get(wanted.key);

@@ -1,19 +1,27 @@
 import { bytesOf } from "../render/mrkdwn.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
-import type { Content, Wanted } from "../render/content.ts";
+import type { Content, DesiredMessage } from "../render/content.ts";
 import { MAX, textSum } from "../render/limits.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 import { digestOf, partial } from "./ledger.ts";
-import { isLeftBehind, lookUp, refusalOf, sendFitting, type Sender, type SentForm, type Thread } from "./sender.ts";
+import {
+  isFormerChannel,
+  lookUp,
+  refusalOf,
+  sendWithFallback,
+  type Sender,
+  type SentForm,
+  type Thread,
+} from "./sender.ts";
 
-type Posting = { readonly batch: readonly Wanted[]; readonly thread: Thread };
+type PostRequest = { readonly batch: readonly DesiredMessage[]; readonly thread: Thread };
 
 /**
  * Posts missing messages without posting any twice. A record is stored before the post, so a record without a ts means
  * that an earlier attempt may have succeeded; such a message is looked up in Slack first. Does nothing if one of them
  * has been posted since it was planned, as several plans may contain it. Throws what the Web API client throws.
  */
-export async function post(sender: Sender, posting: Posting): Promise<void> {
+export async function post(sender: Sender, posting: PostRequest): Promise<void> {
   const { ledger } = sender;
   const { batch, thread } = posting;
   const known = await Promise.all(batch.map(async ({ key }) => await ledger.get(key)));
@@ -34,7 +42,7 @@ export async function post(sender: Sender, posting: Posting): Promise<void> {
 /** Remembers them concurrently, so that this process knows of each even if the store fails on the first. */
 async function rememberAll(
   { ledger, recent }: Sender,
-  { batch, thread }: Posting,
+  { batch, thread }: PostRequest,
   { response: ts, againMs }: SentForm<string>,
 ): Promise<void> {
   const { channel } = thread.location;
@@ -52,7 +60,7 @@ async function rememberAll(
 /** True if a post that we thought lost is in Slack after all; the plan must then be made again. */
 async function findSome(
   sender: Sender,
-  { batch, thread }: Posting,
+  { batch, thread }: PostRequest,
   known: readonly (SentMessage | undefined)[],
 ): Promise<boolean> {
   const { ledger } = sender;
@@ -70,7 +78,7 @@ async function findSome(
 }
 
 /** Undefined if the thread is gone. Its root is then recorded as missing, so that it is posted again. */
-async function attempt(sender: Sender, { batch, thread }: Posting): Promise<SentForm<string> | undefined> {
+async function attempt(sender: Sender, { batch, thread }: PostRequest): Promise<SentForm<string> | undefined> {
   const { outgoing, ledger, logger } = sender;
   const keys = batch.map(({ key }) => key);
   const [head] = batch;
@@ -80,10 +88,10 @@ async function attempt(sender: Sender, { batch, thread }: Posting): Promise<Sent
   try {
     const send = async (content: typeof wanted): Promise<string> =>
       await outgoing.post(location, keys, content, broadcast);
-    return await sendFitting(sender, { wanted, location, send });
+    return await sendWithFallback(sender, { wanted, location, send });
   } catch (error) {
-    if (sortSlackError(error).kind !== "uncertain") for (const key of keys) ledger.absent.add(key);
-    const isGone = refusalOf(error) === "no-thread" || isLeftBehind(error, location.channel, thread);
+    if (classifySlackError(error).kind !== "uncertain") for (const key of keys) ledger.absent.add(key);
+    const isGone = refusalOf(error) === "no-thread" || isFormerChannel(error, location.channel, thread);
     if (!isGone || root === undefined) throw error;
     logger.warn("a thread is gone from slack; its first message is posted again", { key: root.key });
     await ledger.giveUp(root);
@@ -95,7 +103,7 @@ async function attempt(sender: Sender, { batch, thread }: Posting): Promise<Sent
 const MAX_BATCH = 10;
 
 /** The leading messages that can go out as one post, within the limits; at least the first. */
-export function batchOf(missing: readonly Wanted[]): readonly Wanted[] {
+export function batchOf(missing: readonly DesiredMessage[]): readonly DesiredMessage[] {
   const [head, ...rest] = missing;
   if (head === undefined || !canBeBatched(head)) return missing.slice(0, 1);
   const batch = [head];
@@ -106,17 +114,17 @@ export function batchOf(missing: readonly Wanted[]): readonly Wanted[] {
   return batch;
 }
 
-function merged(batch: readonly Wanted[]): Content {
+function merged(batch: readonly DesiredMessage[]): Content {
   return { text: batch.map(({ text }) => text).join("\n"), blocks: batch.flatMap(({ blocks }) => blocks) };
 }
 
 /** Messages can share a post only if they are never edited, not urgent and have no attachments. */
-function canBeBatched({ mode, urgent, broadcast, charts, file }: Wanted): boolean {
+function canBeBatched({ mode, urgent, broadcast, charts, file }: DesiredMessage): boolean {
   return mode === "once" && urgent !== true && broadcast !== true && charts === undefined && file === undefined;
 }
 
 /** True if the combined message needs no cutting. */
-function fits(batch: readonly Wanted[]): boolean {
+function fits(batch: readonly DesiredMessage[]): boolean {
   const { text, blocks } = merged(batch);
   return (
     blocks.length <= MAX.blocks &&

@@ -13,7 +13,7 @@ import type {
 } from "../../runs/runner/ports.ts";
 import type { AlertCard } from "../render/alert-card.ts";
 import type { Insight } from "../insight.ts";
-import type { Outgoing } from "../outgoing.ts";
+import type { OutgoingClient } from "../outgoing.ts";
 import type { Delay } from "../timing.ts";
 import type { Attachments } from "./attachments.ts";
 import { createDispatcher, type Dispatcher } from "./dispatcher.ts";
@@ -48,13 +48,13 @@ export type PublisherStatus = {
   /** Since when the oldest of them has been waiting. */
   readonly oldestAt: Timestamp | undefined;
   /** Since when Slack has given this replica no clear response. */
-  readonly awaySince: Timestamp | undefined;
+  readonly unavailableSince: Timestamp | undefined;
   /** Whether this replica holds the lock. */
   readonly isSender: boolean;
 };
 
 export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
-  readonly outgoing: Pick<Outgoing, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
+  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
   readonly runs: Pick<RunService, "get" | "list" | "summaries" | "subscribe">;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
@@ -70,7 +70,7 @@ export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
   /** Without it, messages are sent without charts and files. */
   readonly attachments?: Attachments;
   /** Updates a person's Home, and returns the milliseconds until its next update. Without it, no Home is published. */
-  readonly keepHome?: (item: OutboxItem) => Promise<number | undefined>;
+  readonly updateHome?: (item: OutboxItem) => Promise<number | undefined>;
   readonly clock: Clock;
   readonly delay: Delay;
   readonly timers: Timers;
@@ -133,7 +133,7 @@ type SenderRole = {
   /** Sends for one term. Its caches end with the term, because another replica may send afterwards. */
   readonly serve: (term: Term) => Promise<void>;
   readonly notify: () => void;
-  readonly status: () => Pick<PublisherStatus, "awaySince" | "isSender" | "oldestAt">;
+  readonly status: () => Pick<PublisherStatus, "unavailableSince" | "isSender" | "oldestAt">;
 };
 
 /**
@@ -169,7 +169,7 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
     },
     notify: () => dispatcher?.notify(),
     status: () => ({
-      awaySince: dispatcher?.awaySince(),
+      unavailableSince: dispatcher?.unavailableSince(),
       isSender: dispatcher !== undefined,
       oldestAt: dispatcher?.waitingSince(),
     }),
@@ -191,7 +191,7 @@ function watchClock(clock: Clock, onSetBack: (milliseconds: number) => void): Cl
   };
 }
 
-type Planner = AlertPlanner & Omit<RunPlanner, "planAlert"> & Pick<PublisherOptions, "keepHome">;
+type Planner = AlertPlanner & Omit<RunPlanner, "planAlert"> & Pick<PublisherOptions, "updateHome">;
 
 function createPlanner(planner: Planner): (item: OutboxItem) => Promise<Plan> {
   const planHome = homePlanner(planner);
@@ -212,7 +212,7 @@ function split(subject: string): readonly [kind: string, rest: string] {
 }
 
 /** A Home is published as a whole, once for each revision of its item in the outbox. */
-function homePlanner({ keepHome, rendering: { clock } }: Planner): (item: OutboxItem) => Plan {
+function homePlanner({ updateHome, rendering: { clock } }: Planner): (item: OutboxItem) => Plan {
   const published = new Map<string, { readonly revision: number; readonly againAt: number | undefined }>();
   return (item) => {
     const { subject, revision } = item;
@@ -221,9 +221,9 @@ function homePlanner({ keepHome, rendering: { clock } }: Planner): (item: Outbox
       published.delete(subject);
       return { calls: [], againAt: last.againAt };
     }
-    if (keepHome === undefined) return UP_TO_DATE;
+    if (updateHome === undefined) return UP_TO_DATE;
     const send = async (): Promise<void> => {
-      const againMs = await keepHome(item);
+      const againMs = await updateHome(item);
       published.set(subject, { revision, againAt: againMs === undefined ? undefined : clock.now() + againMs });
     };
     return { calls: [{ id: subject, lane: HOME_LANE, rank: 3, order: 0, notBefore: 0, send }], againAt: undefined };

@@ -1,15 +1,15 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
-import { section, type Content, type Wanted } from "../render/content.ts";
+import { section, type Content, type DesiredMessage } from "../render/content.ts";
 import { cut } from "../render/mrkdwn.ts";
-import type { Outgoing, MessageLocation } from "../outgoing.ts";
-import { PASSING, sortSlackError } from "../web-client.ts";
+import type { OutgoingClient, MessageLocation } from "../outgoing.ts";
+import { TRANSIENT_ERRORS, classifySlackError } from "../web-client.ts";
 import type { Attachments } from "./attachments.ts";
 import { isGivenUp, postedIn, type Ledger, type Recent } from "./ledger.ts";
 
 export type Sender = {
-  readonly outgoing: Pick<Outgoing, "post" | "update" | "findKeys">;
+  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "findKeys">;
   readonly ledger: Ledger;
   readonly recent: Recent;
   readonly attachments: Attachments | undefined;
@@ -27,8 +27,8 @@ export type Thread = {
   readonly configured?: string;
 };
 
-type Sending<T> = {
-  readonly wanted: Content | Wanted;
+type SendRequest<T> = {
+  readonly wanted: Content | DesiredMessage;
   readonly location: MessageLocation;
   readonly send: (content: Content) => Promise<T>;
 };
@@ -39,10 +39,13 @@ export type SentForm<T> = { readonly response: T; readonly againMs: number | und
 /**
  * Tries ever simpler forms until Slack accepts one: with images, without, as a sentence with buttons, as a sentence.
  */
-export async function sendFitting<T>(sender: Sender, { wanted, location, send }: Sending<T>): Promise<SentForm<T>> {
-  const pictured = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, location) : undefined;
-  let againMs = pictured?.againMs;
-  const forms = [...(pictured === undefined ? [] : [pictured]), wanted, minimal(wanted), sentence(wanted)];
+export async function sendWithFallback<T>(
+  sender: Sender,
+  { wanted, location, send }: SendRequest<T>,
+): Promise<SentForm<T>> {
+  const withImages = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, location) : undefined;
+  let againMs = withImages?.againMs;
+  const forms = [...(withImages === undefined ? [] : [withImages]), wanted, minimal(wanted), sentence(wanted)];
   for (const form of forms) {
     if (!sender.isOurs()) throw new LostLockError();
     try {
@@ -52,13 +55,13 @@ export async function sendFitting<T>(sender: Sender, { wanted, location, send }:
       sender.logger.warn("slack refuses a message as too large or invalid; sending a simpler form", {
         text: wanted.text.slice(0, 80),
       });
-      if (form === pictured) againMs = await sender.attachments?.refused(wanted as Wanted, location);
+      if (form === withImages) againMs = await sender.attachments?.refused(wanted as DesiredMessage, location);
     }
   }
   throw new LostLockError();
 }
 
-function hasAttachments(wanted: Content | Wanted): wanted is Wanted {
+function hasAttachments(wanted: Content | DesiredMessage): wanted is DesiredMessage {
   return "key" in wanted && (wanted.charts !== undefined || wanted.file !== undefined);
 }
 
@@ -121,9 +124,9 @@ async function findKeys(
   try {
     return await outgoing.findKeys(location, Math.max(0, Math.floor((since - MARGIN_MS) / 1000)));
   } catch (error) {
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     if (failure.kind === "rate-limited") throw new LaterError(failure.waitMs);
-    if (failure.kind === "uncertain" || PASSING.has(failure.error)) throw error;
+    if (failure.kind === "uncertain" || TRANSIENT_ERRORS.has(failure.error)) throw error;
     // No warning for a deleted thread: its replies are gone too, so there will be no duplicate.
     if (refusalOf(error) !== "no-thread")
       logger.warn("cannot look for a message in slack; it may appear twice", {
@@ -137,7 +140,7 @@ async function findKeys(
 const GONE: ReadonlySet<string> = new Set(["message_not_found"]);
 const NO_THREAD: ReadonlySet<string> = new Set(["thread_not_found", "cannot_reply_to_message"]);
 /** The message is too large or malformed; a simpler form is sent instead. */
-const TOO_MUCH: ReadonlySet<string> = new Set([
+const INVALID_MESSAGE_ERRORS: ReadonlySet<string> = new Set([
   "msg_blocks_too_long",
   "msg_too_long",
   "invalid_blocks",
@@ -145,9 +148,9 @@ const TOO_MUCH: ReadonlySet<string> = new Set([
   "no_text",
 ]);
 /** The message can never be edited again. */
-const FINAL: ReadonlySet<string> = new Set(["edit_window_closed", "cant_update_message", "block_mismatch"]);
+const UNEDITABLE_ERRORS: ReadonlySet<string> = new Set(["edit_window_closed", "cant_update_message", "block_mismatch"]);
 /** Every other post in the channel would be refused too. */
-const CHANNEL: ReadonlySet<string> = new Set([
+const CHANNEL_ERRORS: ReadonlySet<string> = new Set([
   "channel_not_found",
   "not_in_channel",
   "is_archived",
@@ -156,7 +159,7 @@ const CHANNEL: ReadonlySet<string> = new Set([
   "restricted_action_thread_only_channel",
 ]);
 /** Every other call of the method would be refused too. */
-const TOKEN: ReadonlySet<string> = new Set([
+const TOKEN_ERRORS: ReadonlySet<string> = new Set([
   "invalid_auth",
   "not_authed",
   "token_revoked",
@@ -170,20 +173,20 @@ type Refusal = "gone" | "no-thread" | "too-much" | "final" | "channel" | "token"
 
 /** Classifies Slack's error code; undefined if the error is not a refusal. */
 export function refusalOf(error: unknown): Refusal | undefined {
-  const failure = sortSlackError(error);
+  const failure = classifySlackError(error);
   if (failure.kind !== "refused") return undefined;
   if (GONE.has(failure.error)) return "gone";
   if (NO_THREAD.has(failure.error)) return "no-thread";
-  if (TOO_MUCH.has(failure.error)) return "too-much";
-  if (FINAL.has(failure.error)) return "final";
-  if (CHANNEL.has(failure.error)) return "channel";
-  return TOKEN.has(failure.error) ? "token" : "other";
+  if (INVALID_MESSAGE_ERRORS.has(failure.error)) return "too-much";
+  if (UNEDITABLE_ERRORS.has(failure.error)) return "final";
+  if (CHANNEL_ERRORS.has(failure.error)) return "channel";
+  return TOKEN_ERRORS.has(failure.error) ? "token" : "other";
 }
 
 /**
  * True if Slack refuses a channel that is no longer the configured one. Its messages are posted again in the new one.
  */
-export function isLeftBehind(error: unknown, channel: string, { configured = channel }: Thread): boolean {
+export function isFormerChannel(error: unknown, channel: string, { configured = channel }: Thread): boolean {
   return refusalOf(error) === "channel" && channel !== configured;
 }
 

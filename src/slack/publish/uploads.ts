@@ -5,7 +5,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { redact } from "../../lib/secret.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
-import { PASSING, sortSlackError, type SlackFailure } from "../web-client.ts";
+import { TRANSIENT_ERRORS, classifySlackError, type SlackFailure } from "../web-client.ts";
 
 /** Runs upload jobs in the background, one at a time, and records them in the message store. */
 export type Uploads = {
@@ -162,13 +162,13 @@ async function runJob(uploader: Uploader, job: Job, failures: number): Promise<v
   try {
     await begin(uploader, job);
   } catch (error) {
-    postpone(uploader, job, sortSlackError(error), failures);
+    postpone(uploader, job, classifySlackError(error), failures);
     return;
   }
   try {
     await upload(uploader, job, bytes);
   } catch (error) {
-    noteFailure(uploader, job, sortSlackError(error), failures);
+    noteFailure(uploader, job, classifySlackError(error), failures);
   }
 }
 
@@ -213,7 +213,7 @@ function noteFailure(uploader: Uploader, { key, shared }: Job, failure: SlackFai
     wait(NO_SCOPE_MS, failures);
     return;
   }
-  const refused = failure.kind === "refused" && !PASSING.has(failure.error);
+  const refused = failure.kind === "refused" && !TRANSIENT_ERRORS.has(failure.error);
   const last = refused || failures + 1 >= MAX_FAILURES;
   if (failures === 0 || last) logger.warn("cannot upload a file to slack", { key, error: redact(failure.error), last });
   if (last) states.set(key, { name: "given-up" });

@@ -3,7 +3,7 @@ import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Delay } from "../timing.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 
 /** Lets the dispatcher's loop sleep until something happens. */
 type Sleeper = {
@@ -72,7 +72,7 @@ export function createBackoff(clock: Clock): Backoff {
 /** A circuit breaker: after a call without a clear response, only probes are sent until Slack responds again. */
 export type Availability = {
   /** Since when Slack has given no clear response; undefined while it responds. */
-  readonly awaySince: () => Timestamp | undefined;
+  readonly unavailableSince: () => Timestamp | undefined;
   /** Reports a call without a clear response, and starts probing. */
   readonly doubt: () => void;
 };
@@ -95,7 +95,7 @@ export function createAvailability(options: AvailabilityOptions): Availability {
   const { onBack, clock, signal, logger } = options;
   let since: Timestamp | undefined;
   const watch = async (): Promise<void> => {
-    await untilBack(options);
+    await probeUntilAvailable(options);
     if (signal.aborted) return;
     const seconds = Math.round((clock.now() - (since ?? clock.now())) / 1000);
     if (seconds > 0) logger.info("slack answers again", { seconds });
@@ -103,7 +103,7 @@ export function createAvailability(options: AvailabilityOptions): Availability {
     onBack();
   };
   return {
-    awaySince: () => since,
+    unavailableSince: () => since,
     doubt: () => {
       if (since !== undefined) return;
       since = clock.now();
@@ -112,12 +112,12 @@ export function createAvailability(options: AvailabilityOptions): Availability {
   };
 }
 
-async function untilBack({ probe, clock, delay, signal, logger }: AvailabilityOptions): Promise<void> {
+async function probeUntilAvailable({ probe, clock, delay, signal, logger }: AvailabilityOptions): Promise<void> {
   for (let failures = 0; !signal.aborted; failures++) {
     const from = clock.now();
     const failure = await probe().then(
       () => undefined,
-      (error: unknown) => sortSlackError(error),
+      (error: unknown) => classifySlackError(error),
     );
     // A refusal also shows that Slack is up.
     if (failure?.kind !== "uncertain") return;

@@ -2,17 +2,17 @@ import type { Clock } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { MessageStore, Outbox } from "../../runs/runner/ports.ts";
 import { alertCardText } from "../render/alert-card.ts";
-import { context, section, type Wanted } from "../render/content.ts";
+import { context, section, type DesiredMessage } from "../render/content.ts";
 import { link, mentions } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
 import { fromRecord, isRecent, refusalLine, toRecord, type ChannelRefusal } from "../refused-channels.ts";
-import { sortSlackError } from "../web-client.ts";
+import { classifySlackError } from "../web-client.ts";
 import { planMessages, UP_TO_DATE, type Plan } from "./plan.ts";
 import type { AlertPlanner } from "./plan-alert.ts";
 import type { RunRenderOptions } from "./plan-run.ts";
 import { refusalOf, type Sender } from "./sender.ts";
 
-type Parts = Pick<Sender, "outgoing" | "logger"> & {
+type Dependencies = Pick<Sender, "outgoing" | "logger"> & {
   readonly messages: MessageStore;
   readonly outbox: Outbox;
   readonly clock: Clock;
@@ -23,9 +23,9 @@ type Call = Pick<ChannelRefusal, "channel" | "method">;
  * Wraps posting and editing to record in the store which channels Slack refuses. A call neither waits for the recording
  * nor fails because of it.
  */
-export function watchRefusals(parts: Parts): Sender["outgoing"] {
-  const { outgoing, logger } = parts;
-  const { refused, sent } = createRecorder(parts);
+export function watchRefusals(dependencies: Dependencies): Sender["outgoing"] {
+  const { outgoing, logger } = dependencies;
+  const { refused, sent } = createRecorder(dependencies);
   let recording = Promise.resolve();
   const inOrder = (record: () => Promise<void>): void => {
     recording = recording.then(record).catch((error: unknown) => {
@@ -47,7 +47,7 @@ export function watchRefusals(parts: Parts): Sender["outgoing"] {
   };
 }
 
-function createRecorder({ messages, outbox, clock }: Parts) {
+function createRecorder({ messages, outbox, clock }: Dependencies) {
   const known = new Map<string, ChannelRefusal | undefined>();
   const read = async (channel: string): Promise<ChannelRefusal | undefined> => {
     if (!known.has(channel)) known.set(channel, fromRecord(await messages.get(KEYS.refusal(channel))));
@@ -60,7 +60,7 @@ function createRecorder({ messages, outbox, clock }: Parts) {
   };
   return {
     refused: async (call: Call, thrown: unknown): Promise<void> => {
-      const [kind, failure, now] = [refusalOf(thrown), sortSlackError(thrown), clock.now()];
+      const [kind, failure, now] = [refusalOf(thrown), classifySlackError(thrown), clock.now()];
       if ((kind !== "channel" && kind !== "token") || failure.kind !== "refused") return;
       const last = await read(call.channel);
       // A channel that accepts some messages and refuses others counts as one problem, and is escalated once.
@@ -110,7 +110,7 @@ async function renderNotice(
   { alerts, externalUrl }: RefusalPlanner,
   refusal: ChannelRefusal,
   escalateTo: string,
-): Promise<Pick<Wanted, "text" | "blocks">> {
+): Promise<Pick<DesiredMessage, "text" | "blocks">> {
   const text = `${mentions([escalateTo])} ${refusalLine(refusal)}`.trim();
   const firing = await alerts.firing();
   const more = firing.length - SHOWN_GROUPS;

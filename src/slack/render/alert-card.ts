@@ -1,5 +1,5 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
-import { mutingOf, type GroupSilences, type Muting } from "../../alerting/records/silences.ts";
+import { silenceStatusOf, type GroupSilences, type SilenceStatus } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
@@ -8,17 +8,17 @@ import {
   buttons,
   context,
   header,
-  say,
+  textContent,
   section,
   type Block,
   type Button,
   type Content,
-  type Wanted,
+  type DesiredMessage,
 } from "./content.ts";
 import { bold, code, line, link, time } from "./mrkdwn.ts";
 import { pageOf } from "./run-card.ts";
 import { describeRunStatus, type AnyRun } from "./run-status.ts";
-import { mutingBlocks } from "./silences.ts";
+import { silenceStatusBlocks } from "./silences.ts";
 
 const SHOWN_NODES = 6;
 const SHOWN_ALERTS = 4;
@@ -48,9 +48,9 @@ export type AlertCard = {
   readonly others?: readonly OfferedRunbook[];
   /** Set if the alert has a runbook that cannot be started: why, as mrkdwn. */
   readonly broken?: string | undefined;
-  /** What people are doing to its cluster on purpose. */
+  /** Notices of intentional operations on its cluster. */
   readonly notices?: readonly string[];
-  /** A seal on purpose explains every firing alert, so the reopening replaces their runbooks. */
+  /** An intentional seal explains every firing alert, so the reopening replaces their runbooks. */
   readonly reopens?: boolean;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
@@ -60,10 +60,10 @@ export type AlertCard = {
 };
 
 /** An alert group's card and, once it is resolved, the reply in its thread that says so. */
-export function alertMessages(card: AlertCard): readonly Wanted[] {
+export function alertMessages(card: AlertCard): readonly DesiredMessage[] {
   const mode = card.group.status === "resolved" ? "resolved" : "live";
   const reply = alertResolved(card);
-  const rendered: Wanted = {
+  const rendered: DesiredMessage = {
     ...alertCard(card),
     key: KEYS.alertCard(card.id, card.group.incidentAt),
     mode,
@@ -75,15 +75,15 @@ export function alertMessages(card: AlertCard): readonly Wanted[] {
 export function alertCard(card: AlertCard): Content {
   const { group, notices = [] } = card;
   const resolved = group.status === "resolved";
-  const muting = mutingOf(group, card.silences);
+  const muting = silenceStatusOf(group, card.silences);
   const state = stateOf(group, muting);
   const blocks: readonly Block[] = [
     header(alertNames(group)),
     ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
-    section(`${describeState(group, state, muting)}\n${where(group)}`),
+    section(`${describeState(group, state, muting)}\n${describeLocation(group)}`),
     ...nodeBlocks(group, muting),
     ...descriptions(card).map(section),
-    ...mutingBlocks(muting),
+    ...silenceStatusBlocks(muting),
     ...doubts(group).map(section),
     ...card.runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, card.externalUrl)),
     context(
@@ -106,7 +106,7 @@ function describeSource({ alerts }: Incident): string | undefined {
   return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
 
-function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: Muting): boolean {
+function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: SilenceStatus): boolean {
   if (notices.length > 0) return false;
   const isPressing = group.status === "firing" && !isInfo(group) && stateOf(group, muting) !== "Silenced";
   return isPressing && runbook !== undefined && !runs.some(({ status }) => status === "open");
@@ -120,7 +120,7 @@ function silenceButton({ group, id, silences }: AlertCard, state: State): readon
 type State = "Firing" | "Silenced" | "May still fire" | "Resolved";
 
 /** Alertmanager leaves silenced alerts out of its notifications, so it calls a group resolved while one of them fires. */
-function stateOf(group: Incident, { silenced, unknown }: Muting): State {
+function stateOf(group: Incident, { silenced, unknown }: SilenceStatus): State {
   const firing = group.alerts.filter(({ status }) => status === "firing").map(({ fingerprint }) => fingerprint);
   if (firing.some((fingerprint) => !unknown.has(fingerprint))) return "Firing";
   if (firing.length > 0 && firing.every((fingerprint) => silenced.has(fingerprint))) return "Silenced";
@@ -134,8 +134,8 @@ export function firingSign(group: Incident): string {
 }
 
 /** The group in one line of mrkdwn. */
-export function alertCardText(group: Incident, state = stateOf(group, mutingOf(group))): string {
-  return `${state}: ${line(alertNames(group))} ${where(group)}`;
+export function alertCardText(group: Incident, state = stateOf(group, silenceStatusOf(group))): string {
+  return `${state}: ${line(alertNames(group))} ${describeLocation(group)}`;
 }
 
 /** True if all listed alerts are resolved but Alertmanager cut off others, which may still be firing. */
@@ -157,7 +157,7 @@ export function alertNames({ alerts }: Incident): string {
   return found.length === 0 ? "Alert" : found.join(", ");
 }
 
-function describeState(group: Incident, state: State, { unknown }: Muting): string {
+function describeState(group: Incident, state: State, { unknown }: SilenceStatus): string {
   const { alerts, startsAt, receivedAt } = group;
   const firing = firingOf(alerts);
   if (state === "Silenced" || state === "May still fire") {
@@ -191,15 +191,15 @@ export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly 
   return [buttons({ action, text, value, ...style }), ...others.map((button) => buttons(button))];
 }
 
-const WHERE: readonly (readonly [label: string, word: string])[] = [
+const LOCATION_LABELS: readonly (readonly [label: string, word: string])[] = [
   ["severity", "severity"],
   ["vault_cluster", "cluster"],
   ["vault_node", "node"],
   ["mount", "mount"],
 ];
 
-export function where(group: Incident): string {
-  const parts = WHERE.map(([label, noun]) => [noun, valuesOf(group, label)] as const).filter(
+export function describeLocation(group: Incident): string {
+  const parts = LOCATION_LABELS.map(([label, noun]) => [noun, valuesOf(group, label)] as const).filter(
     ([, values]) => values.length > 0,
   );
   return parts
@@ -214,7 +214,7 @@ export function where(group: Incident): string {
 }
 
 /** Groups the alerts by node; nodes with more firing alerts come first. */
-function nodeBlocks(group: Incident, muting: Muting): readonly Block[] {
+function nodeBlocks(group: Incident, muting: SilenceStatus): readonly Block[] {
   const alerts = group.alerts.map((alert) => ({ ...alert, sign: signOf(alert, group, muting) }));
   const nodes = [...Map.groupBy(alerts, ({ labels }) => alertText(labels, "vault_node"))].toSorted(
     ([, left], [, right]) => firingOf(right) - firingOf(left),
@@ -229,7 +229,7 @@ function nodeBlocks(group: Incident, muting: Muting): readonly Block[] {
 
 type SignedAlert = AlertFact & { readonly sign: string };
 
-function signOf({ status, fingerprint }: AlertFact, group: Incident, { silenced, unknown }: Muting): string {
+function signOf({ status, fingerprint }: AlertFact, group: Incident, { silenced, unknown }: SilenceStatus): string {
   if (status === "resolved") return ":white_check_mark:";
   if (unknown.has(fingerprint)) return silenced.has(fingerprint) ? ":no_bell:" : ":grey_question:";
   return isInfo(group) ? ":large_blue_circle:" : ":red_circle:";
@@ -300,13 +300,13 @@ export function runLine(run: AnyRun, externalUrl: string): Block {
 const BRIEF_ALERT_MS = 60_000;
 
 /** The reply that says that the alert is resolved. Undefined while it may fire, or if it was too brief or only info. */
-export function alertResolved({ group, id, runs, silences }: AlertCard): Wanted | undefined {
+export function alertResolved({ group, id, runs, silences }: AlertCard): DesiredMessage | undefined {
   const lasted = group.receivedAt - group.startsAt;
-  if (group.status !== "resolved" || mutingOf(group, silences).unknown.size > 0) return undefined;
+  if (group.status !== "resolved" || silenceStatusOf(group, silences).unknown.size > 0) return undefined;
   if (runs.length === 0 && (lasted <= BRIEF_ALERT_MS || isInfo(group))) return undefined;
   const after = lasted > 0 ? ` after ${formatDuration(lasted)}` : "";
   const open = runs.filter(({ status }) => status === "open");
   const still = open.map((run) => `\n:book: ${line(run.runbook.title)} is still open: ${describeRunStatus(run)}`);
   const text = `:white_check_mark: *Resolved*${after}: ${line(alertNames(group))}${still.slice(0, 3).join("")}`;
-  return { key: KEYS.alertResolved(id, group.startsAt), mode: "once", urgent: true, ...say(text) };
+  return { key: KEYS.alertResolved(id, group.startsAt), mode: "once", urgent: true, ...textContent(text) };
 }

@@ -5,7 +5,7 @@ import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { lastingText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
-import { context, say, section, type Content } from "./content.ts";
+import { context, textContent, section, type Content } from "./content.ts";
 import { bold, line } from "./mrkdwn.ts";
 import { stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
@@ -19,13 +19,13 @@ const LONGEST = 800;
 export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Content {
   const { guard, currentStep } = viewRun(run);
   if (currentStep === step && guard?.state === "withdrawn")
-    return say(":no_entry: *Withdrawn:* this instruction is not safe now. See the latest message.");
+    return textContent(":no_entry: *Withdrawn:* this instruction is not safe now. See the latest message.");
   const record = run.steps.find(({ id }) => id === step);
   const confirmed = run.notes.findLast(
     (note) => noteKind(run, note) === "confirmed" && note.at >= (record?.startedAt ?? 0),
   );
   if (kind === "asking" && record?.kind === "manual" && confirmed?.by !== undefined)
-    return say(`${CONFIRMED}: ${bold(confirmed.by.name)}`);
+    return textContent(`${CONFIRMED}: ${bold(confirmed.by.name)}`);
   return endedMessage(run, kind, record);
 }
 

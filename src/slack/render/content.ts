@@ -16,7 +16,7 @@ export type Content = { readonly text: string; readonly blocks: readonly Block[]
  * of a resolved alert; `once` is posted and never rewritten; `open` is a question, which is edited while it is wanted
  * and loses its buttons afterwards.
  */
-export type Wanted = Content & {
+export type DesiredMessage = Content & {
   readonly key: string;
   readonly mode: "live" | "resolved" | "once" | "open";
   /** If it is a reply, it is also sent to the channel. */
@@ -32,7 +32,10 @@ export type Wanted = Content & {
 };
 
 /** `againAt` is when time alone changes the messages: a countdown, a reminder. */
-export type RenderedMessages = { readonly messages: readonly Wanted[]; readonly againAt: Timestamp | undefined };
+export type RenderedMessages = {
+  readonly messages: readonly DesiredMessage[];
+  readonly againAt: Timestamp | undefined;
+};
 
 export function header(text: string): Block {
   return { type: "header", text: { type: "plain_text", text, emoji: true } };
@@ -85,6 +88,6 @@ function confirmation(
   };
 }
 
-export function say(text: string): Content {
+export function textContent(text: string): Content {
   return { text, blocks: [section(text)] };
 }

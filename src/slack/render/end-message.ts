@@ -1,8 +1,8 @@
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
 import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
-import { chartsOfRemarks, remarkBlocks } from "./carried-remarks.ts";
-import { buttons, context, section, type Wanted } from "./content.ts";
+import { chartsOfRemarks, remarkBlocks } from "./remarks.ts";
+import { buttons, context, section, type DesiredMessage } from "./content.ts";
 import { code, line } from "./mrkdwn.ts";
 import { detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -15,7 +15,7 @@ export function endMessage(
   head: string,
   runContext: RunContext,
   remarks: readonly StepRecord[],
-): Wanted {
+): DesiredMessage {
   const title = `${outcomeSign(run)}: ${runLine(run, outcomeOf(run).text, 800)}`;
   const postmortem = { action: ACTIONS.postmortem, text: "Draft the post-mortem", value: writeValue(run.id, "") };
   return {

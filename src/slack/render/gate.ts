@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { Gate, GateRecord, Plan, PreconditionValue } from "../../runs/engine/run.ts";
-import { standingShortage } from "../../runs/engine/shortage.ts";
+import { currentShortage } from "../../runs/engine/approver-shortage.ts";
 import { driverNames, viewRun } from "../../runs/engine/view.ts";
-import { motionOf } from "../../runs/screen/request.ts";
+import { approvalRequestOf } from "../../runs/screen/request.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { buttons, context, section, type Block, type Button, type Content } from "./content.ts";
 import { bold, code, line, mentions, time } from "./mrkdwn.ts";
@@ -34,14 +34,14 @@ export function gateMessage(message: GateMessage): Content {
     : `${outcomeHead(record)}: ${title}`;
   const text = `${formatModePrefix(run)}${head} on ${line(run.cluster, 100)}`;
   const call = `*Call* ${code(gate.plan.explain.call)}`;
-  const { meanwhile } = motionOf(run, gate);
+  const { meanwhile } = approvalRequestOf(run, gate);
   const aside = meanwhile === undefined ? [] : [section(`*Meanwhile*\n${runText(run, meanwhile, gate.step)}`)];
   if (!isPending) {
     const wasPassed = record.outcome === "agreed" || record.outcome === "broken";
     return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
   }
-  // If the whole team is too small, a terminal does not help, and a note of the run has the way out.
-  const shortage = standingShortage(run).length > 0 ? undefined : describeShortage(gate, approvers);
+  // If the whole team is too small, a terminal does not help, and a note of the run has the remedy.
+  const shortage = currentShortage(run).length > 0 ? undefined : describeShortage(gate, approvers);
   const terminal = `An approver with a terminal can run ${code(`sealwatch approve ${run.id}`)}.`;
   const blocks: Block[] = [
     section(`${head}\n${describeRequest(run, gate)}`),
@@ -56,7 +56,7 @@ export function gateMessage(message: GateMessage): Content {
 
 /** Who asks and why, and the warnings: that of a drill, and those among the preconditions. */
 export function describeRequest(run: AnyRun, gate: Gate): string {
-  const { who, why, warnings } = motionOf(run, gate);
+  const { who, why, warnings } = approvalRequestOf(run, gate);
   const warned = warnings.slice(0, SHOWN).map((warning) => `\n:warning: ${line(warning, LONGEST)}`);
   return `${bold(who)} asks, on ${code(run.cluster, 100)}: ${line(why)}${warned.join("")}`;
 }
@@ -78,7 +78,7 @@ function question({ run, record: { gate }, breakGlass, now }: GateMessage): read
     context(
       `Needs ${line(viewRun(run).nextActor ?? "")} (${gate.votes.length} of ${gate.approvals})`,
       `expires ${time(gate.expiresAt, "{time}")}`,
-      leftOf(gate.expiresAt, now).words,
+      countdownTo(gate.expiresAt, now).words,
     ),
   ];
 }
@@ -222,10 +222,10 @@ const MINUTE_MS = 60_000;
 const MINUTES = [15, 10, 5, 3, 2] as const;
 
 /** The text is set once time gets short; `nextAt` is when it changes. */
-type Left = { readonly words: string | undefined; readonly nextAt: Timestamp | undefined };
+type Countdown = { readonly words: string | undefined; readonly nextAt: Timestamp | undefined };
 
 /** A countdown in steps: nothing at first, then less than 15, 10, 5, 3 and 2 minutes, then less than a minute. */
-export function leftOf(until: Timestamp, now: Timestamp): Left {
+export function countdownTo(until: Timestamp, now: Timestamp): Countdown {
   const left = until - now;
   if (left <= 0) return { words: "expires now", nextAt: undefined };
   if (left <= MINUTE_MS) return { words: "less than a minute left", nextAt: until };

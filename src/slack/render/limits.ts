@@ -43,13 +43,13 @@ const VIEW: Budget = { text: MAX.viewJson, json: MAX.viewJson };
 /** Cuts each block, the number of blocks, and their total size. Buttons are the last thing to go. */
 export function fitMessage(content: Content): { text: string; blocks: Block[] } {
   const blocks = keepFirst(fitEach(content.blocks), MAX.blocks);
-  return { text: cutBytes(filled(content.text), MAX.fallbackBytes), blocks: fitSum(blocks, MESSAGE) };
+  return { text: cutBytes(nonBlank(content.text), MAX.fallbackBytes), blocks: fitSum(blocks, MESSAGE) };
 }
 
 export function fitView(view: types.ModalView): types.ModalView {
   const labels = (["title", "submit", "close"] as const).flatMap((key) => {
     const held = view[key];
-    return held === undefined ? [] : [[key, { ...held, text: cut(filled(held.text), MAX.viewTitle) }] as const];
+    return held === undefined ? [] : [[key, { ...held, text: cut(nonBlank(held.text), MAX.viewTitle) }] as const];
   });
   return { ...view, ...(Object.fromEntries(labels) as Pick<types.ModalView, "title">), blocks: fitBlocks(view.blocks) };
 }
@@ -79,18 +79,18 @@ function isUsed({ type }: Block): boolean {
 
 /** Fits each block by itself, and drops those of which nothing is left. */
 function fitEach(blocks: readonly Block[]): readonly Block[] {
-  return blocks.flatMap((block) => (BLOCKS[block.type](block as unknown as Part) as Block | undefined) ?? []);
+  return blocks.flatMap((block) => (BLOCKS[block.type](block as unknown as BlockNode) as Block | undefined) ?? []);
 }
 
-type Fit = (block: Part) => Part | undefined;
+type Fit = (block: BlockNode) => BlockNode | undefined;
 
 const fitSection: Fit = ({ accessory, ...block }) => {
-  const beside = isPart(accessory) ? fitElement(accessory) : undefined;
+  const beside = isBlockNode(accessory) ? fitElement(accessory) : undefined;
   return { ...fitTexts(block, { text: MAX.section }), ...(beside === undefined ? {} : { accessory: beside }) };
 };
 
 const fitContext: Fit = (block) => {
-  const elements = partsAt(block, "elements").slice(0, MAX.contextElements);
+  const elements = nodesAt(block, "elements").slice(0, MAX.contextElements);
   if (elements.length === 0) return undefined;
   return {
     ...block,
@@ -101,7 +101,7 @@ const fitContext: Fit = (block) => {
 /** Slack refuses a row that has the same action id twice. */
 const fitActions: Fit = (block) => {
   const seen = new Set<unknown>();
-  const elements = partsAt(block, "elements")
+  const elements = nodesAt(block, "elements")
     .filter(({ action_id: id }) => id === undefined || (!seen.has(id) && seen.add(id)))
     .slice(0, MAX.buttons)
     .map(fitElement)
@@ -111,21 +111,21 @@ const fitActions: Fit = (block) => {
 
 /** A select with no valid option becomes a text field, so that the form still asks for the value. */
 const fitInput: Fit = (block) => {
-  if (!isPart(block["element"])) return undefined;
+  if (!isBlockNode(block["element"])) return undefined;
   const { action_id: id } = block["element"];
   const element = fitElement(block["element"]) ?? { type: "plain_text_input", action_id: id };
   return { ...fitTexts(block, { label: MAX.label, hint: MAX.label }), element };
 };
 
 const fitRichText: Fit = (block) => {
-  const elements = partsAt(block, "elements")
+  const elements = nodesAt(block, "elements")
     .map(fitRichPart)
     .filter((part) => part !== undefined);
   return elements.length === 0 ? undefined : { ...block, elements };
 };
 
 /** Slack refuses empty rich text, so it is dropped. */
-function fitRichPart(part: Part): Part | undefined {
+function fitRichPart(part: BlockNode): BlockNode | undefined {
   if (part["type"] === "text")
     return typeof part["text"] === "string" && part["text"] !== ""
       ? { ...part, text: cut(part["text"], MAX.richText) }
@@ -134,15 +134,15 @@ function fitRichPart(part: Part): Part | undefined {
 }
 
 const fitTask: Fit = ({ output, ...task }) => {
-  const fitted = isPart(output) ? fitRichText(output) : undefined;
-  const title = cut(filled(task["title"]), MAX.plan.title);
+  const fitted = isBlockNode(output) ? fitRichText(output) : undefined;
+  const title = cut(nonBlank(task["title"]), MAX.plan.title);
   return { ...task, title, ...(fitted === undefined ? {} : { output: fitted }) };
 };
 
 const fitPlan: Fit = (block) => ({
   ...block,
-  title: cut(filled(block["title"]), MAX.plan.title),
-  tasks: partsAt(block, "tasks").slice(0, MAX.plan.tasks).map(fitTask),
+  title: cut(nonBlank(block["title"]), MAX.plan.title),
+  tasks: nodesAt(block, "tasks").slice(0, MAX.plan.tasks).map(fitTask),
 });
 
 const BLOCKS: Readonly<Record<Block["type"], Fit>> = {
@@ -152,18 +152,18 @@ const BLOCKS: Readonly<Record<Block["type"], Fit>> = {
   context: fitContext,
   actions: fitActions,
   input: fitInput,
-  image: (block) => ({ ...block, alt_text: cut(filled(block["alt_text"], "a picture"), MAX.imageText) }),
+  image: (block) => ({ ...block, alt_text: cut(nonBlank(block["alt_text"], "a picture"), MAX.imageText) }),
   plan: fitPlan,
 };
 
 /** Undefined if nothing usable is left, as with a select without valid options. */
-function fitElement(element: Part): Part | undefined {
-  const confirmed = isPart(element["confirm"]) ? { ...element, confirm: fitConfirm(element["confirm"]) } : element;
-  return (ELEMENTS[String(element["type"])] ?? ((same: Part) => same))(confirmed);
+function fitElement(element: BlockNode): BlockNode | undefined {
+  const confirmed = isBlockNode(element["confirm"]) ? { ...element, confirm: fitConfirm(element["confirm"]) } : element;
+  return (ELEMENTS[String(element["type"])] ?? ((same: BlockNode) => same))(confirmed);
 }
 
 const fitSelect: Fit = (select) => {
-  const groups = partsAt(select, "option_groups")
+  const groups = nodesAt(select, "option_groups")
     .slice(0, MAX.select.options)
     .map((group) => ({
       ...fitTexts(group, { label: MAX.select.text }),
@@ -197,38 +197,38 @@ const ELEMENTS: Readonly<Record<string, Fit>> = {
 };
 
 /** An option whose value is too long is dropped: a shortened value would mean something else. */
-function fitOptions(list: Part, max: number): readonly Part[] {
-  return partsAt(list, "options")
+function fitOptions(list: BlockNode, max: number): readonly BlockNode[] {
+  return nodesAt(list, "options")
     .filter(({ value }) => typeof value === "string" && value.trim() !== "" && value.length <= MAX.select.value)
     .slice(0, max)
     .map((option) => fitTexts(option, { text: MAX.select.text, description: MAX.select.text }));
 }
 
 /** Slack refuses a select whose initial option is not exactly one of its options. */
-function keepInitial({ initial_option: initial, ...list }: Part, options: readonly Part[]): Part {
-  const found = isPart(initial) ? options.find(({ value }) => value === initial["value"]) : undefined;
+function keepInitial({ initial_option: initial, ...list }: BlockNode, options: readonly BlockNode[]): BlockNode {
+  const found = isBlockNode(initial) ? options.find(({ value }) => value === initial["value"]) : undefined;
   return found === undefined ? list : { ...list, initial_option: found };
 }
 
-function fitConfirm(confirm: Part): Part {
+function fitConfirm(confirm: BlockNode): BlockNode {
   const { title, text, button } = MAX.confirm;
   return fitTexts(confirm, { title, text, confirm: button, deny: button });
 }
 
 /** A block, or any object inside one. */
-export type Part = Readonly<Record<string, unknown>>;
+export type BlockNode = Readonly<Record<string, unknown>>;
 
-export function partsAt(part: Part, key: string): readonly Part[] {
+export function nodesAt(part: BlockNode, key: string): readonly BlockNode[] {
   const value = part[key];
-  return Array.isArray(value) ? value.filter(isPart) : [];
+  return Array.isArray(value) ? value.filter(isBlockNode) : [];
 }
 
-function isPart(value: unknown): value is Part {
+function isBlockNode(value: unknown): value is BlockNode {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Slack refuses blank text. */
-function filled(text: unknown, blank = "(no text)"): string {
+function nonBlank(text: unknown, blank = "(no text)"): string {
   return typeof text !== "string" || text.trim() === "" ? blank : text;
 }
 
@@ -236,14 +236,14 @@ function filled(text: unknown, blank = "(no text)"): string {
  * Cuts a text object, and makes mrkdwn `verbatim`: otherwise Slack turns bare addresses and names into links and
  * mentions. We write out the markup that we mean.
  */
-function fitText(value: unknown, max: number): Part {
-  const part = isPart(value) ? value : { type: "plain_text", text: value };
-  const text = filled(part["text"]);
+function fitText(value: unknown, max: number): BlockNode {
+  const part = isBlockNode(value) ? value : { type: "plain_text", text: value };
+  const text = nonBlank(part["text"]);
   if (part["type"] === "mrkdwn") return { ...part, text: cutMarkup(text, max), verbatim: true };
   return { ...part, text: cut(text, max) };
 }
 
-function fitTexts(part: Part, limits: Readonly<Record<string, number>>): Part {
+function fitTexts(part: BlockNode, limits: Readonly<Record<string, number>>): BlockNode {
   const fitted = Object.entries(limits)
     .filter(([key]) => part[key] !== undefined)
     .map(([key, max]) => [key, fitText(part[key], max)] as const);
@@ -279,7 +279,7 @@ const TEXTS: ReadonlySet<string> = new Set(["text", "title", "alt_text"]);
 /** Counts the characters of all texts, at any depth. */
 export function textSum(value: unknown): number {
   if (Array.isArray(value)) return sum(value, textSum);
-  if (!isPart(value)) return 0;
+  if (!isBlockNode(value)) return 0;
   return sum(Object.entries(value), ([key, item]) =>
     TEXTS.has(key) && typeof item === "string" ? item.length : textSum(item),
   );
@@ -291,17 +291,17 @@ const SHORT = 80;
 const LISTS = ["tasks", "elements"] as const;
 
 function canShrink(block: Block): boolean {
-  return !isEssential(block) && (longest(block) > SHORT || listOf(block as unknown as Part) !== undefined);
+  return !isEssential(block) && (longest(block) > SHORT || listOf(block as unknown as BlockNode) !== undefined);
 }
 
-function listOf(part: Part): (typeof LISTS)[number] | undefined {
+function listOf(part: BlockNode): (typeof LISTS)[number] | undefined {
   return LISTS.find((key) => Array.isArray(part[key]) && part[key].length > 1);
 }
 
 /** Halves a block's long texts or, if it has none, its list of items. Undefined if it cannot shrink. */
 function shrunk(block: Block): Block | undefined {
   if (!canShrink(block)) return undefined;
-  const part = block as unknown as Part;
+  const part = block as unknown as BlockNode;
   if (longest(part) > SHORT) return halved(part) as Block;
   const list = listOf(part);
   if (list === undefined) return undefined;
@@ -311,7 +311,7 @@ function shrunk(block: Block): Block | undefined {
 
 function longest(value: unknown): number {
   if (Array.isArray(value)) return Math.max(0, ...value.map(longest));
-  if (!isPart(value)) return 0;
+  if (!isBlockNode(value)) return 0;
   return Math.max(
     0,
     ...Object.entries(value).map(([key, item]) =>
@@ -322,7 +322,7 @@ function longest(value: unknown): number {
 
 function halved(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(halved);
-  if (!isPart(value)) return value;
+  if (!isBlockNode(value)) return value;
   const shorten = value["type"] === "mrkdwn" ? cutMarkup : cut;
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => {

@@ -2,17 +2,17 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
-import { printedNow } from "../../runs/engine/printed.ts";
-import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
+import { currentProgramOutput } from "../../runs/engine/program-output.ts";
+import type { AskingPhase, LockHolder, ManualPhase, OpenRun, Phase, UnknownPhase } from "../../runs/engine/run.ts";
 import { taskAnnotations } from "../../runs/engine/stored-annotations.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { currentTitle, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
-import { buttons, context, section, type Block, type Content, type Wanted } from "./content.ts";
+import { buttons, context, section, type Block, type Content, type DesiredMessage } from "./content.ts";
 import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
-import { printedBlocks } from "./printed.ts";
+import { programOutputBlocks } from "./program-output.ts";
 import type { Question } from "./reminders.ts";
 import { blockerBlocks, changeButtons, choiceButtons, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -20,7 +20,7 @@ import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 /** `question` is set if the message gets a reminder when it is not answered. */
-type PromptMessage = { readonly message: Wanted; readonly question: Question | undefined };
+type PromptMessage = { readonly message: DesiredMessage; readonly question: Question | undefined };
 
 /** The message for what the run is waiting for a person to do, if anything. Gates have their own message. */
 // oxlint-disable-next-line complexity -- one case a phase
@@ -147,7 +147,7 @@ function attemptOf(run: OpenRun, step: string): string {
 /** The mentions (mrkdwn) in front of a question; empty if the person's Slack id is unknown. */
 type Mention = string;
 
-function manualMessage(run: OpenRun, phase: Manual, mention: Mention): Content {
+function manualMessage(run: OpenRun, phase: ManualPhase, mention: Mention): Content {
   const title = head(mention, `${isWithdrawn(phase) ? ":no_entry:" : ":wrench:"} *${line(currentTitle(run))}*`);
   const task = taskOf(run, phase);
   const text = section(runText(run, task.text, phase.step));
@@ -168,29 +168,29 @@ function stuckMessage(run: OpenRun, step: string, failure: Failure, mention: Men
   const title = head(mention, `:raised_hand: *Failed:* ${line(stepTitle(run, step))}`);
   const blocks: Block[] = [
     section(`${title}\n${escape(failure.message)}`),
-    ...printedBlocks(printedNow(run)),
+    ...programOutputBlocks(currentProgramOutput(run)),
     context(failure.retryable ? "trying again may help" : "trying again is unlikely to help until something changes"),
   ];
   return { text: `${title}: ${line(failure.message)}`, blocks };
 }
 
 /** A call whose outcome is unknown. sealwatch never repeats it by itself. */
-function unknownMessage(run: OpenRun, phase: Unknown, mention: Mention): Content {
+function unknownMessage(run: OpenRun, phase: UnknownPhase, mention: Mention): Content {
   const title = head(mention, `:question: *Did it happen?* ${line(stepTitle(run, phase.step))}`);
-  const printed = printedNow(run);
+  const printed = currentProgramOutput(run);
   const sent = phase.output === undefined && printed === undefined ? "may have been sent" : "was sent";
   const blocks: Block[] = [
     section(
       `${title}\n${code(phase.plan.explain.call)} ${sent} ${time(phase.attempt.at)}, but sealwatch cannot tell whether it took effect.`,
     ),
-    ...printedBlocks(printed),
+    ...programOutputBlocks(printed),
     section(`*Evidence*\n${escape(phase.evidence)}\n*What would prove it*\n${escape(phase.plan.explain.proof)}`),
     context("check the cluster yourself first: trying again needs a new approval and repeats the call"),
   ];
   return { text: title, blocks };
 }
 
-function askMessage(run: OpenRun, { step, text }: Asking, mention: Mention): Content {
+function askMessage(run: OpenRun, { step, text }: AskingPhase, mention: Mention): Content {
   const title = head(mention, `:speech_balloon: *${line(currentTitle(run))}*`);
   const blocks: Block[] = [section(`${title}\n${runText(run, text, step)}`)];
   return { text: title, blocks };

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { KEYS } from "../ids.ts";
-import { context, section, type RenderedMessages, type Wanted } from "./content.ts";
+import { context, section, type RenderedMessages, type DesiredMessage } from "./content.ts";
 import { line, link, mentions, time } from "./mrkdwn.ts";
 import { pageOf } from "./run-card.ts";
 import type { RunContext } from "./run-context.ts";
@@ -21,12 +21,12 @@ export type Question = {
 /** The reminder and the escalation of each open question, once their time has come. Each is sent only once. */
 export function waitMessages(run: OpenRun, questions: readonly Question[], runContext: RunContext): RenderedMessages {
   const { now, waits } = runContext;
-  const messages: Wanted[] = [];
+  const messages: DesiredMessage[] = [];
   const later: Timestamp[] = [];
   for (const question of questions) {
     // The wait counts from when the question appeared in Slack.
     const posted = waits.postedAt(question.key);
-    const due = (afterMs: number, wanted: (since: Timestamp) => Wanted): void => {
+    const due = (afterMs: number, wanted: (since: Timestamp) => DesiredMessage): void => {
       if (posted !== undefined && posted + afterMs <= now) messages.push(wanted(posted));
       else later.push((posted ?? now) + afterMs);
     };
@@ -40,7 +40,7 @@ export function waitMessages(run: OpenRun, questions: readonly Question[], runCo
   return { messages, againAt: later.length === 0 ? undefined : Math.min(...later) };
 }
 
-function reminder({ key, asks, mention, expiresAt }: Question, since: Timestamp): Wanted {
+function reminder({ key, asks, mention, expiresAt }: Question, since: Timestamp): DesiredMessage {
   const text = `${mention} :bell: *Still waiting* since ${time(since, "{time}")}: ${asks}`.trim();
   return {
     key: KEYS.reminder(key),
@@ -65,7 +65,7 @@ type Escalation = {
 };
 
 /** A person or user group is mentioned in the thread. A channel gets its own message, with a link to the question. */
-function escalation({ run, question, since, to }: Escalation, runContext: RunContext): Wanted {
+function escalation({ run, question, since, to }: Escalation, runContext: RunContext): DesiredMessage {
   const isChannel = /^[CG]/u.test(to);
   const why = question.shortage === undefined ? `*No answer* since ${time(since, "{time}")}:` : `${question.shortage};`;
   const text = `${isChannel ? "" : mentions([to])} :mega: ${why} ${question.asks} on ${line(run.cluster, 100)}`.trim();

@@ -1,4 +1,12 @@
-import { alertNames, firingSign, openButtons, runLine, SHOWN_RUNS, where, type AlertCard } from "./alert-card.ts";
+import {
+  alertNames,
+  firingSign,
+  openButtons,
+  runLine,
+  SHOWN_RUNS,
+  describeLocation,
+  type AlertCard,
+} from "./alert-card.ts";
 import { context, header, section, type Content } from "./content.ts";
 import { line, time } from "./mrkdwn.ts";
 
@@ -11,7 +19,7 @@ export function firingAgain(card: AlertCard): Content {
   const text = [
     ...notices.slice(0, 2).map((notice) => `:mega: *${line(notice, 400)}*`),
     `${firingSign(group)} *${line(alertNames(shown))}* ${fires} since ${time(group.startsAt)}`,
-    where(shown),
+    describeLocation(shown),
   ].join("\n");
   return { text, blocks: [section(text), ...(runbook === undefined ? [] : openButtons(card, runbook))] };
 }
@@ -26,12 +34,12 @@ export function earlierCard({ group, runs, externalUrl }: Pick<AlertCard, "group
     : `:grey_question: *No longer reported*: began ${time(group.startsAt)}, last reported ${time(group.receivedAt)}`;
   const blocks = [
     header(alertNames(group)),
-    section(`${state}\n${where(group)}`),
+    section(`${state}\n${describeLocation(group)}`),
     ...runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, externalUrl)),
     context(`${isResolved ? "" : NEVER_RESOLVED}A newer card shows what fired later.`),
   ];
   return {
-    text: `${isResolved ? "Resolved" : "No longer reported"}: ${line(alertNames(group))} ${where(group)}`,
+    text: `${isResolved ? "Resolved" : "No longer reported"}: ${line(alertNames(group))} ${describeLocation(group)}`,
     blocks,
   };
 }

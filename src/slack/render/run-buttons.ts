@@ -91,7 +91,7 @@ export function reopenButtons(run: AnyRun): readonly Button[] {
   return sealedOutcome(run) === undefined ? [] : offerButtons(run, [{ id: REOPEN_RUNBOOK, title: "" }]);
 }
 
-/** Names the run whose lock is in the way, with the way through. */
+/** Names the run that holds the lock, and how to proceed. */
 export function blockerBlocks(run: AnyRun, { blocker, externalUrl }: RunContext): readonly Block[] {
   if (blocker === undefined) return [];
   const { runId, owner, says } = blocker;

@@ -18,11 +18,11 @@ import { formatModePrefix, describeRunStatus, pageOf, TONE_SIGNS } from "./run-s
 
 export { pageOf };
 
-/** `remarks` are those that no message carries yet. */
+/** `remarks` are those that no message shows yet. */
 export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly Block[] = []): Content {
   const screen = screenOf(run, runContext);
   const now =
-    run.status === "open" ? [describeRunStatus(run), ...standing(run, runContext)].join("\n") : outcomeLine(run);
+    run.status === "open" ? [describeRunStatus(run), ...statusLines(run, runContext)].join("\n") : outcomeLine(run);
   const blocks: readonly Block[] = [
     header(`${formatModePrefix(run)}${run.runbook.title} (${run.cluster})`),
     ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
@@ -51,7 +51,7 @@ function situationBlocks({ situation }: Screen): readonly Block[] {
 }
 
 /** How long a call has been running, or why the open gate cannot be passed. */
-function standing(run: OpenRun, { now, approversOf }: RunContext): readonly string[] {
+function statusLines(run: OpenRun, { now, approversOf }: RunContext): readonly string[] {
   const { forMs } = runningFor(run, now);
   if (forMs > 0) return [`Running for ${formatDuration(forMs)}`];
   const gate = run.gates.find((record) => isAwaitingApproval(run, record))?.gate;

@@ -4,10 +4,10 @@ import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { KEYS } from "../ids.ts";
-import { carryRemarks, remarkBlocks, withRemarks, type Carried } from "./carried-remarks.ts";
-import { say, type RenderedMessages, type Wanted } from "./content.ts";
+import { assignRemarks, remarkBlocks, withRemarks, type RemarkAssignment } from "./remarks.ts";
+import { textContent, type RenderedMessages, type DesiredMessage } from "./content.ts";
 import { endMessage } from "./end-message.ts";
-import { gateMessage, isAwaitingApproval, leftOf } from "./gate.ts";
+import { gateMessage, isAwaitingApproval, countdownTo } from "./gate.ts";
 import { bold, code, escape, line } from "./mrkdwn.ts";
 import { renderCurrentPrompt, gateQuestions } from "./questions.ts";
 import { waitMessages } from "./reminders.ts";
@@ -18,16 +18,16 @@ import { stepMessage } from "./step-message.ts";
 
 /** All messages of a run: its card, what people were asked or have said, then what it waits for or how it ended. */
 export function runMessages({ run, head }: LoadedRun, runContext: RunContext): RenderedMessages {
-  const carried = carryRemarks(run, (key) => runContext.waits.postedAt(key) !== undefined);
+  const carried = assignRemarks(run, (key) => runContext.waits.postedAt(key) !== undefined);
   const takesTime =
     run.status === "open" && (run.phase.name === "waiting" || runningFor(run, runContext.now).forMs > 0);
-  const card: Wanted = {
+  const card: DesiredMessage = {
     key: KEYS.runCard(run.id),
     mode: "live",
     urgent: run.status === "finished",
     ...runCard(run, runContext, takesTime ? remarkBlocks(run, carried.rest) : []),
   };
-  const before = [card, ...happened(run, runContext, carried)];
+  const before = [card, ...historyMessages(run, runContext, carried)];
   if (run.status === "finished")
     return { messages: [...before, endMessage(run, head, runContext, carried.rest)], againAt: undefined };
   const prompt = renderCurrentPrompt(run, runContext);
@@ -47,7 +47,7 @@ export function runMessages({ run, head }: LoadedRun, runContext: RunContext): R
 function countdowns(run: AnyRun, now: Timestamp): readonly (Timestamp | undefined)[] {
   return run.gates
     .filter((record) => isAwaitingApproval(run, record))
-    .map(({ gate }) => leftOf(gate.expiresAt, now).nextAt);
+    .map(({ gate }) => countdownTo(gate.expiresAt, now).nextAt);
 }
 
 function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | undefined {
@@ -56,7 +56,11 @@ function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | unde
 }
 
 /** Gates, remarks with a message of their own, notes and evidence, in order of time. */
-function happened(run: AnyRun, runContext: RunContext, { before, alone }: Carried): readonly Wanted[] {
+function historyMessages(
+  run: AnyRun,
+  runContext: RunContext,
+  { before, alone }: RemarkAssignment,
+): readonly DesiredMessage[] {
   const page = pageOf(run, runContext.externalUrl);
   const steps = alone.map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
   const gates = run.gates.map((record) => ({
@@ -75,7 +79,7 @@ function happened(run: AnyRun, runContext: RunContext, { before, alone }: Carrie
 }
 
 /** A destructive gate is announced in the channel too. */
-function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now }: RunContext): Wanted {
+function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now }: RunContext): DesiredMessage {
   const { gate } = record;
   const approvers = run.status === "open" && isAwaitingApproval(run, record) ? approversOf(run, gate) : NO_APPROVERS;
   return {
@@ -87,18 +91,18 @@ function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now 
   };
 }
 
-function noteMessage(run: AnyRun, note: Note, index: number): Wanted {
+function noteMessage(run: AnyRun, note: Note, index: number): DesiredMessage {
   const named = note.by === undefined || note.text.startsWith(note.by.name);
   const by = named ? "" : `${bold(note.by?.name ?? "")}: `;
-  const content = say(`:speech_balloon: ${by}${escape(note.text)}`);
+  const content = textContent(`:speech_balloon: ${by}${escape(note.text)}`);
   if (noteKind(run, note) !== "break-glass") return { key: KEYS.note(run.id, index), mode: "once", ...content };
-  const loud = say(`:rotating_light: ${escape(note.text)}`);
+  const loud = textContent(`:rotating_light: ${escape(note.text)}`);
   return { key: KEYS.note(run.id, index), mode: "once", urgent: true, broadcast: true, ...loud };
 }
 
 /** The evidence itself stays out of Slack: it may be long, and the web page has it. */
-function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, index: number): Wanted {
+function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, index: number): DesiredMessage {
   const digest = code(`sha256:${sha256}`);
   const text = `:paperclip: ${bold(by.name)} attached ${code(name, 200)} (${line(String(bytes))} bytes, ${digest})`;
-  return { key: KEYS.evidence(runId, index), mode: "once", ...say(text) };
+  return { key: KEYS.evidence(runId, index), mode: "once", ...textContent(text) };
 }

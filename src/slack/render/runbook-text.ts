@@ -1,9 +1,9 @@
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { renderLines, formatWritten, type Formatted, type Line, type Span } from "../../runbook/formatting.ts";
+import { renderLines, formatWritten, type FormattedText, type Line, type Span } from "../../runbook/formatting.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import { code, codeBlock, entities, link, oneLine, withoutFences } from "./mrkdwn.ts";
 
-/** Writes a run's text as mrkdwn. `step` is the path of the step that said it, if that is known. */
+/** Writes a run's text as mrkdwn. `step` is the path of the step that produced it, if that is known. */
 export function runText(book: RunbookWithIncludes, text: string, step?: string): string {
   return renderText(formatRunText(book, text, step));
 }
@@ -24,7 +24,7 @@ export function headerLine(text: string, max: number): string {
 }
 
 /** Slack has no markup for lists, so their markers stay as typed. */
-export function renderText(text: Formatted, renderBlock: (text: string) => string = codeBlock): string {
+export function renderText(text: FormattedText, renderBlock: (text: string) => string = codeBlock): string {
   return text
     .flatMap((part) => (part.kind === "block" ? renderBlock(part.text) : renderLines(part, renderLine)))
     .join("\n");

@@ -1,4 +1,4 @@
-import { readAuthor, type Muting, type SilenceNotice } from "../../alerting/records/silences.ts";
+import { readAuthor, type SilenceStatus, type SilenceNotice } from "../../alerting/records/silences.ts";
 import type { Silence } from "../../alerting/silence.ts";
 import { ACTIONS } from "../ids.ts";
 import { buttons, context, section, type Block, type Content } from "./content.ts";
@@ -39,8 +39,8 @@ export function silenceBlocks(silence: Silence, isRemovable: boolean): readonly 
   return [section(text), ...(isRemovable ? [remove] : [])];
 }
 
-/** What an alert's card says about its silences. */
-export function mutingBlocks({ silences, endedAt, isUnconfirmed }: Muting): readonly Block[] {
+/** The silence section of an alert's card. */
+export function silenceStatusBlocks({ silences, endedAt, isUnconfirmed }: SilenceStatus): readonly Block[] {
   const more = silences.length - SHOWN_ON_CARD;
   const notes = [
     ...(more > 0 ? [`\`/vault silence\` lists ${more} more.`] : []),

@@ -1,7 +1,7 @@
 import { ACTIONS } from "../ids.ts";
 import { section, type Block } from "./content.ts";
 
-/** What a button puts into a runbook's form. The person can change all of it, and it is checked when they submit. */
+/** The values that a button prefills in a runbook's form. The person can change them, and they are checked on submission. */
 export type Prefill = {
   readonly id: string;
   readonly inputs?: Readonly<Record<string, string>>;

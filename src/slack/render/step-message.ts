@@ -2,13 +2,13 @@ import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
-import { TRUNCATED_NOTE, viewPrinted } from "../../runs/engine/printed.ts";
+import { TRUNCATED_NOTE, viewProgramOutput } from "../../runs/engine/program-output.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
-import { context, section, type Wanted } from "./content.ts";
+import { context, section, type DesiredMessage } from "./content.ts";
 import { cutMarkup, line, link } from "./mrkdwn.ts";
-import { fitsMessage, printedBlocks } from "./printed.ts";
+import { fitsMessage, programOutputBlocks } from "./program-output.ts";
 import { stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
@@ -17,12 +17,12 @@ const MAX_STEP_TEXT = 2500;
 const FIRST_LINES = 12;
 
 /** The result of a step. If it is too long, the message has its first lines and a link, and a file has all of it. */
-export function stepMessage(run: AnyRun, step: StepRecord, page: string): Wanted {
+export function stepMessage(run: AnyRun, step: StepRecord, page: string): DesiredMessage {
   const text = step.text ?? "";
   const rendered = runText(run, text, step.id);
   const shown = text.length > MAX_STEP_TEXT ? firstLines(rendered, text, run) : rendered;
   const whole = fileText(step);
-  const loud = step.status === "done" && isLoud(run, step);
+  const loud = step.status === "done" && isBroadcast(run, step);
   const head = `${loud ? ":rotating_light:" : stepSign(run, step)} *${line(step.title)}*`;
   const charts = chartsOf(run, step.id);
   const said = shown === "" ? head : `${head}\n${shown}`;
@@ -34,7 +34,7 @@ export function stepMessage(run: AnyRun, step: StepRecord, page: string): Wanted
     blocks: [
       ...(step.printed === undefined
         ? [section(said)]
-        : [section(head), ...printedBlocks(step.printed), ...(shown === "" ? [] : [section(shown)])]),
+        : [section(head), ...programOutputBlocks(step.printed), ...(shown === "" ? [] : [section(shown)])]),
       ...(whole === undefined ? [] : [context(link(page, "Full text on the web"))]),
     ],
     ...(charts.length === 0 ? {} : { charts }),
@@ -45,11 +45,11 @@ export function stepMessage(run: AnyRun, step: StepRecord, page: string): Wanted
 /** Undefined if the message shows everything. */
 function fileText({ text = "", printed }: StepRecord): string | undefined {
   if (printed === undefined || fitsMessage(printed)) return text.length > MAX_STEP_TEXT ? text : undefined;
-  const all = viewPrinted(printed);
+  const all = viewProgramOutput(printed);
   return `${all.caption}\n${all.text}\n\n${text}`;
 }
 
-function isLoud(run: AnyRun, { id }: StepRecord): boolean {
+function isBroadcast(run: AnyRun, { id }: StepRecord): boolean {
   const declared = stepAtPath(run, id);
   return declared !== undefined && "say" in declared && declared.loud === true;
 }
@@ -81,5 +81,7 @@ function fileName({ id, attempts }: StepRecord): string {
 
 /** Whether a result cannot be part of another message: it is for the whole channel, or may need a file. */
 export function needsOwnMessage(run: AnyRun, step: StepRecord): boolean {
-  return (step.status === "done" && isLoud(run, step)) || step.printed !== undefined || fileText(step) !== undefined;
+  return (
+    (step.status === "done" && isBroadcast(run, step)) || step.printed !== undefined || fileText(step) !== undefined
+  );
 }

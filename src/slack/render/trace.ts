@@ -59,7 +59,7 @@ function gateEntries(record: GateRecord): readonly Entry[] {
 }
 
 /** These and the blocks around them fit into a modal. */
-const MOST_SECTIONS = 60;
+const MAX_SECTIONS = 60;
 
 /** The trace in as few sections as possible. A run of hundreds of steps loses its middle. */
 export function traceBlocks(run: AnyRun): readonly Block[] {
@@ -69,10 +69,10 @@ export function traceBlocks(run: AnyRun): readonly Block[] {
     if (texts.length > 0 && joined.length <= MAX.section) texts[texts.length - 1] = joined;
     else texts.push(entry);
   }
-  if (texts.length > MOST_SECTIONS)
+  if (texts.length > MAX_SECTIONS)
     texts.splice(
-      MOST_SECTIONS / 2,
-      texts.length - MOST_SECTIONS,
+      MAX_SECTIONS / 2,
+      texts.length - MAX_SECTIONS,
       "_Slack has no room for the steps in between; the export has them._",
     );
   return texts.map((text) => section(text));

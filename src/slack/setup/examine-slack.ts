@@ -5,7 +5,7 @@ import { silentLogger } from "../../lib/logger.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
 import { createSlackDirectory } from "../user-groups.ts";
-import { createWebClient, sortSlackError, type SlackRoute } from "../web-client.ts";
+import { createWebClient, classifySlackError, type SlackRoute } from "../web-client.ts";
 
 /** Slack's response or its error code. `unclear` means that Slack gave no definite response. */
 export type ApiResult<T> =
@@ -28,7 +28,7 @@ export type TokenHolder = {
 };
 
 /** The results for `sealwatch slack check`. To get them, nothing is posted and no message is read. */
-export type SlackExam = {
+export type SlackCheckResults = {
   readonly bot: ApiResult<TokenHolder>;
   /** Undefined in HTTP mode. */
   readonly connection: ApiResult<undefined> | undefined;
@@ -40,7 +40,7 @@ export type SlackExam = {
 };
 
 /** A token that is undefined is not checked. */
-export type SlackQuestions = SlackRoute & {
+export type SlackCheckOptions = SlackRoute & {
   readonly botToken: Secret;
   readonly appToken: Secret | undefined;
   readonly deletionToken: Secret | undefined;
@@ -54,23 +54,23 @@ export type SlackQuestions = SlackRoute & {
 const TIMEOUT_MS = 10_000;
 
 /** Sends all requests in parallel, so that one failure does not hold up the others. Never rejects. */
-export async function examineSlack(questions: SlackQuestions): Promise<SlackExam> {
-  const { botToken, appToken, deletionToken } = questions;
-  const timeoutMs = questions.timeoutMs ?? TIMEOUT_MS;
+export async function examineSlack(options: SlackCheckOptions): Promise<SlackCheckResults> {
+  const { botToken, appToken, deletionToken } = options;
+  const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   const open = (token: Secret): webApi.WebClient =>
-    createWebClient(token, { ...questions, timeoutMs, logger: silentLogger });
-  const directory = createSlackDirectory({ ...questions, timeoutMs, logger: silentLogger });
+    createWebClient(token, { ...options, timeoutMs, logger: silentLogger });
+  const directory = createSlackDirectory({ ...options, timeoutMs, logger: silentLogger });
   const client = open(botToken);
   const [bot, connection, deletion, channels, userGroups, people] = await Promise.all([
     readHolder(client),
     appToken === undefined ? undefined : openConnection(open(appToken)),
     deletionToken === undefined ? undefined : readHolder(open(deletionToken)),
-    eachOf(questions.channels, async (id) => await readChannel(client, id)),
+    eachOf(options.channels, async (id) => await readChannel(client, id)),
     eachOf(
-      questions.userGroups,
+      options.userGroups,
       async (group) => await tryDirectory(async () => (await directory.members(group)).length),
     ),
-    eachOf(questions.people, async (id) => await tryDirectory(async () => await directory.account(id))),
+    eachOf(options.people, async (id) => await tryDirectory(async () => await directory.account(id))),
   ]);
   return { bot, connection, deletion, channels, userGroups, people };
 }
@@ -120,7 +120,7 @@ async function tryApi<T>(request: () => Promise<T>): Promise<ApiResult<T>> {
   try {
     return { value: await request() };
   } catch (error) {
-    const failure = sortSlackError(error);
+    const failure = classifySlackError(error);
     if (failure.kind === "rate-limited") return { error: "ratelimited", unclear: true };
     const needed = neededScope(error);
     return {

@@ -1,5 +1,5 @@
 import { COMMAND } from "../ids.ts";
-import { EVENTS, scopesFor, type SlackNeeds } from "./needs.ts";
+import { EVENTS, scopesFor, type SlackRequirements } from "./needs.ts";
 
 /** A Slack app manifest, version 2, for Slack's page "From a manifest", as YAML or JSON. */
 type Manifest = Readonly<Record<string, unknown>>;
@@ -14,7 +14,7 @@ export function requestUrl(base: string): string {
 }
 
 /** The manifest with only the permissions that the configuration needs. `url` is given in HTTP mode only. */
-export function manifestFor(needs: SlackNeeds, url: string | undefined): Manifest {
+export function manifestFor(needs: SlackRequirements, url: string | undefined): Manifest {
   const user = scopesFor(needs, "user");
   return {
     _metadata: { major_version: 2, minor_version: 1 },

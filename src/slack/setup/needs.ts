@@ -4,7 +4,7 @@ import { NOBODY } from "../../people/access/person.ts";
 export type ChannelKinds = "public" | "private" | "both";
 
 /** What a configuration requires of the Slack app. */
-export type SlackNeeds = {
+export type SlackRequirements = {
   readonly mode: "socket" | "http";
   /** At least one of `access.groups` is a Slack user group. */
   readonly userGroups: boolean;
@@ -14,10 +14,10 @@ export type SlackNeeds = {
   readonly deletion: boolean;
 };
 
-export function needsOf(
+export function requirementsOf(
   { slack, access }: Pick<Config, "slack" | "access">,
   channels: ChannelKinds = "public",
-): SlackNeeds {
+): SlackRequirements {
   return {
     mode: slack?.mode ?? "socket",
     userGroups: access.groups.some(({ slackUserGroup }) => slackUserGroup !== undefined),
@@ -65,7 +65,7 @@ export function userGroupsOf({
 export type SlackTokenKind = "bot" | "app" | "user";
 
 /** A permission of the app, what it is for, and what does not work without it. */
-export type ScopeNeed = {
+export type ScopeRequirement = {
   readonly scope: string;
   readonly token: SlackTokenKind;
   readonly why: string;
@@ -73,14 +73,14 @@ export type ScopeNeed = {
   /** True if sealwatch can work without it. */
   readonly spare: boolean;
   /** The cases in which it is required although it is `spare`. */
-  readonly isEssential?: (needs: SlackNeeds, isGrid: boolean) => boolean;
+  readonly isEssential?: (needs: SlackRequirements, isGrid: boolean) => boolean;
   /** When it is needed, for the manual. */
   readonly when: string;
-  readonly isNeeded: (needs: SlackNeeds) => boolean;
+  readonly isNeeded: (needs: SlackRequirements) => boolean;
 };
 
 /** Every scope that sealwatch may need; docs/reference/slack.md has the same table, and a test compares them. */
-export const SCOPES: readonly ScopeNeed[] = [
+export const SCOPES: readonly ScopeRequirement[] = [
   {
     scope: "commands",
     token: "bot",
@@ -166,14 +166,14 @@ export const SCOPES: readonly ScopeNeed[] = [
   },
 ];
 
-type EventNeed = {
+type EventRequirement = {
   readonly event: string;
   readonly why: string;
-  readonly isNeeded: (needs: SlackNeeds) => boolean;
+  readonly isNeeded: (needs: SlackRequirements) => boolean;
 };
 
 /** Every event that sealwatch may subscribe to; `handleEvent` handles them. */
-export const EVENTS: readonly EventNeed[] = [
+export const EVENTS: readonly EventRequirement[] = [
   { event: "app_home_opened", why: "drawing a person's Home when they look at it", isNeeded: () => true },
   { event: "app_uninstalled", why: "saying so in the log", isNeeded: () => true },
   { event: "tokens_revoked", why: "saying so in the log", isNeeded: () => true },
@@ -195,6 +195,6 @@ export const EVENTS: readonly EventNeed[] = [
   { event: "subteam_updated", why: "the same", isNeeded: ({ userGroups }) => userGroups },
 ];
 
-export function scopesFor(needs: SlackNeeds, token: SlackTokenKind): readonly string[] {
+export function scopesFor(needs: SlackRequirements, token: SlackTokenKind): readonly string[] {
   return SCOPES.filter((each) => each.token === token && each.isNeeded(needs)).map(({ scope }) => scope);
 }

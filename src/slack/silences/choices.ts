@@ -2,9 +2,9 @@ import { alertText, valuesOf } from "../../alerting/records/read-alerts.ts";
 import type { Matcher } from "../../alerting/silence.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import type { AlertFact, AlertGroup } from "../../runs/runner/ports.ts";
-import { MOST_OPTIONS, optionOf } from "../actions/fields.ts";
+import { MAX_OPTIONS, optionOf } from "../actions/fields.ts";
 import type { Bot } from "../bot.ts";
-import { meant, shown } from "../commands/subcommand.ts";
+import { didYouMean, quoteArgument } from "../commands/subcommand.ts";
 
 /** An option of the form. Its label is unique, and names everything that its matchers match. */
 export type Choice = { readonly label: string; readonly matchers: readonly Matcher[] };
@@ -84,8 +84,8 @@ function scopesOf(cluster: string | undefined, group: AlertGroup): Field<Choice>
   return isLegible ? { options: [all, whole, ...each], first: all } : { options: [whole, ...each], first: undefined };
 }
 
-type Known = { readonly nodes: ReadonlyMap<string, readonly string[]>; readonly alerts: readonly string[] };
-type Typed = Partial<Record<"cluster" | "node" | "alert" | "duration", string>>;
+type KnownNames = { readonly nodes: ReadonlyMap<string, readonly string[]>; readonly alerts: readonly string[] };
+type SilenceArguments = Partial<Record<"cluster" | "node" | "alert" | "duration", string>>;
 
 /** For `/vault silence [cluster] [node] [alert] [duration]`, in any order. A string (mrkdwn) says what is wrong. */
 export async function choicesForCommand(
@@ -93,8 +93,8 @@ export async function choicesForCommand(
   words: readonly string[],
   maxMs: number,
 ): Promise<Choices | string> {
-  const known = await readKnown(bot);
-  const typed = readTyped(words, known);
+  const known = await readKnownNames(bot);
+  const typed = parseArguments(words, known);
   if (typeof typed === "string") return typed;
   const { cluster, node, alert } = typed;
   const milliseconds = parseDuration(typed.duration ?? "");
@@ -103,7 +103,8 @@ export async function choicesForCommand(
   const clusters = [...known.nodes].filter(
     ([name, nodes]) => (cluster ?? name) === name && (node === undefined || nodes.includes(node)),
   );
-  if (clusters.length === 0) return `The cluster ${shown(cluster ?? "")} has no node ${shown(node ?? "")}.`;
+  if (clusters.length === 0)
+    return `The cluster ${quoteArgument(cluster ?? "")} has no node ${quoteArgument(node ?? "")}.`;
   const named = clusters.map(([name]) => (node === undefined ? wholeCluster(name) : someNodes(name, [node])));
   const nodes = clusters.flatMap(([name, all]) => all.map((each) => someNodes(name, [each])));
   const first = alert === undefined ? EVERY_ALERT : oneAlert(alert);
@@ -116,7 +117,11 @@ export async function choicesForCommand(
 }
 
 /** Stored alerts also name nodes that discovery no longer finds, and alerts that no runbook lists. */
-async function readKnown({ alerts, clusters, catalog }: Pick<Bot, "alerts" | "clusters" | "catalog">): Promise<Known> {
+async function readKnownNames({
+  alerts,
+  clusters,
+  catalog,
+}: Pick<Bot, "alerts" | "clusters" | "catalog">): Promise<KnownNames> {
   const labels = (await alerts.list()).flatMap((group) => group.alerts.map((alert) => alert.labels));
   const nodes = clusters.map(({ name, nodes: members }) => {
     const alerted = labels.flatMap((each) => (each["vault_cluster"] === name && alertText(each, "vault_node")) || []);
@@ -127,23 +132,23 @@ async function readKnown({ alerts, clusters, catalog }: Pick<Bot, "alerts" | "cl
   return { nodes: new Map(nodes), alerts: [...new Set([...seen, ...listed])].toSorted() };
 }
 
-function readTyped(words: readonly string[], known: Known): Typed | string {
+function parseArguments(words: readonly string[], known: KnownNames): SilenceArguments | string {
   const names = { cluster: [...known.nodes.keys()], node: [...known.nodes.values()].flat(), alert: known.alerts };
-  const typed: Typed = {};
+  const typed: SilenceArguments = {};
   for (const word of words) {
     const readings = (["cluster", "node", "alert"] as const).flatMap((kind) => {
       const name =
         names[kind].find((each) => each === word) ??
         names[kind].find((each) => each.toLowerCase() === word.toLowerCase());
-      return name === undefined ? [] : [[kind, name] as [keyof Typed, string]];
+      return name === undefined ? [] : [[kind, name] as [keyof SilenceArguments, string]];
     });
     if (parseDuration(word) !== undefined) readings.push(["duration", word]);
     // The rules are in Prometheus, so an alert that never fired is not known here.
     if (/^(?:Vault|Sealwatch)[A-Z]\w{1,60}$/u.test(word)) readings.push(["alert", word]);
     if (readings.length === 0)
-      return `${shown(word)} is no cluster, node, alert or duration.${meant(word, Object.values(names).flat())} ${USAGE}`;
+      return `${quoteArgument(word)} is no cluster, node, alert or duration.${didYouMean(word, Object.values(names).flat())} ${USAGE}`;
     const [kind, name] = readings.find(([each]) => typed[each] === undefined) ?? [];
-    if (kind === undefined || name === undefined) return `${shown(word)} is one word too many. ${USAGE}`;
+    if (kind === undefined || name === undefined) return `${quoteArgument(word)} is one word too many. ${USAGE}`;
     typed[kind] = name;
   }
   return typed;
@@ -162,7 +167,7 @@ function durations(maxMs: number, typed: number | undefined): Choices["duration"
 }
 
 function field<T extends { readonly label: string }>(options: readonly T[], first: T | undefined): Field<T> {
-  return { options: [...new Map(options.map((each) => [each.label, each])).values()].slice(0, MOST_OPTIONS), first };
+  return { options: [...new Map(options.map((each) => [each.label, each])).values()].slice(0, MAX_OPTIONS), first };
 }
 
 function only<T>(all: readonly T[]): T | undefined {

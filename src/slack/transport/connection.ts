@@ -10,7 +10,7 @@ import {
   boltLogger,
   clientOptions,
   SLACK_CONNECT_MS,
-  sortSlackError,
+  classifySlackError,
   type SlackFailure,
   type SlackRoute,
 } from "../web-client.ts";
@@ -86,7 +86,7 @@ export function createSocket(options: SocketOptions): Socket {
     endWatch();
     endWatch = timers.after(IDLE_TIMEOUT_MS, () => {
       logger.info("a connection to slack has been silent for too long; reconnecting");
-      cutOff(client);
+      forceDisconnect(client);
     });
   };
   guardMessages(client, logger, () => {
@@ -95,7 +95,7 @@ export function createSocket(options: SocketOptions): Socket {
   });
   client.on("connected", () => {
     // The bot stopped while this attempt was under way.
-    if (status.state === "stopped") return cutOff(client);
+    if (status.state === "stopped") return forceDisconnect(client);
     status.state = "connected";
     status.openedAt = clock.now();
     observer.connection("opened");
@@ -118,7 +118,7 @@ export function createSocket(options: SocketOptions): Socket {
       status.state = "stopped";
       endWatch();
       stopping.abort();
-      if (!(await within(STOP_MS, client.disconnect()))) cutOff(client);
+      if (!(await within(STOP_MS, client.disconnect()))) forceDisconnect(client);
     },
   };
 }
@@ -185,9 +185,9 @@ async function attempt({ status, client, logger, connectMs }: Loop): Promise<voi
       status.fails = 0;
       return;
     }
-    cutOff(client);
+    forceDisconnect(client);
   } catch (thrown) {
-    error = thrown === undefined ? "the connection closed" : describeFailure(sortSlackError(thrown));
+    error = thrown === undefined ? "the connection closed" : describeFailure(classifySlackError(thrown));
   }
   status.fails += 1;
   status.why = error;
@@ -201,7 +201,7 @@ function describeFailure(failure: SlackFailure): string {
 }
 
 /** For a peer that may be unresponsive: the first call asks to close, the second closes without waiting for the response. */
-function cutOff(client: SocketClient): void {
+function forceDisconnect(client: SocketClient): void {
   void client.disconnect();
   void client.disconnect();
 }

@@ -23,7 +23,7 @@ type HttpOptions = {
 };
 
 /** Limit for a request's body. Slack's largest payload, a view with its state, is a tenth of this. */
-const MOST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 const TRY_AGAIN = { "retry-after": "1" };
 
 /**
@@ -31,7 +31,7 @@ const TRY_AGAIN = { "retry-after": "1" };
  * replayed requests, throws on a late response, and crashes the process on a body of `null`.
  */
 export function createHttp(options: HttpOptions): Transport & { readonly handle: HttpHandler } {
-  const receiving: Receiving = {
+  const context: ReceiverContext = {
     ...options,
     app: undefined,
     verify: createVerifyRequest(options.signingSecret, options.clock),
@@ -47,7 +47,7 @@ export function createHttp(options: HttpOptions): Transport & { readonly handle:
   return {
     receiver: {
       init: (app) => {
-        receiving.app = watchDeliveries(options.observer).watched(app);
+        context.app = watchDeliveries(options.observer).watched(app);
       },
       start: async () => await Promise.resolve(start()),
       stop,
@@ -58,7 +58,7 @@ export function createHttp(options: HttpOptions): Transport & { readonly handle:
     connections: () => undefined,
     handle: async (request, response) => {
       try {
-        if (state === "connected") await receive(receiving, request, response);
+        if (state === "connected") await receive(context, request, response);
         else sendStatus(response, 503, TRY_AGAIN);
       } catch (error) {
         options.logger.warn("cannot handle a request from slack", { error: redact(toFailure(error).message) });
@@ -68,33 +68,33 @@ export function createHttp(options: HttpOptions): Transport & { readonly handle:
   };
 }
 
-type Receiving = HttpOptions & { app: App | undefined; readonly verify: VerifyRequest };
+type ReceiverContext = HttpOptions & { app: App | undefined; readonly verify: VerifyRequest };
 
-async function receive(receiving: Receiving, request: HttpRequest, response: HttpResponse): Promise<void> {
-  const body = await readBody(request, MOST_BYTES);
+async function receive(context: ReceiverContext, request: HttpRequest, response: HttpResponse): Promise<void> {
+  const body = await readBody(request, MAX_BYTES);
   if (body === undefined) return sendStatus(response, 413, { connection: "close" });
   // Slack checks the certificate with this unsigned request; the rest of it is ignored.
   if (/(?:^|&)ssl_check=1(?:&|$)/u.test(body)) return sendStatus(response, 200);
-  const reason = receiving.verify(request, body);
+  const reason = context.verify(request, body);
   if (reason !== undefined) {
-    receiving.observer.refused(reason);
-    receiving.logger.warn("refused a request that could not be verified", { reason });
+    context.observer.refused(reason);
+    context.logger.warn("refused a request that could not be verified", { reason });
     return sendStatus(response, 401);
   }
-  receiving.observer.heard();
+  context.observer.heard();
   const payload = readPayload(body);
   if (payload === undefined) return sendStatus(response, 400);
   if (payload["type"] === "url_verification") return sendJson(response, { challenge: payload["challenge"] });
   if (payload["type"] === "app_rate_limited") {
-    receiving.logger.warn("slack holds back events, there are too many");
+    context.logger.warn("slack holds back events, there are too many");
     return sendStatus(response, 200);
   }
-  await passToBolt(receiving, { request, response, payload });
+  await passToBolt(context, { request, response, payload });
 }
 
 type Delivery = { readonly request: HttpRequest; readonly response: HttpResponse; readonly payload: Payload };
 
-async function passToBolt({ app }: Receiving, { request, response, payload }: Delivery): Promise<void> {
+async function passToBolt({ app }: ReceiverContext, { request, response, payload }: Delivery): Promise<void> {
   const { "x-slack-retry-num": retryNum } = request.headers;
   await app?.processEvent({
     body: payload,
@@ -161,7 +161,7 @@ function createVerifyRequest(signingSecret: Secret, clock: Clock): VerifyRequest
 
 /** A signature is valid for five minutes on either side of our clock. */
 const REPLAY_CACHE_TTL_MS = 10 * 60_000;
-const MOST_SIGNATURES = 10_000;
+const MAX_SIGNATURES = 10_000;
 
 /**
  * The function returns true for a signature that it has not seen in the last ten minutes. Only valid signatures get
@@ -172,7 +172,7 @@ function createReplayCache(clock: Clock): (signature: string) => boolean {
   return (signature) => {
     const now = clock.now();
     for (const [old, at] of seen) {
-      if (seen.size < MOST_SIGNATURES && now - at < REPLAY_CACHE_TTL_MS) break;
+      if (seen.size < MAX_SIGNATURES && now - at < REPLAY_CACHE_TTL_MS) break;
       seen.delete(old);
     }
     if (seen.has(signature)) return false;
@@ -181,7 +181,7 @@ function createReplayCache(clock: Clock): (signature: string) => boolean {
   };
 }
 
-/** What Slack posted; nothing in it is trusted. */
+/** The payload that Slack posted; nothing in it is trusted. */
 type Payload = Readonly<Record<string, unknown>>;
 
 /** Accepts JSON (events), a form with JSON in `payload` (clicks, forms) or a plain form (commands); else undefined. */

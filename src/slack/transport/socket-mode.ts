@@ -8,9 +8,9 @@ import type { Transport, TransportState } from "./transport.ts";
 type SocketsOptions = SocketOptions & { readonly connections: number };
 
 /** Slack's limit for one app, across all its replicas. */
-const MOST_CONNECTIONS = 10;
+const MAX_CONNECTIONS = 10;
 /** Slack closes connections by age, so they start this far apart and are not all renewed at once. */
-const APART_MS = 5000;
+const STAGGER_MS = 5000;
 /**
  * On stop, wait this long for deliveries in flight. A closing connection cannot ack, and Slack never resends a click.
  */
@@ -20,11 +20,11 @@ const ACK_MS = 3000;
 
 /** The transport for Socket Mode. It keeps several connections, so that one can be renewed while the others work. */
 export function createSockets(options: SocketsOptions): Transport {
-  const count = Math.min(Math.max(1, options.connections), MOST_CONNECTIONS);
+  const count = Math.min(Math.max(1, options.connections), MAX_CONNECTIONS);
   const sockets = Array.from({ length: count }, () => createSocket(options));
   let cancels: readonly (() => void)[] = [];
   const start = (): void => {
-    cancels = sockets.map((socket, index) => startLater(socket, index * APART_MS, options.timers));
+    cancels = sockets.map((socket, index) => startLater(socket, index * STAGGER_MS, options.timers));
   };
   const deliveries = watchDeliveries(options.observer);
   const stop = async (): Promise<void> => {

@@ -40,13 +40,13 @@ export function sendStatus(response: HttpResponse, status: number, headers: Reco
 }
 
 /** A placeholder for the bot's handler: the server listens before the bot has started. */
-export type LateHandler = {
+export type DeferredHandler = {
   readonly handle: HttpHandler;
   readonly become: (handle: HttpHandler) => void;
 };
 
 /** Responds with 503 until `become` is called. Slack then retries events, and tells people to try again. */
-export function createLateHandler(): LateHandler {
+export function createDeferredHandler(): DeferredHandler {
   let real: HttpHandler | undefined;
   return {
     handle: async (request, response) => {

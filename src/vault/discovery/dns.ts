@@ -18,12 +18,12 @@ export type DnsResolver = {
   readonly services: (name: string) => Promise<readonly SrvRecord[]>;
 };
 
-export type DnsQuestion = ApiPort & {
+export type DnsQuery = ApiPort & {
   readonly name: string;
   readonly record: "A" | "SRV";
   /** The name to expect in certificates. Default: for A records the name looked up, for SRV records each one's host. */
   readonly serverName?: string | undefined;
-  /** Certificates are verified against a private authority instead of the public ones. */
+  /** Certificates are verified against a private CA instead of the public ones. */
   readonly hasOwnAuthority?: boolean;
   readonly refresh: number;
 };
@@ -39,51 +39,51 @@ export const systemResolver: DnsResolver = {
 
 /** A name without records is a failure, and not a cluster without nodes. */
 export function createDnsDiscovery(
-  question: DnsQuestion,
+  query: DnsQuery,
   { resolver = systemResolver, ...dependencies }: DiscoveryEnvironment & { readonly resolver?: DnsResolver },
 ): NodeDiscovery {
   // Only hosts of SRV records are remembered: a restarted pod keeps its name, but its address goes to another.
   const everFound = new Map<string, DiscoveredNode>();
   const poll = async (): Promise<readonly DiscoveredNode[]> => {
-    if (question.record === "A") return await lookUpAddresses(question, resolver);
-    const nodes = await lookUpServices(question, resolver);
+    if (query.record === "A") return await lookUpAddresses(query, resolver);
+    const nodes = await lookUpServices(query, resolver);
     for (const node of nodes) everFound.set(node.name, node);
     return nodes;
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, poll }, dependencies);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => query.refresh, poll }, dependencies);
   return { ...discovery, recall: (name) => everFound.get(name) };
 }
 
 /** If there are IPv4 addresses, only these count: otherwise a dual-stack server would be two nodes. */
-async function lookUpAddresses(question: DnsQuestion, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
-  const all = await resolveRecords(question, resolver.addresses);
+async function lookUpAddresses(query: DnsQuery, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
+  const all = await resolveRecords(query, resolver.addresses);
   const family = all.some((each) => each.family === 4) ? 4 : 6;
   const hosts = new Set(all.filter((each) => each.family === family).map(({ address }) => address));
   return [...hosts]
     .map((host) => ({
       name: host,
-      address: apiAddress(host, question),
-      serverName: question.serverName ?? question.name,
+      address: apiAddress(host, query),
+      serverName: query.serverName ?? query.name,
     }))
     .sort(byName);
 }
 
 /** A headless service lists every port of a pod. Only one counts, preferably the configured one. */
-async function lookUpServices(question: DnsQuestion, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
-  const records = [...(await resolveRecords(question, resolver.services))].sort(
+async function lookUpServices(query: DnsQuery, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
+  const records = [...(await resolveRecords(query, resolver.services))].sort(
     (left, right) =>
-      Number(right.port === question.port) - Number(left.port === question.port) ||
+      Number(right.port === query.port) - Number(left.port === query.port) ||
       left.priority - right.priority ||
       left.port - right.port,
   );
   const ports = new Map(records.reverse().map(({ name, port }) => [hostOf(name), port]));
-  refuseForeignHosts([...ports.keys()], question);
+  refuseUntrustedHosts([...ports.keys()], query);
   const nameOf = shortNames([...ports.keys()]);
-  const { serverName } = question;
+  const { serverName } = query;
   return [...ports]
     .map(([host, port]) => ({
       name: nameOf(host),
-      address: apiAddress(host, { ...question, port }),
+      address: apiAddress(host, { ...query, port }),
       ...(serverName === undefined ? {} : { serverName }),
     }))
     .sort(byName);
@@ -93,10 +93,7 @@ async function lookUpServices(question: DnsQuestion, resolver: DnsResolver): Pro
  * An SRV response chooses each host, and with it the name that its certificate must have. An attacker who forges the
  * response could name their own host, with a valid public certificate, and WOULD GET THE TOKEN.
  */
-function refuseForeignHosts(
-  hosts: readonly string[],
-  { name, scheme, serverName, hasOwnAuthority }: DnsQuestion,
-): void {
+function refuseUntrustedHosts(hosts: readonly string[], { name, scheme, serverName, hasOwnAuthority }: DnsQuery): void {
   if (scheme === "http" || serverName !== undefined || hasOwnAuthority === true) return;
   const domain = hostOf(name)
     .replace(/^(?:_[^.]*\.)+/u, "")
@@ -123,8 +120,8 @@ function shortNames(hosts: readonly string[]): (host: string) => string {
   return unique ? first : (host) => host;
 }
 
-async function resolveRecords<T>({ name, record }: DnsQuestion, question: (name: string) => Promise<readonly T[]>) {
-  const records = await question(name).catch((error: unknown) => {
+async function resolveRecords<T>({ name, record }: DnsQuery, resolve: (name: string) => Promise<readonly T[]>) {
+  const records = await resolve(name).catch((error: unknown) => {
     const { code = "no answer" } = (error ?? {}) as NodeJS.ErrnoException;
     throw failed(name, record, code);
   });

@@ -2,14 +2,14 @@ import { wait } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import {
   jitteredBackoffMs,
-  createHeldNodes,
+  createNodeCache,
   type DiscoveryEnvironment,
-  type HeldNodes,
+  type NodeCache,
   type NodeDiscovery,
 } from "./node-discovery.ts";
 import { createPodRoster, type Expectation, type Pod, type PodAddressing, type PodRoster } from "./pod-roster.ts";
 
-type KubernetesQuestion = Expectation & {
+type KubernetesQuery = Expectation & {
   readonly addressing: PodAddressing;
   readonly labelSelector: string;
   /** Called again after each failure. */
@@ -36,14 +36,11 @@ export type WatchListener = { readonly connected: () => void; readonly changed: 
 export type WatchEnd = "ended" | "expired";
 
 /** Lists the pods once, then watches for changes. While the API is unreachable, the last known pods stay. */
-export function createKubernetesDiscovery(
-  question: KubernetesQuestion,
-  dependencies: DiscoveryEnvironment,
-): NodeDiscovery {
-  const held = createHeldNodes(dependencies);
-  const roster = createPodRoster(question.addressing, question);
+export function createKubernetesDiscovery(query: KubernetesQuery, dependencies: DiscoveryEnvironment): NodeDiscovery {
+  const held = createNodeCache(dependencies);
+  const roster = createPodRoster(query.addressing, query);
   const stopping = new AbortController();
-  const noteOwners = createOwnerWarning(question, dependencies);
+  const noteOwners = createOwnerWarning(query, dependencies);
   const first = Promise.withResolvers<void>();
   return {
     kind: "kubernetes",
@@ -51,8 +48,8 @@ export function createKubernetesDiscovery(
     status: held.status,
     recall: roster.recall,
     start: async () => {
-      void followForever({
-        ...question,
+      void watchForever({
+        ...query,
         dependencies,
         held,
         roster,
@@ -68,7 +65,7 @@ export function createKubernetesDiscovery(
 
 /** The default selector matches every release of the charts in the namespace, and each release is a cluster. */
 function createOwnerWarning(
-  { labelSelector }: KubernetesQuestion,
+  { labelSelector }: KubernetesQuery,
   { logger }: DiscoveryEnvironment,
 ): (pods: readonly Pod[]) => void {
   let lastWarning = "";
@@ -84,24 +81,24 @@ function createOwnerWarning(
   };
 }
 
-type Following = KubernetesQuestion & {
+type WatchContext = KubernetesQuery & {
   readonly dependencies: DiscoveryEnvironment;
-  readonly held: HeldNodes;
+  readonly held: NodeCache;
   readonly roster: PodRoster;
   readonly noteOwners: (pods: readonly Pod[]) => void;
   readonly signal: AbortSignal;
   readonly onPolled: () => void;
 };
 
-async function followForever(following: Following): Promise<void> {
-  const { openApi, dependencies, held, signal, onPolled } = following;
+async function watchForever(context: WatchContext): Promise<void> {
+  const { openApi, dependencies, held, signal, onPolled } = context;
   let failures = 0;
   const connected = (): void => {
     failures = 0;
   };
   while (!signal.aborted) {
     try {
-      await follow(await openApi(), connected, following);
+      await listAndWatch(await openApi(), connected, context);
     } catch (error) {
       if (!signal.aborted) held.failed(toFailure(error));
     }
@@ -111,8 +108,8 @@ async function followForever(following: Following): Promise<void> {
 }
 
 /** Lists, then starts each watch where the last one stopped. Returns when the server no longer has that version. */
-async function follow(api: PodApi, connected: () => void, following: Following) {
-  const { statefulSet, dependencies, held, roster, noteOwners, signal, onPolled } = following;
+async function listAndWatch(api: PodApi, connected: () => void, context: WatchContext) {
+  const { statefulSet, dependencies, held, roster, noteOwners, signal, onPolled } = context;
   const listed = await api.list(signal);
   const pods = new Map(listed.pods.map((pod) => [pod.name, pod]));
   let { version } = listed;
@@ -120,7 +117,7 @@ async function follow(api: PodApi, connected: () => void, following: Following) 
     if (signal.aborted) return;
     const ours = [...pods.values()].filter((pod) => statefulSet === undefined || pod.statefulSet === statefulSet);
     noteOwners(ours);
-    held.found(roster.nodesOf(ours), whyNone(ours.length, following));
+    held.found(roster.nodesOf(ours), whyNone(ours.length, context));
   };
   publish();
   onPolled();
@@ -141,7 +138,7 @@ async function follow(api: PodApi, connected: () => void, following: Following) 
   }
 }
 
-function whyNone(pods: number, { addressing: { namespace }, labelSelector, statefulSet }: KubernetesQuestion): string {
+function whyNone(pods: number, { addressing: { namespace }, labelSelector, statefulSet }: KubernetesQuery): string {
   const owner = statefulSet === undefined ? "" : `of the StatefulSet ${statefulSet} `;
   const selected = `${owner}in namespace ${namespace} with the labels ${labelSelector}`;
   const scaled = statefulSet === undefined ? "" : "its replicas, ";

@@ -17,10 +17,10 @@ export type DiscoveredNode = {
   /** The name of its pod. */
   readonly pod?: string;
   /** Set for a node that should be there and is not found now. */
-  readonly missing?: Missing;
+  readonly missing?: MissingReason;
 };
 
-export type Missing = {
+export type MissingReason = {
   /** `discovery finds no pod vault-1 in namespace vault` */
   readonly why: string;
   readonly advice: string;
@@ -59,7 +59,7 @@ export type DiscoveryEnvironment = {
   readonly logger: Logger;
 };
 
-type Polled = {
+type PollingOptions = {
   readonly kind: NodeDiscovery["kind"];
   /** From the end of one search to the start of the next. */
   readonly refreshMs: () => number;
@@ -69,10 +69,10 @@ type Polled = {
 
 /** For sources that do not announce changes. Runs one search at a time. */
 export function createPolledDiscovery(
-  { kind, refreshMs, poll }: Polled,
+  { kind, refreshMs, poll }: PollingOptions,
   dependencies: DiscoveryEnvironment,
 ): NodeDiscovery {
-  const held = createHeldNodes(dependencies);
+  const held = createNodeCache(dependencies);
   const stopping = new AbortController();
   let cancel = (): void => {};
   const pollAgain = async (): Promise<void> => {
@@ -83,7 +83,7 @@ export function createPolledDiscovery(
       if (!stopping.signal.aborted) held.failed(toFailure(error));
     }
     if (!stopping.signal.aborted)
-      cancel = dependencies.timers.after(spread(refreshMs(), dependencies.chance), () => void pollAgain());
+      cancel = dependencies.timers.after(withJitter(refreshMs(), dependencies.chance), () => void pollAgain());
   };
   return {
     kind,
@@ -98,13 +98,13 @@ export function createPolledDiscovery(
 }
 
 /** Keeps the last nodes found while searches fail, and reports them as stale. */
-export type HeldNodes = Pick<NodeDiscovery, "nodes" | "status"> & {
+export type NodeCache = Pick<NodeDiscovery, "nodes" | "status"> & {
   /** `whyNone` is logged when there is no node. */
   readonly found: (nodes: readonly DiscoveredNode[], whyNone?: string) => void;
   readonly failed: (failure: Failure) => void;
 };
 
-export function createHeldNodes({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }): HeldNodes {
+export function createNodeCache({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }): NodeCache {
   let held: readonly DiscoveredNode[] = [];
   let lastSuccessAt: Timestamp | undefined;
   let lastError: string | undefined;
@@ -133,16 +133,16 @@ export function createHeldNodes({ clock, logger }: { readonly clock: Clock; read
 }
 
 const FIRST_BACKOFF_MS = 1000;
-const LONGEST_BACKOFF_MS = 30_000;
+const MAX_BACKOFF_MS = 30_000;
 
 /** Shortens a pause at random by up to half, so that many instances do not query at the same moment. */
-export function spread(milliseconds: number, chance: () => number): number {
+export function withJitter(milliseconds: number, chance: () => number): number {
   return milliseconds * (1 - chance() / 2);
 }
 
 /** Doubles from 1 s to 30 s, with jitter. `failures` counts from 0. */
 export function jitteredBackoffMs(failures: number, chance: () => number): number {
-  return spread(backoffMs(failures, FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS), chance);
+  return withJitter(backoffMs(failures, FIRST_BACKOFF_MS, MAX_BACKOFF_MS), chance);
 }
 
 export type ApiPort = { readonly scheme: "http" | "https"; readonly port: number };

@@ -29,7 +29,7 @@ export type Expectation = {
   readonly listed?: readonly string[];
 };
 
-/** Turns pods into nodes, and remembers those of StatefulSets: while such a pod is away, its node is missing, not gone. */
+/** Turns pods into nodes, and remembers those of StatefulSets: while such a pod is absent, its node is missing, not gone. */
 export type PodRoster = {
   /** Takes all pods that there are now. */
   readonly nodesOf: (pods: readonly Pod[]) => readonly DiscoveredNode[];
@@ -53,17 +53,19 @@ export function createPodRoster(addressing: PodAddressing, expectation: Expectat
       const found = podsToNodes(pods, addressing);
       const returning = pods.filter((pod) => pod.statefulSet !== undefined);
       const waiting = returning.filter(({ name }) => found.every((node) => node.name !== name));
-      const there = new Set([...listed, ...[...found, ...waiting].map(({ name }) => name)]);
+      const present = new Set([...listed, ...[...found, ...waiting].map(({ name }) => name)]);
       const lower = firstPods(Math.max(0, ...returning.map(({ name }) => ordinalIn(statefulSet, name) ?? 0)));
-      most = Math.max(most, new Set([...there, ...lower]).size);
+      most = Math.max(most, new Set([...present, ...lower]).size);
       remembered = [...new Set([...returning.map(({ name }) => name), ...remembered, ...lower])];
-      const room = Math.max(0, (expectedNodes ?? most) - there.size);
-      const away = remembered.filter((name) => !there.has(name)).slice(0, room);
-      return [...found, ...waiting.map((pod) => missingNode(pod.name, pod, addressing)), ...away.map(withoutPod)].sort(
-        byName,
-      );
+      const room = Math.max(0, (expectedNodes ?? most) - present.size);
+      const absent = remembered.filter((name) => !present.has(name)).slice(0, room);
+      return [
+        ...found,
+        ...waiting.map((pod) => missingNode(pod.name, pod, addressing)),
+        ...absent.map(withoutPod),
+      ].sort(byName);
     },
-    // After a restart of sealwatch nothing is remembered, and a run may still be at a node whose pod is away.
+    // After a restart of sealwatch nothing is remembered, and a run may still be at a node whose pod is absent.
     recall: (name) =>
       remembered.includes(name) || ordinalIn(statefulSet, name) !== undefined ? withoutPod(name) : undefined,
   };

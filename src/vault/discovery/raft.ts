@@ -14,7 +14,7 @@ import {
   type NodeDiscovery,
 } from "./node-discovery.ts";
 
-export type RaftQuestion = ApiPort & {
+export type RaftQuery = ApiPort & {
   readonly refresh: number;
   /** Members that match one of these are not discovered a second time. */
   readonly configured: readonly ConfiguredNode[];
@@ -28,28 +28,28 @@ const TIMEOUT_MS = 5000;
 const SHARED_REFRESH_MS = 5000;
 
 /** Raft's members (`read`), including dead ones and non-voters. Queries the active node unless a poll has just done so. */
-export function createRaftDiscovery(question: RaftQuestion, dependencies: DiscoveryEnvironment): NodeDiscovery {
+export function createRaftDiscovery(query: RaftQuery, dependencies: DiscoveryEnvironment): NodeDiscovery {
   let isShared = false;
   // A run that removes a member goes on naming it.
   const everFound = new Map<string, DiscoveredNode>();
   const poll = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
-    const shared = await question.cluster().responseCache?.members();
+    const shared = await query.cluster().responseCache?.members();
     isShared = shared !== undefined;
     const nodes = membersToNodes(
-      shared?.servers ?? (await readMembers(question, { signal, timeoutMs: TIMEOUT_MS })),
-      question,
+      shared?.servers ?? (await readMembers(query, { signal, timeoutMs: TIMEOUT_MS })),
+      query,
     );
     for (const node of nodes) everFound.set(node.name, node);
     return nodes;
   };
-  const refreshMs = (): number => Math.min(question.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
+  const refreshMs = (): number => Math.min(query.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
   return {
     ...createPolledDiscovery({ kind: "raft", refreshMs, poll }, dependencies),
     recall: (name) => everFound.get(name),
   };
 }
 
-async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promise<readonly RaftServer[]> {
+async function readMembers({ cluster }: RaftQuery, call: CallOptions): Promise<readonly RaftServer[]> {
   const active = await cluster().activeNode(call);
   await refuseOtherCluster(cluster(), active, call);
   return (await active.raftConfiguration(call)).servers;
@@ -57,7 +57,7 @@ async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promis
 
 /** An address may lead to another cluster by now. That cluster must neither get our token nor supply our nodes. */
 async function refuseOtherCluster(
-  cluster: ReturnType<RaftQuestion["cluster"]>,
+  cluster: ReturnType<RaftQuery["cluster"]>,
   node: VaultNode,
   call: CallOptions,
 ): Promise<void> {
@@ -75,12 +75,12 @@ async function refuseOtherCluster(
 }
 
 /** A member is named after its raft node id, which is unique. Its API is on the host of its cluster address. */
-function membersToNodes(members: readonly RaftServer[], question: RaftQuestion): readonly DiscoveredNode[] {
-  const { unmatched } = matchRaftMembers(question.configured, members);
+function membersToNodes(members: readonly RaftServer[], query: RaftQuery): readonly DiscoveredNode[] {
+  const { unmatched } = matchRaftMembers(query.configured, members);
   return unmatched
     .flatMap(({ nodeId, address }) => {
       const host = hostOf(address);
-      return host === undefined ? [] : [{ name: nodeId, address: apiAddress(host, question), raftNodeId: nodeId }];
+      return host === undefined ? [] : [{ name: nodeId, address: apiAddress(host, query), raftNodeId: nodeId }];
     })
     .sort(byName);
 }

@@ -71,7 +71,7 @@ export const declaredAuditDevices: Endpoint<readonly string[]> = {
 
 /**
  * `POST sys/audit-hash/<device>` (`update`): a value as this device would log it. Each device has its own salt, the
- * same on all nodes. An unknown device is `refused`. The question itself is audited, with the value hashed.
+ * same on all nodes. An unknown device is `refused`. The request itself is audited, with the value hashed.
  */
 export function auditHash(device: string, value: string): Endpoint<string> {
   return {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { enveloped, escapePath, type Endpoint, type Parsed } from "../endpoint.ts";
 
-/* What the hardening checklist reads besides audit devices, tokens and the host. */
+/* The endpoints that the hardening checklist reads besides audit devices, tokens and the host. */
 
 /** The server repeats the value as its file has it, and reads it with Go's `ParseBool`. */
 const Switch = z

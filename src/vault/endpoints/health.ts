@@ -145,7 +145,7 @@ export type SysLeader = {
 export async function readSysLeader(
   transport: VaultTransport,
   options: CallOptions = {},
-  seen: SeenServing = { since: undefined },
+  seen: ServingSince = { since: undefined },
 ): Promise<SysLeader> {
   const response = await transport.request({ ...options, method: "GET", path: "sys/leader", token: "none" });
   const parsed = parseResponse(transport, "sys/leader", LeaderResponse, response);
@@ -163,9 +163,9 @@ export async function readSysLeader(
 }
 
 /** For a server without high availability: the Unix time since which every read found it serving. */
-export type SeenServing = { since: number | undefined };
+export type ServingSince = { since: number | undefined };
 
-async function readStandaloneLeader(transport: VaultTransport, options: CallOptions, seen: SeenServing) {
+async function readStandaloneLeader(transport: VaultTransport, options: CallOptions, seen: ServingSince) {
   const before = seen.since;
   seen.since = undefined;
   const { initialized, sealed, standby, serverTimeSeconds } = await readSysHealth(transport, options);

@@ -12,7 +12,10 @@ export type Mount = {
   readonly accessor: string;
   /** The plugin: `kv`, `userpass`. */
   readonly type?: string | undefined;
-  /** What serves it; `none` if its plugin did not load. Absent if the server does not say, as before Vault 1.12. */
+  /**
+   * The kind of plugin that serves it; `none` if its plugin did not load. Absent if the server does not say, as before
+   * Vault 1.12.
+   */
   readonly running?: "builtin" | "external" | "none";
 };
 

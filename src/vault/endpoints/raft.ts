@@ -57,7 +57,7 @@ const AutopilotServer = z
     stable_since: z.string(),
     /** `leader`, `voter`, `non-voter` … */
     status: z.string(),
-    /** What it is meant to be: `voter`; OpenBao's `non-voter`; Vault Enterprise's `read-replica`, `zone-voter` … */
+    /** Its intended role: `voter`; OpenBao's `non-voter`; Vault Enterprise's `read-replica`, `zone-voter` … */
     node_type: z.string().optional(),
     version: z.string().default(""),
   })

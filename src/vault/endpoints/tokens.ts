@@ -60,7 +60,7 @@ export const ownOrigin: Endpoint<OwnOrigin> = {
 
 const OwnNames = z.object({ accessor: z.string().default(""), policies: z.array(z.string()).default([]) });
 
-/** The same path, read for what a person needs to mend or revoke the token for reading. */
+/** The same path, read for what a person needs to fix or revoke the read token. */
 export const ownNames: Endpoint<Parsed<typeof OwnNames>> = {
   path: "auth/token/lookup-self",
   token: "read",
@@ -74,7 +74,7 @@ export const anyValidToken: Endpoint<unknown> = {
   response: enveloped(z.object({ secret: z.object({}) })),
 };
 
-/** What a token may do, by path: `["update"]`, `["deny"]`, `["root"]` … */
+/** A token's capabilities, by path: `["update"]`, `["deny"]`, `["root"]` … */
 export type Capabilities = Readonly<Record<string, readonly string[]>>;
 const Capabilities = enveloped(z.record(z.string(), z.array(z.string())));
 

@@ -16,10 +16,8 @@ type LoginTokenOptions = {
   readonly logger: Logger;
 };
 
-/**
- * Failures that pass by themselves. Any other needs a person, and is reported as `denied` to callers that want a token.
- */
-const WAITING: ReadonlySet<FailureReason> = new Set([
+/** Transient failures. Any other needs a person, and is reported as `denied` to callers that want a token. */
+const TRANSIENT_FAILURES: ReadonlySet<FailureReason> = new Set([
   "sealed",
   "standby",
   "no-leader",
@@ -30,7 +28,7 @@ const WAITING: ReadonlySet<FailureReason> = new Set([
   "server-error",
 ]);
 
-/** A renewal that failed for a passing reason is retried after 50 to 100% of this. */
+/** A renewal that failed for a transient reason is retried after 50 to 100% of this. */
 const RENEW_AGAIN_MS = 10_000;
 
 /** A missing policy rule causes a 403 at every scrape, so the token is checked at most this often. */
@@ -149,7 +147,7 @@ export class LoginToken implements TokenSource {
       const failure = toFailure(error);
       this.#count("loginFailures");
       if (failure.message !== this.#failure.message) logger.warn("cannot log in", { cluster, why: failure.message });
-      const reason = WAITING.has(failure.reason) ? failure.reason : "denied";
+      const reason = TRANSIENT_FAILURES.has(failure.reason) ? failure.reason : "denied";
       // The cause has the response's status code, which tells a locked namespace from a failing audit device.
       this.#failure = new FailureError(
         { ...failure, reason },
@@ -251,10 +249,10 @@ type LoginBackoff = {
 };
 
 const FIRST_WAIT_MS = 2000;
-const LONGEST_WAIT_MS = 30_000;
+const MAX_WAIT_MS = 30_000;
 
 /** After this long the backoff starts over. It is longer than the longest wait, so repeated failures never reset it. */
-const APART_MS = 60_000;
+const BACKOFF_RESET_MS = 60_000;
 
 /**
  * The first login may happen at once. While logins follow each other, whether they failed or their tokens were revoked,
@@ -268,9 +266,9 @@ function createLoginBackoff(random: () => number): LoginBackoff {
     // If the clock was set back, the planned time may be hours away, so it is ignored.
     notBefore: (now) => (now < last ? now : notBefore),
     begin: (now) => {
-      inARow = now - last >= APART_MS ? 1 : inARow + 1;
+      inARow = now - last >= BACKOFF_RESET_MS ? 1 : inARow + 1;
       last = now;
-      const wait = backoffMs(inARow - 1, FIRST_WAIT_MS, LONGEST_WAIT_MS);
+      const wait = backoffMs(inARow - 1, FIRST_WAIT_MS, MAX_WAIT_MS);
       notBefore = now + wait * (0.5 + 0.5 * random());
     },
   };

@@ -188,7 +188,7 @@ function anyOf(
   const [standby] = probes.flatMap((probe) => (probe.status === "fulfilled" ? [probe.value.transport] : []));
   if (standby !== undefined) return standby;
   const failures = probes.flatMap((probe) => (probe.status === "rejected" ? [toFailure(probe.reason)] : []));
-  const said = failures.map(({ reason, message }, index) => {
+  const reasons = failures.map(({ reason, message }, index) => {
     const name = transports[index]?.nodeName ?? "?";
     return `${name}: ${reason === "sealed" || reason === "wrong-cluster" ? message : reason}`;
   });
@@ -196,7 +196,7 @@ function anyOf(
   throw new FailureError({
     reason: sealed ? "sealed" : "unreachable",
     retryable: true,
-    message: `cannot log in to ${cluster}: no node is unsealed (${said.join(", ")}); ${advice}`,
+    message: `cannot log in to ${cluster}: no node is unsealed (${reasons.join(", ")}); ${advice}`,
   });
 }
 

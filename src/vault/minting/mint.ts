@@ -35,13 +35,13 @@ export async function logIn(transport: VaultTransport, config: LoginConfig, opti
  * The longest TTL accepted for a login. Its token can mint any number of tokens, so one that outlives sealwatch for
  * long would be worth stealing.
  */
-const LONGEST_LOGIN_MS = 3_600_000;
+const MAX_LOGIN_MS = 3_600_000;
 
 /** Says what is wrong with a login's TTL; undefined if it is short enough. */
 export function checkLoginTtl({ ttlMs }: Login): string | undefined {
-  if (ttlMs > 0 && ttlMs <= LONGEST_LOGIN_MS) return undefined;
+  if (ttlMs > 0 && ttlMs <= MAX_LOGIN_MS) return undefined;
   const life = ttlMs === 0 ? "forever" : `for ${formatDuration(ttlMs)}`;
-  return `the login's own token lives ${life}, at most ${formatDuration(LONGEST_LOGIN_MS)} is accepted`;
+  return `the login's own token lives ${life}, at most ${formatDuration(MAX_LOGIN_MS)} is accepted`;
 }
 
 type RequestedToken = {
@@ -51,7 +51,7 @@ type RequestedToken = {
   readonly ttlMs: number;
 };
 
-type GivenToken = {
+type GrantedToken = {
   /** Its own policies, and those of its entity and the entity's groups. */
   readonly policies: readonly string[];
   /** 0 if it never expires. */
@@ -70,7 +70,7 @@ type MintRequest = RequestedToken & {
   readonly namespace: string | undefined;
 };
 
-type MintedToken = GivenToken & { readonly token: Secret };
+type MintedToken = GrantedToken & { readonly token: Secret };
 
 const MintResponse = z.object({
   auth: z.object({
@@ -132,26 +132,26 @@ function bodyOf({ policy, ttlMs, run, step, isSingleUse }: MintRequest) {
  * Lists what is wrong with a minted token: anything beyond what was requested, and a policy that does not exist. A
  * shorter TTL is fine, because Vault's own limits may cut it.
  */
-export function checkGrant(requested: RequestedToken, given: GivenToken): readonly string[] {
+export function checkGrant(requested: RequestedToken, granted: GrantedToken): readonly string[] {
   const { role, policy } = requested;
-  const others = given.policies.filter((name) => name !== policy);
+  const others = granted.policies.filter((name) => name !== policy);
   const settings = `auth/token/roles/${role}`;
   return [
-    ...(given.policies.includes(policy) ? [] : [`it lacks the policy ${policy}`]),
+    ...(granted.policies.includes(policy) ? [] : [`it lacks the policy ${policy}`]),
     ...(others.length === 0
       ? []
       : [
           `it has more policies than ${policy}: ${others.join(", ")} (of ${settings}, or of the login's entity and groups)`,
         ]),
-    ...(given.ttlMs > 0 && given.ttlMs <= requested.ttlMs ? [] : [lifeOf(requested, given)]),
-    ...(given.renewable ? [`it can be renewed (set renewable=false on ${settings})`] : []),
-    ...(given.orphan ? [`it outlives the login that minted it (set orphan=false on ${settings})`] : []),
-    ...(isUnknown(policy, given.warnings) ? [`Vault has no policy ${policy}, so it may do nothing`] : []),
+    ...(granted.ttlMs > 0 && granted.ttlMs <= requested.ttlMs ? [] : [lifeOf(requested, granted)]),
+    ...(granted.renewable ? [`it can be renewed (set renewable=false on ${settings})`] : []),
+    ...(granted.orphan ? [`it outlives the login that minted it (set orphan=false on ${settings})`] : []),
+    ...(isUnknown(policy, granted.warnings) ? [`Vault has no policy ${policy}, so it may do nothing`] : []),
   ];
 }
 
-function lifeOf(requested: RequestedToken, given: GivenToken): string {
-  const life = given.ttlMs === 0 ? "forever" : `for ${formatDuration(given.ttlMs)}`;
+function lifeOf(requested: RequestedToken, granted: GrantedToken): string {
+  const life = granted.ttlMs === 0 ? "forever" : `for ${formatDuration(granted.ttlMs)}`;
   return `it lives ${life} instead of ${formatDuration(requested.ttlMs)}`;
 }
 

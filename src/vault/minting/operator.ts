@@ -9,7 +9,7 @@ import type { Operator, OperatorCall, OperatorEnd, OperatorSession, VaultCluster
 import type { LoginDependencies, TokenConfig } from "../cluster-tokens.ts";
 import { chooseNode, loginPath, type ReadSecret } from "../login/token-api.ts";
 import { checkGrant, checkLoginTtl, logIn, mintToken, type Login } from "./mint.ts";
-import { endCredential, type RevocationResult } from "./revoke.ts";
+import { revokeCredential, type RevocationResult } from "./revoke.ts";
 import { sessionCluster } from "./session-cluster.ts";
 
 type OperatorDependencies = Pick<MintingOptions, "cluster" | "transports" | "clusterId"> & {
@@ -24,20 +24,20 @@ export function createOperator(config: TokenConfig, dependencies: OperatorDepend
   if (operator !== undefined) {
     const explanation = unusable(name, "there is no login here", "this part of sealwatch only reads");
     return login === undefined
-      ? refusing("minted", explanation)
+      ? refusingOperator("minted", explanation)
       : createMintingOperator({ ...rest, ...login, name, config: operator, namespace });
   }
   if (operatorToken !== undefined)
-    return fixed(rest.cluster, "the configured token for actions (clusters[].operatorToken)");
+    return staticOperator(rest.cluster, "the configured token for actions (clusters[].operatorToken)");
   if (token !== undefined)
-    return fixed(rest.cluster, "the configured token for reading (clusters[].token), which may act too");
+    return staticOperator(rest.cluster, "the configured token for reading (clusters[].token), which may act too");
   if (auth !== undefined)
-    return fixed(rest.cluster, "the token that sealwatch logged in for (clusters[].auth), which may act too");
+    return staticOperator(rest.cluster, "the token that sealwatch logged in for (clusters[].auth), which may act too");
   const advice = "set clusters[].operator (a token for each approved call) or clusters[].operatorToken";
-  return refusing("none", unusable(name, "none is configured", advice));
+  return refusingOperator("none", unusable(name, "none is configured", advice));
 }
 
-function fixed(cluster: () => VaultCluster, source: string): Operator {
+function staticOperator(cluster: () => VaultCluster, source: string): Operator {
   return {
     kind: "static",
     describe: () => `${source}; it serves every call, and nothing is revoked after this one`,
@@ -48,7 +48,7 @@ function fixed(cluster: () => VaultCluster, source: string): Operator {
   };
 }
 
-function refusing(kind: "minted" | "none", message: string): Operator {
+function refusingOperator(kind: "minted" | "none", message: string): Operator {
   return {
     kind,
     describe: () => message,
@@ -99,7 +99,7 @@ export function createMintingOperator(options: MintingOptions): Operator {
         `${config.tokenRole}, policy ${policy}) and revoked after it; while Vault is sealed or has no leader there is none`
       );
     },
-    open: async (call, limits) => await new Minting(options, call).open(limits),
+    open: async (call, limits) => await new MintedCredential(options, call).open(limits),
   };
 }
 
@@ -112,7 +112,7 @@ function mountOf({ auth }: OperatorConfig): string {
 }
 
 /** The credential of one call, from its login to its revocation. */
-class Minting {
+class MintedCredential {
   readonly #options: MintingOptions;
   readonly #call: OperatorCall;
   readonly #policy: string;
@@ -193,7 +193,7 @@ class Minting {
   async #end(login: Secret, minted: Secret | undefined): Promise<OperatorEnd> {
     this.#over = true;
     const held = { login, minted, namespace: this.#namespace };
-    const revocation = await endCredential(held, { choose: this.#choose, timers: this.#options.timers });
+    const revocation = await revokeCredential(held, { choose: this.#choose, timers: this.#options.timers });
     const { text, revoked } = endOf(revocation, this.#diesAt);
     if (revoked === "verified") this.#logger.info("revoked the token of a call", this.#facts());
     else this.#logger.warn("cannot prove that the token of a call is revoked", { ...this.#facts(), why: text });

@@ -12,7 +12,7 @@ type HeldCredential = {
   readonly namespace: string | undefined;
 };
 
-type EndDependencies = {
+type RevokeDependencies = {
   /** Chooses the active node, else any unsealed one; throws `sealed` if there is none. */
   readonly choose: (options: CallOptions) => Promise<VaultTransport>;
   readonly timers: Timers;
@@ -34,17 +34,17 @@ const RETRY_MS = 200;
  * Revokes the login (`POST auth/token/revoke-self`), and with it the minted token, then verifies that both are dead.
  * Retries for 5 s while there is no leader, but gives up at once if no node is unsealed. Never throws.
  */
-export async function endCredential(
+export async function revokeCredential(
   held: HeldCredential,
-  { choose, timers }: EndDependencies,
+  { choose, timers }: RevokeDependencies,
 ): Promise<RevocationResult> {
   const over = new AbortController();
   const limits = { timeoutMs: CALL_MS, signal: over.signal };
   const cancel = timers.after(TOTAL_MS, () => over.abort());
-  let last: Failed = { why: "there was no time", response: "unheard", hopeless: false };
+  let last: FailedAttempt = { why: "there was no time", response: "unheard", hopeless: false };
   try {
     while (!over.signal.aborted && !last.hopeless) {
-      const attempt = await tryToEnd(held, last.response, { choose, limits });
+      const attempt = await tryToRevoke(held, last.response, { choose, limits });
       if ("verifiedBy" in attempt) return attempt;
       // An attempt that was aborted at the deadline says nothing about the cluster.
       if (!over.signal.aborted) last = attempt;
@@ -63,13 +63,13 @@ export async function endCredential(
 type RevokeResponse = "revoked" | "denied" | "unheard";
 
 /** An attempt that proved nothing: the response to the revocation so far, and whether a retry is pointless. */
-type Failed = { readonly why: string; readonly response: RevokeResponse; readonly hopeless: boolean };
+type FailedAttempt = { readonly why: string; readonly response: RevokeResponse; readonly hopeless: boolean };
 
-async function tryToEnd(
+async function tryToRevoke(
   held: HeldCredential,
   before: RevokeResponse,
-  { choose, limits }: Pick<EndDependencies, "choose"> & { readonly limits: CallOptions },
-): Promise<{ readonly verifiedBy: string } | Failed> {
+  { choose, limits }: Pick<RevokeDependencies, "choose"> & { readonly limits: CallOptions },
+): Promise<{ readonly verifiedBy: string } | FailedAttempt> {
   const transport = await choose(limits).catch((error: unknown) => toFailure(error));
   if ("reason" in transport) {
     return { why: transport.message, response: before, hopeless: transport.reason === "sealed" };

@@ -25,19 +25,19 @@ export async function detectRotation(node: VaultNode, call: CallOptions): Promis
 export function createForwardedLeader(node: VaultNode): VaultNode["leader"] {
   let seen: { readonly leader: string; readonly since: string } | undefined;
   return async (call): Promise<SysLeader> => {
-    const said = await node.leader(call);
-    if (!said.haEnabled) return said;
-    const leader = said.leaderClusterAddress;
-    if (said.isSelf) {
-      seen = said.activeTime === undefined ? undefined : { leader, since: said.activeTime };
-      return said;
+    const reported = await node.leader(call);
+    if (!reported.haEnabled) return reported;
+    const leader = reported.leaderClusterAddress;
+    if (reported.isSelf) {
+      seen = reported.activeTime === undefined ? undefined : { leader, since: reported.activeTime };
+      return reported;
     }
-    if (said.leaderAddress === "" || !(await node.read(forwardedCall, call).catch(() => false))) {
+    if (reported.leaderAddress === "" || !(await node.read(forwardedCall, call).catch(() => false))) {
       seen = undefined;
-      return said;
+      return reported;
     }
     if (seen?.leader !== leader)
       seen = { leader, since: new Date((await node.health(call)).serverTimeSeconds * 1000).toISOString() };
-    return { ...said, forwards: true, seenActiveTime: seen.since };
+    return { ...reported, forwards: true, seenActiveTime: seen.since };
   };
 }

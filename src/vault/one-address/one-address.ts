@@ -10,12 +10,12 @@ import type { VaultNode } from "../node.ts";
 import { createForwardedLeader, detectRotation } from "./forwarding.ts";
 import { createLister, listPeers } from "./peers.ts";
 import { survey, withoutNames } from "./survey.ts";
-import type { Survey, Surveying } from "./survey.ts";
+import type { Survey, SurveyContext } from "./survey.ts";
 import { peerTransport, repeatUntilLeader, toLeader } from "./to-leader.ts";
 import type { Rotation } from "./to-leader.ts";
 
 /** The only configured address of a cluster that has more nodes. */
-export type Entry = {
+export type EntryAddress = {
   /** Its configured name. `VaultCluster.node` knows it even when `nodes` does not list it. */
   readonly name: string;
   /** `balancer`: it is no node's own address. That takes a token to tell, unless it rotates. */
@@ -28,7 +28,7 @@ export type Entry = {
 /** Finds out what lies behind the only configured address. */
 export type OneAddress = {
   /** Undefined while nothing shows that the cluster has more than one node. */
-  readonly entry: () => Entry | undefined;
+  readonly entry: () => EntryAddress | undefined;
   /** Never throws. Resolves to the time after which it is worth doing again. `isFresh`: no cached list is used. */
   readonly refresh: (signal?: AbortSignal, isFresh?: boolean) => Promise<number>;
   readonly survey: () => Survey | undefined;
@@ -87,9 +87,9 @@ export function createOneAddress(options: Options): Parts {
   const sources = { entry: plain, list: createLister(plain, options.responseCache) };
   const forwarded = createForwardedLeader(plain);
   const readLeader: VaultNode["leader"] = async (call) => {
-    const said = await (hasPeers(state) ? plain.leader(call) : forwarded(call));
-    state.sawStandby ||= said.forwards === true;
-    return said;
+    const reported = await (hasPeers(state) ? plain.leader(call) : forwarded(call));
+    state.sawStandby ||= reported.forwards === true;
+    return reported;
   };
   const isEntry = ({ name }: Pick<NodeAddress, "name">): boolean => name === configured.name;
   return {
@@ -124,7 +124,7 @@ export function createOneAddress(options: Options): Parts {
   };
 }
 
-function uncached(entry: VaultNode): Pick<Surveying, "entry" | "list"> {
+function uncached(entry: VaultNode): Pick<SurveyContext, "entry" | "list"> {
   return { entry, list: async (call) => await listPeers(entry, call) };
 }
 
@@ -136,7 +136,7 @@ function hasPeers({ survey: found }: State): boolean {
   return found !== undefined && found.peers.length > 0;
 }
 
-function entryOf({ name }: NodeAddress, state: State): Entry | undefined {
+function entryOf({ name }: NodeAddress, state: State): EntryAddress | undefined {
   const { survey: found, sawStandby } = state;
   const rotates = state.rotation !== undefined;
   if (found === undefined)
@@ -150,7 +150,7 @@ function entryOf({ name }: NodeAddress, state: State): Entry | undefined {
 async function refresh(
   options: Options,
   state: State,
-  { entry, list }: Pick<Surveying, "entry" | "list">,
+  { entry, list }: Pick<SurveyContext, "entry" | "list">,
   call: CallOptions,
 ): Promise<number> {
   const { configured, expectedNodes, open } = options;

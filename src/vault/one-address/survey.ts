@@ -12,7 +12,7 @@ type Peer = {
   readonly missed?: number;
 };
 
-/** What lies behind the only configured address. Plain JSON, so that other processes can recall it. */
+/** The nodes found behind the only configured address. Plain JSON, so that other processes can reuse it. */
 export type Survey = {
   readonly address: string;
   readonly hasRaft: boolean;
@@ -26,7 +26,7 @@ export type Survey = {
   readonly removed?: readonly Peer[];
 };
 
-export type Surveying = {
+export type SurveyContext = {
   readonly entry: VaultNode;
   readonly list: (call: CallOptions) => Promise<Listing>;
   readonly clusterId: string;
@@ -37,31 +37,31 @@ export type Surveying = {
 };
 
 /** A longer list is not that of one cluster. */
-const MOST_NODES = 32;
+const MAX_NODES = 32;
 
 /** An hour. */
-const MOST_MISSED = 120;
+const MAX_MISSED = 120;
 
 export async function survey(
-  surveying: Surveying,
+  context: SurveyContext,
   before: Pick<Survey, "size" | "peers" | "removed">,
   call: CallOptions,
 ): Promise<Survey> {
-  const { entry, rotates, expectedNodes } = surveying;
-  const [listed, said] = await Promise.all([surveying.list(call), entry.leader(call)]);
+  const { entry, rotates, expectedNodes } = context;
+  const [listed, reported] = await Promise.all([context.list(call), entry.leader(call)]);
   const known = [...before.peers, ...(before.removed ?? [])];
   const listing = listed.hasRaft ? listed : withKnownNames(listed, known);
   const room = listing.hasRaft ? 0 : (expectedNodes ?? before.size) - listing.peers.length;
-  const away = room > 0 ? (await findAway(surveying, listing, known)).slice(0, room) : [];
-  const size = listing.peers.length + away.length;
-  const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, said);
-  const removed = listing.hasRaft ? withoutNames(known, listing.peers).slice(0, MOST_NODES) : [];
+  const absent = room > 0 ? (await findAbsentPeers(context, listing, known)).slice(0, room) : [];
+  const size = listing.peers.length + absent.length;
+  const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, reported);
+  const removed = listing.hasRaft ? withoutNames(known, listing.peers).slice(0, MAX_NODES) : [];
   const base = { address: entry.address, hasRaft: listing.hasRaft, size, self, removed };
-  if (expectedNodes === 1 || size > MOST_NODES) return { ...base, peers: [] };
+  if (expectedNodes === 1 || size > MAX_NODES) return { ...base, peers: [] };
   const others = listing.peers.filter(({ name }) => name !== self);
-  const found = await Promise.all(others.map(async (peer) => await locate(surveying, peer, known)));
+  const found = await Promise.all(others.map(async (peer) => await locate(context, peer, known)));
   const isHidden = others.some(({ isHeard }, index) => isHeard && found[index] === undefined);
-  return { ...base, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...away] };
+  return { ...base, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...absent] };
 }
 
 export function withoutNames(peers: readonly Peer[], others: readonly Pick<Peer, "name">[]): readonly Peer[] {
@@ -77,17 +77,19 @@ function withKnownNames(listing: Listing, known: readonly Peer[]): Listing {
   return { ...listing, peers: listing.peers.map((peer) => ({ ...peer, name: nameOf(peer) })) };
 }
 
-function findSelf(entry: VaultNode, { peers }: Listing, said: SysLeader): string | undefined {
+function findSelf(entry: VaultNode, { peers }: Listing, reported: SysLeader): string | undefined {
   const self =
     peers.find(({ addresses }) => addresses.map(hostAndPort).includes(hostAndPort(entry.address))) ??
     peers.find(({ name }) => name === entry.raftNodeId);
   // A load balancer that was given one node's id betrays itself when another node leads.
-  return said.isSelf && hostAndPort(said.leaderClusterAddress) !== self?.clusterAddress ? undefined : self?.name;
+  return reported.isSelf && hostAndPort(reported.leaderClusterAddress) !== self?.clusterAddress
+    ? undefined
+    : self?.name;
 }
 
 /** Without raft nothing lists a sealed or stopped node, and nothing says that one was retired. */
-async function findAway(
-  { healthAt, expectedNodes }: Surveying,
+async function findAbsentPeers(
+  { healthAt, expectedNodes }: SurveyContext,
   listing: Listing,
   known: readonly Peer[],
 ): Promise<readonly Peer[]> {
@@ -98,11 +100,11 @@ async function findAway(
       missed: (await healthAt(peer)) === undefined ? (peer.missed ?? 0) + 1 : 0,
     })),
   );
-  return probed.filter(({ missed }) => expectedNodes !== undefined || missed <= MOST_MISSED);
+  return probed.filter(({ missed }) => expectedNodes !== undefined || missed <= MAX_MISSED);
 }
 
 async function locate(
-  { entry, clusterId, healthAt }: Surveying,
+  { entry, clusterId, healthAt }: SurveyContext,
   { name, addresses, isHeard }: ListedPeer,
   known: readonly Peer[],
 ): Promise<Peer | undefined> {

@@ -4,16 +4,16 @@ import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../
 import { readSysHealth } from "../endpoints/health.ts";
 import { dropStaleConnections } from "./stale-connections.ts";
 
-/** What has been seen of an address that leads to another node from call to call. */
+/** The observed behaviour of an address that leads to another node from call to call. */
 export type Rotation = {
   /** OpenBao's standbys respond for themselves where Vault's redirect. */
   readonly standbysRespond: boolean;
 };
 
 /** The configured address. `rotation` is undefined while it has always led to one node. */
-export type Entrance = { readonly transport: VaultTransport; readonly rotation: () => Rotation | undefined };
+export type EntryTransport = { readonly transport: VaultTransport; readonly rotation: () => Rotation | undefined };
 
-type Streamed = Parameters<VaultTransport["stream"]>[0];
+type StreamRequest = Parameters<VaultTransport["stream"]>[0];
 
 /** Their responses do not say which node gave them. */
 const ANONYMOUS = new Set(["sys/host-info", "sys/in-flight-req"]);
@@ -27,10 +27,13 @@ const ATTEMPTS = 31;
 const STANDBY_PAGE = /^\w+_core_active(?:\{[^}]*\})? 0$/mu;
 const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
 
-/** Behind a rotating load balancer, repeats a call that a standby or a sealed node has turned away unexecuted. */
-export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTransport {
+/** Behind a rotating load balancer, repeats a call that a standby or a sealed node has rejected without executing it. */
+export function repeatUntilLeader({ transport, rotation }: EntryTransport): VaultTransport {
   const steady = dropStaleConnections(transport);
-  const repeat = async <A extends Streamed, T>(request: A, send: (again: A) => Promise<T | undefined>): Promise<T> => {
+  const repeat = async <A extends StreamRequest, T>(
+    request: A,
+    send: (again: A) => Promise<T | undefined>,
+  ): Promise<T> => {
     const signal = withDeadline(request);
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       try {
@@ -72,7 +75,7 @@ function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
 }
 
 /** A node that seals during a change also responds with "sealed", so that does not prove that nothing happened. */
-function mayRepeat({ path, method = "GET", isQuery }: Streamed & Partial<VaultRequest>, error: unknown): boolean {
+function mayRepeat({ path, method = "GET", isQuery }: StreamRequest & Partial<VaultRequest>, error: unknown): boolean {
   if (!(error instanceof FailureError)) return false;
   if (error.message.includes("cannot seal when in standby mode")) return true;
   if (error.reason !== "sealed") return NOT_FORWARDED.has(path) && statusCodeOf(error) === 307;
@@ -87,8 +90,8 @@ async function ifOfLeader({ headers, body }: VaultStream): Promise<VaultStream |
 }
 
 /** Sends calls that are meant for the leader, and refuses those that a standby would take for its own. */
-export function toLeader({ transport, rotation }: Entrance): VaultTransport {
-  const guard = async ({ path, signal, timeoutMs }: Streamed): Promise<void> => {
+export function toLeader({ transport, rotation }: EntryTransport): VaultTransport {
+  const guard = async ({ path, signal, timeoutMs }: StreamRequest): Promise<void> => {
     if (!NOT_FORWARDED.has(path)) return;
     const limits = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const mayMiss = rotation() === undefined ? (await readSysHealth(transport, limits)).standby : path === "sys/seal";

@@ -1,4 +1,4 @@
-import { renderSparkline, renderSvg, writeRange } from "../../lib/chart/render-svg.ts";
+import { renderSparkline, renderSvg, formatRange } from "../../lib/chart/render-svg.ts";
 import { fitChart, type TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Frame } from "../../lib/chart/layout.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -13,7 +13,7 @@ export function smallChart(chart: TimedChart): Html | undefined {
   // Not "since": the range is that of the points, which may cover only a part of the axis.
   const start = `${new Date(fitted.from).toISOString().slice(11, 16)} UTC`;
   return html`${renderSparkline(fitted)}
-    <div class="axis"><span>${start}</span> <span>range ${writeRange(fitted)}</span></div>`;
+    <div class="axis"><span>${start}</span> <span>range ${formatRange(fitted)}</span></div>`;
 }
 
 /** The chart as Slack shows it, in the page's colours. */

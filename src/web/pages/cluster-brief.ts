@@ -1,7 +1,7 @@
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Remedy } from "../../lib/remedy.ts";
-import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
+import { runbookLink, stateChip, summaryOf, type ClusterPanelData } from "./cluster-panel.ts";
 import { inline, type Reader } from "./text.ts";
 
 type Brief = { readonly state: Html; readonly advice: Html | false; readonly forbidden: readonly Remedy[] };
@@ -9,10 +9,10 @@ type Brief = { readonly state: Html; readonly advice: Html | false; readonly for
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
 const WORST_FIRST: readonly ClusterStatusView["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
-const MOST_CLUSTERS = 3;
+const MAX_CLUSTERS = 3;
 
 /** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with its advice. */
-export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Reader, subject: Subject): Brief {
+export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }: Reader, subject: Subject): Brief {
   const all = clusters
     .map(({ view }) => (mayRead ? view : summaryOf(view)))
     .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
@@ -20,7 +20,7 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
   if (worst === undefined) return { state: html``, advice: false, forbidden: [] };
   const problem = mainProblem(worst, subject);
   const { cluster, doNot, prohibitions, problems, upgrade } = worst;
-  const state = html`<p id="state">${all.slice(0, MOST_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MOST_CLUSTERS && `and ${all.length - MOST_CLUSTERS} more`}</p>
+  const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problem.runbook !== subject.runbook && runbookLink(problem, cluster)}${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}`;
   // With several prohibitions, their reasons would fill the screen. The list of all problems has them.

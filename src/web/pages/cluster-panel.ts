@@ -4,10 +4,10 @@ import type { Measures } from "../sources.ts";
 import { measuresPanel } from "./measures.ts";
 import { clockTag, inline, type Reader } from "./text.ts";
 
-export type ShownCluster = { readonly view: ClusterStatusView; readonly measures: Measures | undefined };
+export type ClusterPanelData = { readonly view: ClusterStatusView; readonly measures: Measures | undefined };
 
 /** `marked` is the node to highlight. */
-export function clusterPanel({ view, measures }: ShownCluster, reader: Reader, marked?: string): Html {
+export function clusterPanel({ view, measures }: ClusterPanelData, reader: Reader, marked?: string): Html {
   const shown = reader.mayRead ? view : summaryOf(view);
   const { cluster, problems, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
   const alerts = shown.firingNames ?? [];
@@ -28,7 +28,10 @@ export function stateChip({ condition, state }: ClusterStatusView): Html {
   return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
 }
 
-/** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
+/**
+ * Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known
+ * vulnerability.
+ */
 export function summaryOf(view: ClusterStatusView): ClusterStatusView {
   return {
     ...view,

@@ -24,7 +24,7 @@ export function notFoundPage({ kind, name, known }: NotFound): Page {
 }
 
 /** For something that exists but is unavailable at the moment. The page reloads itself. */
-export function notNowPage(why: string, title = "This cannot be shown now"): Page {
+export function unavailablePage(why: string, title = "This cannot be shown now"): Page {
   const body = html`<h1>${title}</h1>
     <section class="alarm"><p>${why}</p></section>
     <p class="soft">This page reloads every 5 s. <a href="/">All clusters and runbooks</a></p>`;

@@ -1,6 +1,6 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
-import { scaleOf, writeScaled } from "../../lib/chart.ts";
+import { scaleOf, formatScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -8,7 +8,7 @@ import { chartsOf } from "../../runs/charts.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import type { Measures } from "../sources.ts";
 import { chartFigure, smallChart } from "./chart.ts";
-import { clockTag, distance, inline, type Reader } from "./text.ts";
+import { clockTag, formatRelativeTime, inline, type Reader } from "./text.ts";
 
 /** A cluster's numbers with their last hours, and its backups. */
 export function measuresPanel({ vitals, backups }: Measures, reader: Reader): Html {
@@ -26,8 +26,8 @@ function tile(vital: Vital, { now, mayRead }: Reader): Html {
     value === undefined
       ? "not known"
       : unit === "time"
-        ? distance(value, now)
-        : writeScaled(value, scaleOf([value], unit));
+        ? formatRelativeTime(value, now)
+        : formatScaled(value, scaleOf([value], unit));
   return html`<li ${mayRead && why !== undefined && html`title="${why}"`}><span class="soft">${title}</span><b>${shown}</b>${smallChart(chartOf(vital, { from, to: now, marks: [] }))}</li>`;
 }
 
@@ -53,7 +53,7 @@ function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
   const [tone, label] = state === "fresh" && isJobFailing ? ["warn", "fresh so far"] : STATES[state];
   const notes = [why, verified, broken?.text, report?.trouble].filter((note) => note !== undefined);
   return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
-      <span class="grow soft">${newest !== undefined && `newest ${distance(newest.at, now)}`}</span></div>
+      <span class="grow soft">${newest !== undefined && `newest ${formatRelativeTime(newest.at, now)}`}</span></div>
     ${mayRead && [...notes, ...(drill === undefined ? [] : [drill.text])].map((note) => html`<div class="soft">${inline(note)}</div>`)}</li>`;
 }
 
@@ -61,7 +61,7 @@ function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
 const AROUND_MS = 15 * 60_000;
 
 /** The newest charts of a run's steps; a loop can make many. */
-const MOST_CHARTS = 6;
+const MAX_CHARTS = 6;
 
 /** What the run's steps have measured, and the cluster's numbers around the run while this process remembers them. */
 export function runCharts(run: OpenRun | FinishedRun, vitals: readonly Vital[], now: Timestamp): Html | undefined {
@@ -72,7 +72,7 @@ export function runCharts(run: OpenRun | FinishedRun, vitals: readonly Vital[], 
   ];
   const frame = { from: run.startedAt - AROUND_MS, to: Math.min(now, end + AROUND_MS), marks };
   const charts = [
-    ...run.steps.flatMap(({ id }) => chartsOf(run, id)).slice(-MOST_CHARTS),
+    ...run.steps.flatMap(({ id }) => chartsOf(run, id)).slice(-MAX_CHARTS),
     ...vitals.map((vital) => chartOf(vital, frame)),
   ];
   const figures = charts.map(chartFigure).filter((figure) => figure !== undefined);

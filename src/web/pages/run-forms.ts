@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html, type HtmlValue } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
-import type { Answer } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
@@ -17,7 +17,7 @@ import { inline } from "./text.ts";
 export type Refusal = { readonly why: string; readonly typed: Readonly<Record<string, string>> };
 
 /** Decides which forms a run's page offers. This is only a convenience: the engine validates every request itself. */
-export type Offer = {
+export type FormContext = {
   readonly now: Timestamp;
   /** Undefined if the visitor is not signed in. */
   readonly actor: Actor | undefined;
@@ -30,7 +30,7 @@ export type Offer = {
 };
 
 /** The form names the gate and the plan on this page, so it cannot approve a later one. */
-export function approveForm(run: OpenRun, gate: Gate, { actor, now }: Offer): Html | undefined {
+export function approveForm(run: OpenRun, gate: Gate, { actor, now }: FormContext): Html | undefined {
   if (actor === undefined) return undefined;
   const refused = whyNotApprove(run, gate, { by: actor, at: now });
   if (refused !== undefined) return html`<p class="banner idle">${refused.refused}.</p>`;
@@ -47,8 +47,8 @@ export function approveForm(run: OpenRun, gate: Gate, { actor, now }: Offer): Ht
   );
 }
 
-export function answerForm(view: RunView, answer: Answer, offer: Offer): Html | undefined {
-  if (!mayAnswer(offer)) return undefined;
+export function answerForm(view: RunView, answer: AnswerSpec, formContext: FormContext): Html | undefined {
+  if (!mayAnswer(formContext)) return undefined;
   const { currentStep: step = "", prompt = "", question } = view;
   const hidden = { type: "answer", step, prompt };
   if (question?.phrase !== undefined) {
@@ -59,16 +59,16 @@ export function answerForm(view: RunView, answer: Answer, offer: Offer): Html | 
     id: `answer-${step}`,
     name: "value",
     label: "Your answer",
-    value: typedIn("answer", "value", offer),
-    nodes: offer.nodes,
+    value: typedIn("answer", "value", formContext),
+    nodes: formContext.nodes,
   });
   return form(view.id, hidden, html`${field}<button class="go" id="answer-${step}-send">Answer</button>`);
 }
 
 /** One button for each answer; undefined if it needs a field. */
-export function optionsForm(run: OpenRun, offer: Offer): Html | undefined {
+export function optionsForm(run: OpenRun, formContext: FormContext): Html | undefined {
   const options = answerOptions(run);
-  if (!mayAnswer(offer) || options.length === 0) return undefined;
+  if (!mayAnswer(formContext) || options.length === 0) return undefined;
   const { step, prompt } = stepTarget(run);
   const row = options.map(
     ({ value, label }, index) =>
@@ -77,27 +77,27 @@ export function optionsForm(run: OpenRun, offer: Offer): Html | undefined {
   return form(run.id, { type: "answer", step, prompt }, row);
 }
 
-export function changeForm(run: OpenRun, offer: Offer): Html | undefined {
+export function changeForm(run: OpenRun, formContext: FormContext): Html | undefined {
   const question = changeableAnswer(run);
-  if (!mayAnswer(offer) || question === undefined) return undefined;
+  if (!mayAnswer(formContext) || question === undefined) return undefined;
   const body = html`<span class="soft">${question.text}</span> <button id="change-${question.id}">Change last answer</button>`;
   return form(run.id, { type: "change-answer", ...stepTarget(run, question.id) }, body);
 }
 
 /** A task's Done, and the other exit if its runbook has labelled that. */
-export function exitForms(run: OpenRun, offer: Offer): Html | undefined {
-  if (!mayAnswer(offer)) return undefined;
+export function exitForms(run: OpenRun, formContext: FormContext): Html | undefined {
+  if (!mayAnswer(formContext)) return undefined;
   const { id, choices, currentStep: step = "", prompt = "" } = viewRun(run);
   const { done, skip } = exitLabels(run);
   return html`${choices.includes("confirm-manual") && form(id, { type: "confirm-manual", step, prompt }, html`<button class="go" id="confirm-${step}">${done}</button>`)}
-    ${skip !== undefined && folded({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, prompt, reason: skip } }, offer, html`<p>${inline(skipConsequence(run))}</p>`)}`;
+    ${skip !== undefined && collapsedForm({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, prompt, reason: skip } }, formContext, html`<p>${inline(skipConsequence(run))}</p>`)}`;
 }
 
-export function stopBlockerForm({ runId, owner }: Blocker, offer: Offer): Html | undefined {
-  if (!mayAnswer(offer)) return undefined;
+export function stopBlockerForm({ runId, owner }: Blocker, formContext: FormContext): Html | undefined {
+  if (!mayAnswer(formContext)) return undefined;
   const key = `stop-${runId}`;
   const reason = textField(`${key}-reason`, "reason", "Why? Stopping it undoes nothing.");
-  return folded({ runId, key, button: `Stop ${owner}'s run`, hidden: { type: "abort" } }, offer, reason);
+  return collapsedForm({ runId, key, button: `Stop ${owner}'s run`, hidden: { type: "abort" } }, formContext, reason);
 }
 
 /** The choices that have no panel of their own: the button's label, and what the person is asked to write. */
@@ -111,8 +111,8 @@ const OTHERS: Readonly<Partial<Record<RunChoice, readonly [button: string, asks?
 };
 
 /** Undefined for a visitor who may not answer runs. */
-export function otherForms(run: OpenRun, offer: Offer): Html | undefined {
-  if (!mayAnswer(offer)) return undefined;
+export function otherForms(run: OpenRun, formContext: FormContext): Html | undefined {
+  if (!mayAnswer(formContext)) return undefined;
   const view = viewRun(run);
   const { id, choices, gate, currentStep: step = "", prompt = "" } = view;
   const isUnknown = choices.includes("mark-done");
@@ -123,32 +123,32 @@ export function otherForms(run: OpenRun, offer: Offer): Html | undefined {
     const key = type === "abort" ? type : `${type}-${gate?.id ?? step}`;
     const hidden = type === "abort" ? { type } : { type, step, prompt, gateId: gate?.id ?? "" };
     if (question === undefined) return form(id, hidden, html`<button class="go" id="${key}">${button}</button>`);
-    return folded(
+    return collapsedForm(
       { runId: id, key, button, hidden },
-      offer,
-      html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", question, typedIn(type, "reason", offer))}`,
+      formContext,
+      html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", question, typedIn(type, "reason", formContext))}`,
     );
   });
   const note = { runId: id, key: "note", button: "Add a note", hidden: { type: "note" } };
-  return html`${forms}${breakGlassForm(view, offer)}
-    ${folded(note, offer, textField("note-text", "text", "For the timeline. Never paste a token or a key share.", typedIn("note", "text", offer)))}
-    ${view.assignee !== offer.actor?.name && form(id, { type: "assign" }, html`<button id="take-over">Take charge</button>`)}`;
+  return html`${forms}${breakGlassForm(view, formContext)}
+    ${collapsedForm(note, formContext, textField("note-text", "text", "For the timeline. Never paste a token or a key share.", typedIn("note", "text", formContext)))}
+    ${view.assignee !== formContext.actor?.name && form(id, { type: "assign" }, html`<button id="take-over">Take charge</button>`)}`;
 }
 
-function breakGlassForm({ id, cluster, gate, choices }: RunView, offer: Offer): Html | undefined {
-  if (gate === undefined || !choices.includes("approve") || !offer.breakGlass) return undefined;
+function breakGlassForm({ id, cluster, gate, choices }: RunView, formContext: FormContext): Html | undefined {
+  if (gate === undefined || !choices.includes("approve") || !formContext.breakGlass) return undefined;
   const key = `break-glass-${gate.id}`;
   const hidden = { type: "break-glass", gateId: gate.id, planHash: gate.planHash };
   const question = "Why must one person be enough? Everyone will see this.";
-  const fields = html`${textField(`${key}-reason`, "reason", question, typedIn("break-glass", "reason", offer))}${phraseField(`${key}-phrase`, cluster)}`;
-  return folded({ runId: id, key, button: "Pass the gate alone", hidden }, offer, fields);
+  const fields = html`${textField(`${key}-reason`, "reason", question, typedIn("break-glass", "reason", formContext))}${phraseField(`${key}-phrase`, cluster)}`;
+  return collapsedForm({ runId: id, key, button: "Pass the gate alone", hidden }, formContext, fields);
 }
 
-function mayAnswer({ actor }: Offer): boolean {
+function mayAnswer({ actor }: FormContext): boolean {
   return covers(actor?.role, "responder");
 }
 
-function typedIn(type: string, field: string, { refusal }: Offer): string | undefined {
+function typedIn(type: string, field: string, { refusal }: FormContext): string | undefined {
   return refusal?.typed["type"] === type ? refusal.typed[field] : undefined;
 }
 
@@ -161,10 +161,19 @@ function form(runId: string, hidden: Hidden, body: HtmlValue): Html {
   return html`<form method="post" action="/runs/${encodeURIComponent(runId)}">${fields}${body}</form>`;
 }
 
-type Folded = { readonly runId: string; readonly key: string; readonly button: string; readonly hidden: Hidden };
+type CollapsedFormOptions = {
+  readonly runId: string;
+  readonly key: string;
+  readonly button: string;
+  readonly hidden: Hidden;
+};
 
 /** It takes two presses, so that a slip of the thumb does nothing. A refused form stays open. */
-function folded({ runId, key, button, hidden }: Folded, { refusal }: Offer, fields: Html): Html {
+function collapsedForm(
+  { runId, key, button, hidden }: CollapsedFormOptions,
+  { refusal }: FormContext,
+  fields: Html,
+): Html {
   const isOpen = refusal?.typed["type"] === hidden["type"];
   return html`<details class="choice" id="${key}" ${isOpen && "open"}><summary id="${key}-summary">${button}…</summary>
     ${form(runId, hidden, html`${fields}<button id="${key}-send">${button}</button>`)}</details>`;

@@ -5,9 +5,9 @@ import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { distance, inline, type Read, type Reader } from "./text.ts";
+import { formatRelativeTime, inline, type StoreReadResult, type Reader } from "./text.ts";
 
-export function runSection(title: string, read: Read<readonly LoadedRun[]>, reader: Reader): Html {
+export function runSection(title: string, read: StoreReadResult<readonly LoadedRun[]>, reader: Reader): Html {
   if (!read.ok)
     return html`<section class="alarm"><h2>${title}</h2><p><b>The runs cannot be read:</b> ${read.why}</p></section>`;
   return html`<section><h2>${title}</h2>${read.value.length === 0 ? html`<p class="soft">None.</p>` : runList(read.value, reader)}</section>`;
@@ -22,7 +22,7 @@ function runRow({ run }: LoadedRun, { now, mayRead }: Reader): Html {
   const standing = html`<div class="soft">${inline(formatRunText(run, shownStateText(run), view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
   return html`<li>
     <div class="row">${runChip(shownState(run))}${run.dryRun && html`<span class="chip idle">dry run</span>`}${run.drill && html`<span class="chip idle">drill</span>`}<a class="grow" href="/runs/${encodeURIComponent(run.id)}">${view.title}</a>
-      <span class="soft">${mayRead ? runTarget(run) : run.cluster} · ${run.id} · started ${distance(run.startedAt, now)}${mayRead && ` by ${run.startedBy.name}`}</span></div>
+      <span class="soft">${mayRead ? runTarget(run) : run.cluster} · ${run.id} · started ${formatRelativeTime(run.startedAt, now)}${mayRead && ` by ${run.startedBy.name}`}</span></div>
     ${mayRead && standing}
   </li>`;
 }

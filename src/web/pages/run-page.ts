@@ -3,28 +3,28 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import type { Formatted } from "../../runbook/formatting.ts";
+import type { FormattedText } from "../../runbook/formatting.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
-import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
+import { viewProgramOutput, type ProgramOutputView } from "../../runs/engine/program-output.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
-import { standingShortage } from "../../runs/engine/shortage.ts";
+import { currentShortage } from "../../runs/engine/approver-shortage.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPosition, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { lastingText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
-import { bannersOf, screenOf, type Surroundings } from "../../runs/screen/screen.ts";
+import { bannersOf, screenOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import { runCharts } from "./measures.ts";
-import type { Offer } from "./run-forms.ts";
+import type { FormContext } from "./run-forms.ts";
 import { runChip, runTarget } from "./run-list.ts";
-import { offerLinks, remarkList, standingPanel, TONE_MARKS } from "./run-screen.ts";
-import { waitPanels, type Said } from "./run-waits.ts";
-import { inline, clockTag, distance, prose, templateText, timeTag } from "./text.ts";
+import { offerLinks, remarkList, statusPanel, TONE_MARKS } from "./run-screen.ts";
+import { waitPanels, type FormatStepText } from "./run-waits.ts";
+import { inline, clockTag, formatRelativeTime, prose, templateText, timeTag } from "./text.ts";
 
-type Around = Offer &
-  Surroundings & {
+type RunPageContext = FormContext &
+  ScreenContext & {
     /** The person wanted to start it, and was led here instead. */
     readonly wasOpen?: boolean;
     readonly slackUrl: string | undefined;
@@ -33,28 +33,28 @@ type Around = Offer &
   };
 
 /** First what the run waits for and from whom, then its steps and timeline. Updates itself while the run is open. */
-export function runPage(loaded: LoadedRun, around: Around): Page {
+export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
   const { run } = loaded;
-  const { now, refusal, wasOpen, slackUrl } = around;
+  const { now, refusal, wasOpen, slackUrl } = context;
   const view = viewRun(run);
-  const screen = screenOf(run, around);
+  const screen = screenOf(run, context);
   // At a gate only warnings may push Approve down.
   const { above = [], below = [] } = Object.groupBy(screen.remarks, (step) =>
     view.gate === undefined || step.status !== "done" || isWarning(run, step) ? "above" : "below",
   );
-  const said: Said = (text, step = view.currentStep) => formatRunText(run, text, step);
+  const said: FormatStepText = (text, step = view.currentStep) => formatRunText(run, text, step);
   const body = html`<h1>${view.title}</h1>
     <p class="soft">${runTarget(run)} · run <code>${run.id}</code> · in charge: <b>${view.assignee}</b>${slackUrl !== undefined && html` · <a href="${slackUrl}" rel="noreferrer">Open in Slack</a>`}</p>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was done: ${refusal.why}</p>`}
     ${wasOpen === true && html`<p class="banner warn">This run was open already, so no second one was started.</p>`}
     ${runBanners(run)}
-    ${standingPanel(run, screen)}
+    ${statusPanel(run, screen)}
     ${remarkList(run, above)}
     ${offerLinks(run, screen)}
-    ${run.status === "open" ? waitPanels(run, around, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
+    ${run.status === "open" ? waitPanels(run, context, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
     ${run.status === "open" && latestNote(run)}
     ${remarkList(run, below)}
-    ${runCharts(run, around.vitals, now)}
+    ${runCharts(run, context.vitals, now)}
     <details id="trace" class="choice"><summary id="trace-summary">Details: every step, the timeline and the export</summary>
     ${facts(loaded)}
     <section><h2>Steps</h2><ol class="rows steps">${listedSteps(run).map((step) => stepRow(run, titled(step, run), view, said))}</ol></section>
@@ -74,7 +74,7 @@ export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
   const { run } = loaded;
   const [title, state] = [run.runbook.title, shownState(run)];
   const body = html`<h1>${title}</h1>
-    <p>${runChip(state)} on cluster ${run.cluster}, started ${distance(run.startedAt, now)}</p>
+    <p>${runChip(state)} on cluster ${run.cluster}, started ${formatRelativeTime(run.startedAt, now)}</p>
     <p><a href="/runbooks/${encodeURIComponent(run.runbook.id)}?${query({ cluster: run.cluster })}">The runbook, and the cluster now</a></p>`;
   return { title: `${state}: ${title}`, body, ...liveness(loaded) };
 }
@@ -122,18 +122,18 @@ function query(inputs: LoadedRun["run"]["inputs"]): string {
   ).toString();
 }
 
-function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: Said): Html {
+function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: FormatStepText): Html {
   const current = step.id === view.currentStep;
   const shown = step.text ?? (current ? (view.progress ?? view.stateText) : undefined);
   const position = stepPosition(step.id);
   return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
     <div class="row"><b class="grow">${inline(step.title)}</b>${position !== undefined && html`<span class="soft">${position}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
     ${prose(said(lastingText(run, step), step.id))}
-    ${step.printed !== undefined && printedBlock(viewPrinted(step.printed))}
+    ${step.printed !== undefined && printedBlock(viewProgramOutput(step.printed))}
     ${shown !== undefined && prose(said(shown, step.id))}</li>`;
 }
 
-function printedBlock({ caption, text }: PrintedView): Html {
+function printedBlock({ caption, text }: ProgramOutputView): Html {
   return html`<p class="soft">${caption}</p><pre>${text}</pre>`;
 }
 
@@ -171,7 +171,7 @@ function runBanners(run: AnyRun): Html {
   const broken = run.gates.flatMap(({ gate, brokenBy, outcome, text }) =>
     brokenBy === undefined ? [] : [{ gate, brokenBy, outcome, text }],
   );
-  const banners = [...bannersOf(run), ...(run.status === "open" ? standingShortage(run) : [])];
+  const banners = [...bannersOf(run), ...(run.status === "open" ? currentShortage(run) : [])];
   return html`${banners.map((banner) => html`<p class="banner warn">${inline(banner)}</p>`)}
     ${broken.map(
       ({ gate, brokenBy, outcome, text = "" }) =>
@@ -179,7 +179,7 @@ function runBanners(run: AnyRun): Html {
     )}`;
 }
 
-type Entry = { readonly at: Timestamp; readonly who: string | undefined; readonly text: Formatted | string };
+type Entry = { readonly at: Timestamp; readonly who: string | undefined; readonly text: FormattedText | string };
 
 /** Oldest first. */
 function timeline(run: OpenRun | FinishedRun): Html {

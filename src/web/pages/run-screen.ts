@@ -29,7 +29,7 @@ const CONDITIONS: Readonly<Record<Condition, string>> = {
 };
 
 /** The cluster's state, the phases, and what comes next or how the run ended. */
-export function standingPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
+export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
   const { progress, currentStep } = viewRun(run);
   const working =
     next !== undefined &&

@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import type { Formatted } from "../../runbook/formatting.ts";
+import type { FormattedText } from "../../runbook/formatting.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
-import type { Asking, Gate, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import type { AskingPhase, Gate, LockHolder, ManualPhase, OpenRun } from "../../runs/engine/run.ts";
 import {
   describeValidAnswers,
   choiceCommand,
@@ -14,8 +14,8 @@ import {
   type RunView,
 } from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
-import { currentTitle, helpOf, motionOf, taskOf } from "../../runs/screen/request.ts";
-import { nextOf, type Surroundings } from "../../runs/screen/screen.ts";
+import { currentTitle, helpOf, approvalRequestOf, taskOf } from "../../runs/screen/request.ts";
+import { nextOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import {
   answerForm,
   approveForm,
@@ -24,30 +24,30 @@ import {
   optionsForm,
   otherForms,
   stopBlockerForm,
-  type Offer,
+  type FormContext,
 } from "./run-forms.ts";
-import { distance, inline, prose, timeTag } from "./text.ts";
+import { formatRelativeTime, inline, prose, timeTag } from "./text.ts";
 
-/** Formats what a step said; without `step`, the current one. */
-export type Said = (text: string, step?: string) => Formatted;
+/** Formats a step's text; without `step`, the current one. */
+export type FormatStepText = (text: string, step?: string) => FormattedText;
 
 /** What an open run waits for, with the form that answers it, and then everything else that can be done. */
-export function waitPanels(run: OpenRun, offer: Offer & Surroundings, said: Said): Html {
+export function waitPanels(run: OpenRun, offer: FormContext & ScreenContext, formatStepText: FormatStepText): Html {
   const view = viewRun(run);
   const phase = view.state === "waiting" ? run.phase : undefined;
   const { blocker } = offer;
   const needsAttention = ["stuck", "unknown", "held"].includes(phase?.name ?? "");
   return html`${blocker === undefined ? view.lockHeldBy && lockPanel(view.lockHeldBy, offer.now) : blockerPanel(blocker, offer)}
     ${phase?.name === "gate" && gatePanel(run, phase.gate, offer)}
-    ${phase?.name === "asking" && questionPanel(run, phase, said, offer)}
-    ${phase?.name === "manual" && manualPanel(run, phase, said, offer)}
-    ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(said(view.stateText))}</section>`}
+    ${phase?.name === "asking" && questionPanel(run, phase, formatStepText, offer)}
+    ${phase?.name === "manual" && manualPanel(run, phase, formatStepText, offer)}
+    ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(formatStepText(view.stateText))}</section>`}
     ${changeForm(run, offer)}
     <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
     ${choicePanel(run, offer)}`;
 }
 
-function blockerPanel(blocker: Blocker, offer: Offer): Html {
+function blockerPanel(blocker: Blocker, offer: FormContext): Html {
   return html`<section class="call"><h2>The cluster is locked</h2>
     <p>${blocker.says} <a href="/runs/${encodeURIComponent(blocker.runId)}">See that run</a></p>
     ${stopBlockerForm(blocker, offer)}
@@ -56,16 +56,16 @@ function blockerPanel(blocker: Blocker, offer: Offer): Html {
 
 function lockPanel({ runId, since }: LockHolder, now: Timestamp): Html {
   return html`<section class="call"><h2>The cluster is locked</h2>
-    <p>Run <a href="/runs/${encodeURIComponent(runId)}"><code>${runId}</code></a> has held the lock since ${timeTag(since)}, ${distance(since, now)}.</p>
+    <p>Run <a href="/runs/${encodeURIComponent(runId)}"><code>${runId}</code></a> has held the lock since ${timeTag(since)}, ${formatRelativeTime(since, now)}.</p>
     <p class="soft">The lock is released when that run ends. <code>sealwatch locks</code> lists all locks; an admin can remove one with <code>sealwatch break-lock</code>.</p>
   </section>`;
 }
 
-function gatePanel(run: OpenRun, open: Gate, offer: Offer): Html {
+function gatePanel(run: OpenRun, open: Gate, offer: FormContext): Html {
   const { now } = offer;
   const gate = viewGate(open);
   const onCall = offer.onCall.filter((by) => whyNotApprove(run, open, { by, at: now }) === undefined);
-  const { who, why, warnings, meanwhile } = motionOf(run, open);
+  const { who, why, warnings, meanwhile } = approvalRequestOf(run, open);
   return html`<section class="call"><h2>Approval needed</h2>
     <p><b>${who} asks: ${inline(currentTitle(run))}.</b> ${why}</p>
     ${warnings.map((warning) => html`<p class="banner warn">${inline(warning)}</p>`)}
@@ -81,7 +81,7 @@ function gatePanel(run: OpenRun, open: Gate, offer: Offer): Html {
       ${onCall.length > 0 && html`<dt>On call, and may approve</dt><dd>${onCall.map(({ name }) => name).join(", ")}</dd>`}
       ${gate.phrase !== undefined && html`<dt>Phrase to type</dt><dd><code>${gate.phrase}</code></dd>`}
       <dt>Plan</dt><dd><code>${gate.planHash.slice(0, 12)}</code> <span class="soft">an approval counts for this plan only: compare it with the one shown where you approve</span></dd>
-      <dt>Expires</dt><dd>${timeTag(gate.expiresAt)}, ${distance(gate.expiresAt, now)}</dd></dl>
+      <dt>Expires</dt><dd>${timeTag(gate.expiresAt)}, ${formatRelativeTime(gate.expiresAt, now)}</dd></dl>
   </section>`;
 }
 
@@ -89,31 +89,38 @@ function list(sentences: readonly string[]): Html {
   return html`<ul>${sentences.map((sentence) => html`<li>${inline(sentence)}</li>`)}</ul>`;
 }
 
-function questionPanel(run: OpenRun, { text, answer }: Asking, said: Said, offer: Offer): Html {
+function questionPanel(
+  run: OpenRun,
+  { text, answer }: AskingPhase,
+  formatStepText: FormatStepText,
+  offer: FormContext,
+): Html {
   const view = viewRun(run);
   const hint = view.question?.phrase === undefined && html`<p>Answer with <b>${describeValidAnswers(answer)}</b></p>`;
-  return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>${prose(said(text))}
+  return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>${prose(formatStepText(text))}
     ${optionsForm(run, offer) ?? html`${hint}${answerForm(view, answer, offer)}`}
   </section>`;
 }
 
-function progressOf(progress: string, said: Said): Html {
-  return progress.includes("\n") ? prose(said(progress)) : html`<p><b>${inline(said(progress))}</b></p>`;
+function progressOf(progress: string, formatStepText: FormatStepText): Html {
+  return progress.includes("\n")
+    ? prose(formatStepText(progress))
+    : html`<p><b>${inline(formatStepText(progress))}</b></p>`;
 }
 
-function manualPanel(run: OpenRun, phase: Manual, said: Said, offer: Offer): Html {
+function manualPanel(run: OpenRun, phase: ManualPhase, formatStepText: FormatStepText, offer: FormContext): Html {
   const task = taskOf(run, phase);
-  const text = prose(said(task.text));
+  const text = prose(formatStepText(task.text));
   const commands = task.commands.map((command) => html`<pre>${command}</pre>`);
   return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>
     ${task.textLeads ? [text, ...commands] : [...commands, text]}
-    ${phase.progress !== undefined && progressOf(phase.progress, said)}
+    ${phase.progress !== undefined && progressOf(phase.progress, formatStepText)}
     <p class="soft">${task.secretWarning} ${task.ending}</p>
     ${exitForms(run, offer)}
   </section>`;
 }
 
-function choicePanel(run: OpenRun, offer: Offer): Html {
+function choicePanel(run: OpenRun, offer: FormContext): Html {
   const view = viewRun(run);
   const forms = otherForms(run, offer);
   const { signInUrl } = offer;

@@ -14,11 +14,15 @@ export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Ht
 }
 
 /** Each output is explained at the first step that uses it. A long runbook's page would be too large for a phone. */
-function explainedOnce(steps: readonly FlowStep[], said: Set<string>): readonly FlowStep[] {
+function explainedOnce(steps: readonly FlowStep[], explained: Set<string>): readonly FlowStep[] {
   return steps.map((step) => {
-    const meanings = step.meanings.filter((meaning) => !said.has(meaning));
-    for (const meaning of meanings) said.add(meaning);
-    return { ...step, meanings, steps: step.includes === undefined ? explainedOnce(step.steps, said) : step.steps };
+    const meanings = step.meanings.filter((meaning) => !explained.has(meaning));
+    for (const meaning of meanings) explained.add(meaning);
+    return {
+      ...step,
+      meanings,
+      steps: step.includes === undefined ? explainedOnce(step.steps, explained) : step.steps,
+    };
   });
 }
 
@@ -58,7 +62,7 @@ function details({ kind, call, texts, meanings }: FlowStep): Html | undefined {
     ${meanings.length > 0 && html`<div class="soft">${prose(meanings.join("\n"))}</div>`}</details>`;
 }
 
-/** Steps with a gate are never folded away. */
+/** Steps with a gate are never collapsed. */
 function folded(steps: readonly FlowStep[]): Html {
   const hasGate = flatten(steps).some(({ gate }) => gate !== undefined);
   return html`<details ${hasGate && "open"}><summary>Its ${steps.length} steps</summary>${stepList(steps)}</details>`;

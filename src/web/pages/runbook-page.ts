@@ -3,23 +3,23 @@ import { formatWritten } from "../../runbook/formatting.ts";
 import type { Flow } from "../../runs/engine/flow.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterBrief } from "./cluster-brief.ts";
-import { clusterPanel, type ShownCluster } from "./cluster-panel.ts";
+import { clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
 import { runTarget, runSection } from "./run-list.ts";
 import { flowSections } from "./runbook-flow.ts";
 import { shortProcedure } from "./short-procedure.ts";
 import { startSection, type Start } from "./start-form.ts";
-import { prose, type Read, type Reader } from "./text.ts";
+import { prose, type StoreReadResult, type Reader } from "./text.ts";
 
 type RunbookContent = {
   readonly start: Start;
   readonly flow: Flow;
-  readonly clusters: readonly ShownCluster[];
+  readonly clusters: readonly ClusterPanelData[];
   /** The runs of this runbook. */
-  readonly open: Read<readonly LoadedRun[]>;
-  readonly past: Read<readonly LoadedRun[]>;
+  readonly open: StoreReadResult<readonly LoadedRun[]>;
+  readonly past: StoreReadResult<readonly LoadedRun[]>;
 };
 
-/** The page that an alert links to: state, Start and a short procedure. Everything else is folded away. */
+/** The page that an alert links to: state, Start and a short procedure. Everything else is collapsed. */
 export function runbookPage({ start, flow, clusters, open, past }: RunbookContent, reader: Reader): Page {
   const {
     entry: { runbook },
@@ -43,12 +43,12 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };
 }
 
-const MOST_WORDS = 60;
+const MAX_WORDS = 60;
 
 /** Stands in for the diagnosis if that finds nothing, as with a team's own alert. */
 function gist(meaning: string): Html | false {
   const [first = ""] = meaning.split("\n\n");
-  return first.split(/\s+/u).length <= MOST_WORDS && prose(formatWritten(first));
+  return first.split(/\s+/u).length <= MAX_WORDS && prose(formatWritten(first));
 }
 
 function fold(summary: string, content: Html): Html {

@@ -17,7 +17,7 @@ type RunsContent = {
   readonly stateOf: (run: ListedRun) => Promise<string>;
 };
 
-/** A run is found if each word stands somewhere in its row. */
+/** A run is found if each word appears somewhere in its row. */
 export async function runsPage(
   { listed, search: { words, from }, titleOf, stateOf }: RunsContent,
   { mayRead }: Reader,

@@ -10,8 +10,8 @@ import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow.ts";
 import type { Start } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
 
-const MOST_STEPS = 5;
-const MOST_WORDS = 90;
+const MAX_STEPS = 5;
+const MAX_WORDS = 90;
 
 /** The prohibitions that stand against each kind of manual step. */
 const STEP_REMEDIES: Readonly<Record<ManualRemedy, readonly Remedy[]>> = {
@@ -36,7 +36,7 @@ export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Rem
   let words = 0;
   const shown = byHand
     ? all
-    : all.slice(0, MOST_STEPS).filter(({ text }) => (words += text.split(/\s+/u).length) <= MOST_WORDS);
+    : all.slice(0, MAX_STEPS).filter(({ text }) => (words += text.split(/\s+/u).length) <= MAX_WORDS);
   if (shown.some(({ remedies }) => remedies.some((remedy) => forbidden.includes(remedy))))
     return html`<section><h2>By hand</h2><p>The usual procedure is not safe now. Follow the advice above.</p></section>`;
   return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ rendered }) => html`<li>${rendered}</li>`)}</ol>

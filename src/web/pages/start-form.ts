@@ -1,5 +1,5 @@
 import { html, type Html } from "../../lib/html.ts";
-import { covers, whyNot, type Actor } from "../../people/access/person.ts";
+import { covers, explainDenial, type Actor } from "../../people/access/person.ts";
 import { defaultText } from "../../runbook/input-value.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -71,7 +71,7 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
   const named = fields
     .filter(({ isNamed }) => isNamed)
     .map(({ name, value }, index) => html`${index > 0 && " · "}${name} <b>${value}</b>`);
-  const why = whyNot(actor, { verb: "start runs", role: "responder" });
+  const why = explainDenial(actor, { verb: "start runs", role: "responder" });
   return html`<form method="post" action="/runbooks/${encodeURIComponent(runbook.id)}">
     <input type="hidden" name="digest" value="${digest}" /><p>${named}</p>${fields.map(({ value, rendered }) => value === undefined && rendered)}
     ${why === undefined && html`<button class="go" name="how" value="run">Start here</button>`}<button name="how" value="dry">Dry run</button>

@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html } from "../../lib/html.ts";
 import {
-  formatForeign,
+  formatUntrusted,
   formatLine,
-  type Formatted,
+  type FormattedText,
   type Line,
   type Part,
   type Span,
@@ -13,16 +13,17 @@ import {
 /** When a page is rendered, and whether its reader may see more than a summary. */
 export type Reader = { readonly now: Timestamp; readonly mayRead: boolean };
 
-/** What the store holds, or why it cannot be read. */
-export type Read<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
+/** A value from the store, or why it cannot be read. */
+export type StoreReadResult<T> =
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
 /** Renders a text. A string counts as untrusted: it makes no link and no block of code. */
-export function prose(text: Formatted | string): Html {
-  return html`${(typeof text === "string" ? formatForeign(text) : text).map((part) => renderPart(part))}`;
+export function prose(text: FormattedText | string): Html {
+  return html`${(typeof text === "string" ? formatUntrusted(text) : text).map((part) => renderPart(part))}`;
 }
 
 /** Renders a text within a line. A string has `code` and *bold* only. */
-export function inline(text: Formatted | string): Html {
+export function inline(text: FormattedText | string): Html {
   if (typeof text === "string") return renderLine(formatLine(text));
   const lines = text.flatMap((part): readonly Line[] => {
     if (part.kind === "block") return [[{ kind: "code", text: part.text }]];
@@ -109,7 +110,7 @@ export function clockTag(at: Timestamp, near: Timestamp): Html {
 }
 
 /** `3m ago` or `in 12m 5s` */
-export function distance(at: Timestamp, now: Timestamp): string {
+export function formatRelativeTime(at: Timestamp, now: Timestamp): string {
   return at <= now ? `${formatDuration(now - at)} ago` : `in ${formatDuration(at - now)}`;
 }
 

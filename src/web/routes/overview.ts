@@ -1,7 +1,7 @@
 import type { RequestHandler } from "express";
 import { sendPage } from "../page.ts";
 import { indexPage } from "../pages/overview.ts";
-import { shownRun } from "../shown-run.ts";
+import { redactRun } from "../redact-run.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import { MAX_RUNS, readCluster, readStore, type Web } from "./web.ts";
 
@@ -10,7 +10,7 @@ const MAX_FINISHED = 5;
 export function showOverview(web: Web): RequestHandler {
   return async (_request, response) => {
     const readRuns = async (open: boolean, limit: number) =>
-      await readStore(web, response, async () => (await web.runs.list({ open, limit })).map(shownRun));
+      await readStore(web, response, async () => (await web.runs.list({ open, limit })).map(redactRun));
     const [clusters, alerts, open, finished] = await Promise.all([
       Promise.all(web.clusters().map(async (cluster) => await readCluster(web, cluster))),
       web.alerts && readStore(web, response, web.alerts),

@@ -4,15 +4,15 @@ import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import type { ListedRun, LoadedRun } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import type { Surroundings } from "../../runs/screen/screen.ts";
+import type { ScreenContext } from "../../runs/screen/screen.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
 import type { Refusal } from "../pages/run-forms.ts";
 import { briefRunPage, runPage } from "../pages/run-page.ts";
 import { runsPage, SEARCHED_RUNS } from "../pages/runs-page.ts";
 import { readRequest } from "../requests.ts";
-import { redactTexts, runAsJson, shownRun } from "../shown-run.ts";
-import { takeForm } from "../sign-in/forms.ts";
+import { redactTexts, runAsJson, redactRun } from "../redact-run.ts";
+import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportFormat } from "../sources.ts";
@@ -48,9 +48,9 @@ export function showRun(web: Web): RequestHandler<Params> {
     await sendRun(web, response, { id, wasOpen: "open-already" in query });
 }
 
-type Shown = Params & { readonly wasOpen?: boolean; readonly refusal?: Refusal };
+type RunPageParams = Params & { readonly wasOpen?: boolean; readonly refusal?: Refusal };
 
-async function sendRun(web: Web, response: Response, { id, ...notices }: Shown): Promise<void> {
+async function sendRun(web: Web, response: Response, { id, ...notices }: RunPageParams): Promise<void> {
   const loaded = await web.runs.get(id);
   if (loaded === undefined) {
     const latest = await web.runs.summaries({ limit: MAX_RUNS });
@@ -59,7 +59,7 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: Shown):
   const { mayRead, person, signIn } = visitorOf(response);
   const now = web.clock.now();
   if (!mayRead)
-    return sendPage(response, { ...briefRunPage(shownRun(loaded), now), ...(notices.refusal && { status: 403 }) });
+    return sendPage(response, { ...briefRunPage(redactRun(loaded), now), ...(notices.refusal && { status: 403 }) });
   const { run } = loaded;
   const atGate = run.status === "open" && run.phase.name === "gate";
   const around = {
@@ -74,10 +74,10 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: Shown):
     slackUrl: web.slackUrl?.(run.cluster),
     vitals: web.vitals?.(run.cluster) ?? [],
   };
-  sendPage(response, runPage(shownRun(loaded), around));
+  sendPage(response, runPage(redactRun(loaded), around));
 }
 
-async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<Surroundings, "now">> {
+async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<ScreenContext, "now">> {
   const cluster = run.status === "open" ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
   const [facts, blocker] = await Promise.all([
     cluster && web.poll(cluster).catch(() => undefined),
@@ -92,7 +92,7 @@ function nodesOf({ clusters }: Web, cluster: string): readonly string[] {
 }
 
 export function handleRunForm(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
-  return takeForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
+  return handleForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
     const body =
       fields["type"] === "break-glass"
         ? { ...fields, type: "approve", breakGlass: { reason: fields["reason"] } }

@@ -7,12 +7,12 @@ import { inputDefault, readInputText } from "../../runbook/input-value.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
 import type { LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
-import { notFoundPage, notNowPage } from "../pages/error-pages.ts";
+import { notFoundPage, unavailablePage } from "../pages/error-pages.ts";
 import { runbookPage } from "../pages/runbook-page.ts";
 import { INPUT_FIELD } from "../pages/start-form.ts";
 import { prepareStart } from "../prepare-start.ts";
-import { shownRun } from "../shown-run.ts";
-import { takeForm } from "../sign-in/forms.ts";
+import { redactRun } from "../redact-run.ts";
+import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import { MAX_RUNS, readCluster, readStore, type Web } from "./web.ts";
@@ -26,9 +26,9 @@ export function showRunbook(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) => await sendRunbook(web, response, { id, given: query });
 }
 
-type Shown = Params & { readonly given: Readonly<Record<string, unknown>>; readonly refusal?: string };
+type RunbookPageParams = Params & { readonly given: Readonly<Record<string, unknown>>; readonly refusal?: string };
 
-async function sendRunbook(web: Web, response: Response, { id, given, refusal }: Shown): Promise<void> {
+async function sendRunbook(web: Web, response: Response, { id, given, refusal }: RunbookPageParams): Promise<void> {
   const visitor = visitorOf(response);
   const entry = web.catalog().get(id);
   if (entry === undefined) {
@@ -37,13 +37,13 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
     const missing = notFoundPage({ kind: "runbook", name: id, known: [...web.catalog().keys()] });
     return sendPage(
       response,
-      why === undefined ? missing : notNowPage(reason ?? why, "This runbook cannot be started"),
+      why === undefined ? missing : unavailablePage(reason ?? why, "This runbook cannot be started"),
     );
   }
   const known = web.clusters();
   const prepared = prepareStart(entry.runbook, given, known);
   const readRuns = async (open: boolean, limit: number) =>
-    await readStore(web, response, async () => (await web.runs.list({ runbook: id, open, limit })).map(shownRun));
+    await readStore(web, response, async () => (await web.runs.list({ runbook: id, open, limit })).map(redactRun));
   const [clusters, open, past] = await Promise.all([
     Promise.all(
       (prepared.cluster === undefined ? known : [prepared.cluster]).map(async (each) => await readCluster(web, each)),
@@ -76,7 +76,7 @@ const CHANGED = "the runbook has changed since you opened this page; read it aga
 
 export function startRun(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
   const inTurn = createKeyedMutex().run;
-  return takeForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
+  return handleForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
     const inputs = inputsOf(fields);
     const digest = web.catalog().get(id)?.digest ?? "";
     const result =
@@ -94,7 +94,7 @@ function inputsOf(fields: Inputs): Inputs {
   return Object.fromEntries(given.map(([name, value]) => [name.slice(INPUT_FIELD.length), value.trim()]));
 }
 
-type Wanted = {
+type RequestedRun = {
   readonly runbook: string;
   readonly inputs: Inputs;
   readonly by: Actor;
@@ -108,7 +108,7 @@ type Wanted = {
 async function start(
   web: Web,
   signIn: SignIn,
-  { how, ...wanted }: Wanted,
+  { how, ...wanted }: RequestedRun,
 ): Promise<RunResponse | (RunResponse & { wasOpen: true })> {
   const { runbook, inputs } = wanted;
   const kind = { dryRun: how !== "run" && how !== "drill", drill: how === "drill" };

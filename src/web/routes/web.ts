@@ -1,25 +1,25 @@
 import type { Response } from "express";
 import { toFailure } from "../../lib/failure.ts";
-import type { LeftOut } from "../../lib/finding.ts";
+import type { SkippedConfigPart } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Site } from "../../lib/site.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import type { ShownCluster } from "../pages/cluster-panel.ts";
-import type { Read } from "../pages/text.ts";
+import type { ClusterPanelData } from "../pages/cluster-panel.ts";
+import type { StoreReadResult } from "../pages/text.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../sources.ts";
 
 export type WebOptions = Sources & {
   readonly exportRun: ExportRun;
-  /** Without it, the pages only show. */
+  /** Without it, the pages are read-only. */
   readonly signIn?: SignIn | undefined;
   /** Where a cluster's cards are in Slack; missing without Slack. */
   readonly slackUrl?: ((cluster: string | undefined) => string) | undefined;
   readonly site?: (cluster: string | undefined) => Site | undefined;
   /** Invalid parts of the configuration that were left out; default: none. */
-  readonly leftOut?: () => readonly LeftOut[];
-  /** One sentence for each part of sealwatch that does not work; default: none. */
+  readonly leftOut?: () => readonly SkippedConfigPart[];
+  /** One sentence for each subsystem of sealwatch that does not work; default: none. */
   readonly errors?: () => readonly string[];
   readonly logger?: Logger;
 };
@@ -29,13 +29,17 @@ export type Web = WebOptions & { readonly logger: Logger };
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
 
-export async function readCluster({ poll, measure }: Web, cluster: VaultCluster): Promise<ShownCluster> {
+export async function readCluster({ poll, measure }: Web, cluster: VaultCluster): Promise<ClusterPanelData> {
   const view = await poll(cluster);
   return { view, measures: await measure?.(cluster, view) };
 }
 
 /** If the store fails, a page must still show the clusters. */
-export async function readStore<T>({ logger }: Web, response: Response, read: () => Promise<T>): Promise<Read<T>> {
+export async function readStore<T>(
+  { logger }: Web,
+  response: Response,
+  read: () => Promise<T>,
+): Promise<StoreReadResult<T>> {
   try {
     return { ok: true, value: await read() };
   } catch (error) {

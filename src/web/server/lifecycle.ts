@@ -11,7 +11,7 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 
 export type LifecycleOptions = {
   readonly ready: () => Readiness;
-  /** One line for each part of the program; default: none. */
+  /** One line for each subsystem; default: none. */
   readonly parts?: (shown: { readonly withReasons: boolean }) => readonly string[];
   /** Whether the caller may read reasons and problems, which name people, hosts and files; default: anyone may. */
   readonly mayRead?: (request: Request) => Promise<boolean>;

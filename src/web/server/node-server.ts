@@ -26,9 +26,9 @@ type WebServerOptions = {
 };
 
 /**
- * Uses TLS if the web configuration has it. Each handshake uses the current certificates, authorities and versions.
- * Whether TLS is on, and whether clients are asked for certificates, is fixed at the start: a reload that changes
- * either is refused.
+ * Uses TLS if the web configuration has it. Each handshake uses the current certificates, CAs and versions. Whether TLS
+ * is on, and whether clients are asked for certificates, is fixed at the start: a reload that changes either is
+ * refused.
  */
 export function createWebServer(listener: RequestListener, { access, logger }: WebServerOptions): Server {
   const tls = access?.current().tls;
@@ -38,7 +38,7 @@ export function createWebServer(listener: RequestListener, { access, logger }: W
     { ...contextOf(tls), requestCert: tls.clientAuth !== "none", rejectUnauthorized: false },
     listener,
   );
-  followFiles(server, access, logger);
+  reloadBeforeHandshake(server, access, logger);
   server.prependListener("secureConnection", (socket) => {
     const refusal = refusalOf(socket, access.current().tls ?? tls);
     if (refusal === undefined) return;
@@ -49,7 +49,7 @@ export function createWebServer(listener: RequestListener, { access, logger }: W
 }
 
 /** Node starts the handshake in its own `connection` listener, so we call that only after reloading changed files. */
-function followFiles(server: TlsServer, access: WebAccess, logger: Logger): void {
+function reloadBeforeHandshake(server: TlsServer, access: WebAccess, logger: Logger): void {
   let applied = access.current();
   const apply = async (): Promise<void> => {
     await access.freshen();

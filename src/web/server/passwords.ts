@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { programFile } from "../../lib/package/files.ts";
 import type { Secret } from "../../lib/secret.ts";
-import type { BcryptQuestion } from "./bcrypt-thread.ts";
+import type { BcryptRequest } from "./bcrypt-thread.ts";
 
 /** Limit for the cache of correct logins; a scraper needs only one entry. */
 const MAX_REMEMBERED = 100;
@@ -76,7 +76,7 @@ export function createCompareHash(): CompareHash {
     thread.unref();
     try {
       const reply = once(thread, "message");
-      thread.postMessage({ password, hash } satisfies BcryptQuestion);
+      thread.postMessage({ password, hash } satisfies BcryptRequest);
       const [matches] = (await reply) as [boolean];
       return matches;
     } catch (error) {

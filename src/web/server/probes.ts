@@ -43,10 +43,10 @@ export function createHttpProbes(
   };
 }
 
-type Followed = ProbeTarget & { readonly client: ServiceClient };
+type TargetWithClient = ProbeTarget & { readonly client: ServiceClient };
 type Outcome = Omit<HttpProbeResult, "milliseconds">;
 
-async function sendProbe({ client, url, timeout }: Followed, signal: AbortSignal): Promise<Outcome> {
+async function sendProbe({ client, url, timeout }: TargetWithClient, signal: AbortSignal): Promise<Outcome> {
   return await client
     .send({ method: "GET", url, timeoutMs: timeout, maxBytes: Infinity, isHeadOnly: true, signal })
     .then(

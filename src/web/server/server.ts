@@ -117,7 +117,7 @@ function serveBelowPath(externalUrl: string | undefined): RequestHandler {
 }
 
 const handleNotFound: RequestHandler = (request, response) => {
-  sendError(request, response, 404, `cannot ${request.method} ${shownPath(request)}: there is no such page`);
+  sendError(request, response, 404, `cannot ${request.method} ${redactedPath(request)}: there is no such page`);
 };
 
 /** A client error keeps its status. Any other error is logged, and the response only points to the log. */
@@ -133,18 +133,23 @@ function createErrorHandler(logger: Logger): ErrorRequestHandler {
         request,
         response,
         status,
-        `cannot ${request.method} ${shownPath(request)}: the request is not well-formed`,
+        `cannot ${request.method} ${redactedPath(request)}: the request is not well-formed`,
       );
       return;
     }
     const { reason, message } = toFailure(error);
-    logger.error("request failed", { method: request.method, path: shownPath(request), reason, why: message });
-    sendError(request, response, 500, `cannot ${request.method} ${shownPath(request)}: it failed; see sealwatch's log`);
+    logger.error("request failed", { method: request.method, path: redactedPath(request), reason, why: message });
+    sendError(
+      request,
+      response,
+      500,
+      `cannot ${request.method} ${redactedPath(request)}: it failed; see sealwatch's log`,
+    );
   };
 }
 
 /** A person may have pasted a secret into the address, where it is percent-encoded and follows a slash. */
-function shownPath({ path }: Request): string {
+function redactedPath({ path }: Request): string {
   const parts = [path, ...path.split("/")].map((part) => unescape(part));
   return parts.some((part) => findSecret(part) !== undefined) ? "this path" : path;
 }

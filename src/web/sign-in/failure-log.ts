@@ -4,7 +4,7 @@ import type { Logger } from "../../lib/logger.ts";
 import { ProviderRefusal } from "../../people/identity/sign-in-failure.ts";
 
 /** Anyone who reaches the port can fail a sign-in, and must not fill the log that way. */
-const MOST_A_MINUTE = 20;
+const MAX_PER_MINUTE = 20;
 
 /** Logs each failed sign-in. Those above the limit are counted in the next line. */
 export function createSignInLog(logger: Logger, clock: Clock): (error: unknown) => void {
@@ -13,7 +13,7 @@ export function createSignInLog(logger: Logger, clock: Clock): (error: unknown) 
   return (error) => {
     if (cacheAge(minute.beganAt, clock.now()) >= 60_000) minute = { beganAt: clock.now(), lines: 0 };
     minute.lines += 1;
-    if (minute.lines > MOST_A_MINUTE) {
+    if (minute.lines > MAX_PER_MINUTE) {
       notLogged += 1;
       return;
     }

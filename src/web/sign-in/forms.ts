@@ -5,9 +5,9 @@ import type { SignIn } from "./sign-in.ts";
 import { visitorOf, type Visitor } from "./visitor.ts";
 
 /** A submitted form, and the person who sent it. A field that came twice is left out. */
-export type Submitted = NonNullable<Visitor["person"]> & { readonly fields: Readonly<Record<string, string>> };
+export type SubmittedForm = NonNullable<Visitor["person"]> & { readonly fields: Readonly<Record<string, string>> };
 
-type FormHandler<P> = (submitted: Submitted, request: Request<P>, response: Response) => Promise<void>;
+type FormHandler<P> = (submitted: SubmittedForm, request: Request<P>, response: Response) => Promise<void>;
 
 const parseForm = express.urlencoded({ extended: false, limit: "64kb", parameterLimit: 100 });
 
@@ -16,7 +16,7 @@ const parseForm = express.urlencoded({ extended: false, limit: "64kb", parameter
  * the cookie, and a proxy its header, with another site's form too. Browsers always say where a form was, and no page
  * can change that.
  */
-export function takeForm<P>({ publicUrl }: SignIn, handle: FormHandler<P>): readonly RequestHandler<P>[] {
+export function handleForm<P>({ publicUrl }: SignIn, handle: FormHandler<P>): readonly RequestHandler<P>[] {
   const { origin } = new URL(publicUrl);
   const admit: RequestHandler<P> = async (request, response) => {
     const { person, why = "you are not signed in" } = visitorOf(response);
@@ -25,7 +25,7 @@ export function takeForm<P>({ publicUrl }: SignIn, handle: FormHandler<P>): read
     else if (person === undefined) sendPage(response, refusedPage(`Nothing was done: ${why}.`));
     else {
       const fields = Object.entries((request.body ?? {}) as object).filter(([, value]) => typeof value === "string");
-      await handle({ ...person, fields: Object.fromEntries(fields) as Submitted["fields"] }, request, response);
+      await handle({ ...person, fields: Object.fromEntries(fields) as SubmittedForm["fields"] }, request, response);
     }
   };
   return [parseForm as RequestHandler<P>, admit];

@@ -14,19 +14,19 @@ import {
 } from "../pages/account-pages.ts";
 import { refusedPage } from "../pages/error-pages.ts";
 import { createSignInLog } from "./failure-log.ts";
-import { takeForm } from "./forms.ts";
+import { handleForm } from "./forms.ts";
 import type { SignIn } from "./sign-in.ts";
 import { createTokenForm } from "./token-form.ts";
 import { cookieOf, visitorOf } from "./visitor.ts";
 
-type Parts = { readonly signIn: SignIn; readonly clock: Clock; readonly logger: Logger };
+type SignInDependencies = { readonly signIn: SignIn; readonly clock: Clock; readonly logger: Logger };
 
 /** The SHA-256 of a terminal's verifier, in base64url. */
 const CHALLENGE = /^[\w-]{43}$/u;
 
 /** Everything below `/sign-in`. */
-export function createSignInRouter(parts: Parts): Router {
-  const { signIn, logger } = parts;
+export function createSignInRouter(dependencies: SignInDependencies): Router {
+  const { signIn, logger } = dependencies;
   const { provider, sessions, publicUrl } = signIn;
   const router = express.Router();
   router.get(
@@ -39,7 +39,7 @@ export function createSignInRouter(parts: Parts): Router {
   );
   router.post(
     "/terminal/:challenge",
-    ...takeForm<{ challenge: string }>(signIn, async ({ actor, session }, { params: { challenge } }, response) => {
+    ...handleForm<{ challenge: string }>(signIn, async ({ actor, session }, { params: { challenge } }, response) => {
       if (!CHALLENGE.test(challenge))
         return sendPage(response, refusedPage("The link is incomplete. Copy all of it from the terminal."));
       logger.info("a person made a code for a terminal", { person: actor.id });
@@ -48,20 +48,20 @@ export function createSignInRouter(parts: Parts): Router {
   );
   router.post(
     "/assistant",
-    ...takeForm(signIn, async ({ actor, session }, _request, response) => {
+    ...handleForm(signIn, async ({ actor, session }, _request, response) => {
       logger.info("a person made a token for an assistant", { person: actor.id });
       sendPage(response, assistantTokenPage(`${publicUrl}/mcp`, await sessions.write("assistant", session), session));
     }),
   );
   if (signIn.proxy !== undefined) return router;
-  if (provider === undefined) router.use("/begin", tokenForm(parts));
+  if (provider === undefined) router.use("/begin", tokenForm(dependencies));
   else {
-    const flow = { ...parts, provider, logFailure: createSignInLog(logger, parts.clock) };
+    const flow = { ...dependencies, provider, logFailure: createSignInLog(logger, dependencies.clock) };
     router.get("/begin", begin(flow)).get("/callback", finish(flow));
   }
   router.post(
     "/end",
-    ...takeForm(signIn, async ({ session }, _request, response) => {
+    ...handleForm(signIn, async ({ session }, _request, response) => {
       await sessions.end(session);
       cookieOf(publicUrl, "session").clear(response);
       response.redirect(303, `${publicUrl}/`);
@@ -83,7 +83,7 @@ function forPerson(handle: (response: Response, person: Person) => void): Reques
   };
 }
 
-type Flow = Parts & { readonly provider: OidcClient; readonly logFailure: (error: unknown) => void };
+type Flow = SignInDependencies & { readonly provider: OidcClient; readonly logFailure: (error: unknown) => void };
 
 function begin(flow: Flow): RequestHandler {
   const { sessions, publicUrl } = flow.signIn;
@@ -99,7 +99,7 @@ function begin(flow: Flow): RequestHandler {
   };
 }
 
-function tokenForm({ signIn, clock, logger }: Parts): Router {
+function tokenForm({ signIn, clock, logger }: SignInDependencies): Router {
   const { sessions, publicUrl } = signIn;
   return createTokenForm(signIn, logger, async (identity, { query: { next } }, response) => {
     const session = sessions.begin(identity);

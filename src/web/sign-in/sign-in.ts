@@ -7,7 +7,7 @@ import type { OidcClient } from "../../people/identity/oidc-client.ts";
 import type { Sessions } from "../../people/identity/sessions.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
 
-/** What the server needs to let people act. Without it, there are no forms, no API and no assistants. */
+/** The services that the server needs to let people act. Without it, there are no forms, no API and no assistants. */
 export type SignIn = {
   /** The address at which people reach sealwatch, without a slash at its end. */
   readonly publicUrl: string;

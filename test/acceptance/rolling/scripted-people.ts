@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { isPart, type Part } from "../../../src/demo/slack/part.ts";
+import { isJsonObject, type JsonObject } from "../../../src/demo/slack/json-object.ts";
 import type { StandInMessage, StandInView } from "../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, readValue, VIEWS } from "../../../src/slack/ids.ts";
@@ -27,7 +27,7 @@ export type People = AsyncDisposable & {
 };
 
 /** A click without a response after this many milliseconds is lost. The benchmarks measure response times. */
-const PATIENCE_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** What each person presses. Some questions have two who press at the same time: one of them is told that it is done. */
 const JOBS: Readonly<Record<Who, readonly string[]>> = {
@@ -40,7 +40,7 @@ const JOBS: Readonly<Record<Who, readonly string[]>> = {
 const THINK_MS = 4000;
 const READ_MS = 700;
 const POLL_MS = 50;
-const MOST_TRIES = 3;
+const MAX_TRIES = 3;
 
 /** The confirmation that a run's starter gets; it is not a response to a click. */
 const STARTED = /^Started run `(?<runId>[^`]+)`/u;
@@ -59,7 +59,7 @@ export async function startRun(fixture: RollingFixture, cluster: string): Promis
     }
     return undefined;
   };
-  return await waitFor("the answer to the command", response, { timeoutMs: PATIENCE_MS }).catch(() => {
+  return await waitFor("the answer to the command", response, { timeoutMs: RESPONSE_TIMEOUT_MS }).catch(() => {
     const others = slack
       .ephemerals(MEMBERS.alice)
       .slice(before)
@@ -93,7 +93,7 @@ export function callPeople(fixture: RollingFixture): People {
   const work = async (who: Who): Promise<void> => {
     const tries = new Map<string, number>();
     while (!ending.signal.aborted) {
-      const question = findQuestion(fixture, who, ({ id }) => (tries.get(id) ?? 0) < MOST_TRIES);
+      const question = findQuestion(fixture, who, ({ id }) => (tries.get(id) ?? 0) < MAX_TRIES);
       if (question === undefined) {
         await delay(POLL_MS);
         continue;
@@ -106,7 +106,7 @@ export function callPeople(fixture: RollingFixture): People {
       pressed.push({ who, runId, what, seen });
       // Whoever saw nothing presses again, as anybody would: the run goes on, and the click is lost all the same.
       const gotResponse = seen === "done" || seen === "told";
-      tries.set(question.id, gotResponse ? MOST_TRIES : (tries.get(question.id) ?? 0) + 1);
+      tries.set(question.id, gotResponse ? MAX_TRIES : (tries.get(question.id) ?? 0) + 1);
     }
   };
   const hands = (Object.keys(JOBS) as Who[]).map(work);
@@ -149,7 +149,7 @@ export function buttonsOf({ blocks }: StandInMessage): readonly { readonly actio
     Array.isArray(block["elements"]) ? (block["elements"] as unknown[]) : [],
   );
   return elements
-    .filter((element): element is Part => isPart(element) && element["type"] === "button")
+    .filter((element): element is JsonObject => isJsonObject(element) && element["type"] === "button")
     .map((button) => ({ action: String(button["action_id"]), value: String(button["value"]) }));
 }
 
@@ -195,7 +195,7 @@ async function outcomeOf(
     if (transitionsOf(events).some((each) => each.what === what && each.who === who)) return "done";
     return refusalsFor(fixture, who) > refusalCount ? "told" : undefined;
   };
-  return await waitFor("an answer", poll, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
+  return await waitFor("an answer", poll, { timeoutMs: RESPONSE_TIMEOUT_MS }).catch(() => "no answer");
 }
 
 /** Waits for the form that a click opens. A notice in its place, or a sentence, may say why there is none. */
@@ -209,7 +209,7 @@ async function formOf(fixture: RollingFixture, who: Who, refusalCount: number): 
     await fixture.slack.as(MEMBERS[who]).close(modal.id);
     return "told";
   };
-  return await waitFor("a form", poll, { timeoutMs: PATIENCE_MS }).catch(
+  return await waitFor("a form", poll, { timeoutMs: RESPONSE_TIMEOUT_MS }).catch(
     () => `no form and no answer, but ${JSON.stringify(shown()?.view["blocks"] ?? "nothing").slice(0, 200)}`,
   );
 }

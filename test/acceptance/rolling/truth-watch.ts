@@ -1,16 +1,16 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { RollingFixture } from "./rolling-fixture.ts";
-import { loadRun, untruthsOf } from "./truth.ts";
+import { loadRun, findMismatches } from "./truth.ts";
 
 /** What was untrue in Slack, for how many milliseconds, and until when. */
-export type Untrue = { readonly what: string; readonly ms: number; readonly until: number };
+export type Mismatch = { readonly what: string; readonly ms: number; readonly until: number };
 
 /** A watch over everything that Slack says of runs. */
 export type TruthWatch = AsyncDisposable & {
   /** What is untrue now. */
   readonly now: () => readonly string[];
   /** Stops watching and returns every mismatch that was seen, the longest first. */
-  readonly end: () => Promise<readonly Untrue[]>;
+  readonly end: () => Promise<readonly Mismatch[]>;
 };
 
 const EVERY_MS = 100;
@@ -20,11 +20,11 @@ const RUNS = 100;
 export function watchTruth({ slack, store }: RollingFixture): TruthWatch {
   const ending = new AbortController();
   const since = new Map<string, number>();
-  const over: Untrue[] = [];
+  const over: Mismatch[] = [];
   const poll = async (): Promise<void> => {
     const untruths: string[] = [];
     for (const { id } of await store.runs.list({ limit: RUNS }))
-      untruths.push(...untruthsOf(await loadRun(store, id), slack.messages()));
+      untruths.push(...findMismatches(await loadRun(store, id), slack.messages()));
     const at = performance.now();
     for (const what of untruths) if (!since.has(what)) since.set(what, at);
     for (const [what, began] of since) {

@@ -1,4 +1,4 @@
-import { isPart } from "../../../src/demo/slack/part.ts";
+import { isJsonObject } from "../../../src/demo/slack/json-object.ts";
 import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { GateRecord } from "../../../src/runs/engine/run.ts";
@@ -10,7 +10,7 @@ import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
 import { buttonsOf } from "./scripted-people.ts";
 
 /** The buttons by which people answer a question. */
-const ANSWERS: readonly string[] = [ACTIONS.approve, ACTIONS.confirmGate, ACTIONS.reject, ACTIONS.manualDone];
+const ANSWER_ACTIONS: readonly string[] = [ACTIONS.approve, ACTIONS.confirmGate, ACTIONS.reject, ACTIONS.manualDone];
 
 /** Loads a run as it is stored at this moment. */
 export async function loadRun({ runs }: Store, runId: string): Promise<AnyRun> {
@@ -20,7 +20,7 @@ export async function loadRun({ runs }: Store, runId: string): Promise<AnyRun> {
 }
 
 /** Describes where a run's Slack messages differ from the stored state; empty if they all match. */
-export function untruthsOf(run: AnyRun, messages: readonly StandInMessage[]): readonly string[] {
+export function findMismatches(run: AnyRun, messages: readonly StandInMessage[]): readonly string[] {
   const byKey = ofRun(run, messages);
   return [
     ...[...byKey].filter(([, found]) => found.length > 1).map(([key]) => `${key} was posted twice`),
@@ -44,9 +44,9 @@ function ofRun(run: AnyRun, messages: readonly StandInMessage[]): ByKey {
 
 function keysOf({ metadata }: StandInMessage): readonly string[] {
   const payload = metadata?.["event_payload"];
-  if (!isPart(payload)) return [];
+  if (!isJsonObject(payload)) return [];
   const all: unknown[] = Array.isArray(payload["keys"]) ? payload["keys"] : [payload];
-  return all.flatMap((each) => (isPart(each) && typeof each["key"] === "string" ? [each["key"]] : []));
+  return all.flatMap((each) => (isJsonObject(each) && typeof each["key"] === "string" ? [each["key"]] : []));
 }
 
 function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
@@ -66,7 +66,7 @@ function gateUntruths(run: AnyRun, record: GateRecord, byKey: ByKey): readonly s
   const key = KEYS.gate(run.id, gate.id);
   const [message] = byKey.get(key) ?? [];
   if (message === undefined) return [`there is no message of ${key}`];
-  const live = buttonsOf(message).filter(({ action }) => ANSWERS.includes(action));
+  const live = buttonsOf(message).filter(({ action }) => ANSWER_ACTIONS.includes(action));
   const isPending = isAwaitingApproval(run, record);
   // A gate that closed without passing gives its reason instead, because its votes count for nothing.
   const votes = isPending || record.outcome === "agreed" ? gate.votes : [];

@@ -28,7 +28,7 @@ import {
   startFixture,
   taking,
   untilAttempt,
-  wholeSnapshotsIn,
+  intactSnapshotsIn,
   type SnapshotFixture,
 } from "./fixture.ts";
 
@@ -38,7 +38,7 @@ const MIB = 1024 * 1024;
 
 /** One whole snapshot with its metadata and its pointer, and nothing else. */
 async function expectOneSnapshot(storage: BackupStorage): Promise<void> {
-  const [only, ...others] = await wholeSnapshotsIn(storage);
+  const [only, ...others] = await intactSnapshotsIn(storage);
   expect(others).toEqual([]);
   expect(only?.metadata).toMatchObject({ sha256: only?.sha256, clusterId: expect.any(String) });
   expect(await pointedChecksum(storage)).toBe(only?.sha256);
@@ -102,7 +102,7 @@ describe("snapshots under faults", () => {
       await using killed = await fixture.serve([taking(bucketAt(proxy.endpoint, bucket), ONCE)]);
       await reached.promise;
       await killed.kill("SIGKILL");
-      expect(await wholeSnapshotsIn(storage)).toHaveLength(visible);
+      expect(await intactSnapshotsIn(storage)).toHaveLength(visible);
       const incoming = fixture.gate.asked.length;
 
       await using _again = await fixture.serve([taking(bucketAt(moto.endpoint, bucket), ONCE)]);
@@ -141,7 +141,7 @@ describe("snapshots under faults", () => {
 
         isBroken = false;
         await untilAttempt(served, 1, "bucket");
-        expect(await wholeSnapshotsIn(storage)).not.toEqual([]);
+        expect(await intactSnapshotsIn(storage)).not.toEqual([]);
         fixture.expectNoSecretIn(served.output());
       },
     );
@@ -194,7 +194,7 @@ describe("snapshots under faults", () => {
       ]);
       expect(await ended).toMatchObject({ code: 0 });
       expect(performance.now() - startedAt).toBeGreaterThan(100_000);
-      expect(await wholeSnapshotsIn(fixture.storageOf(disk))).toHaveLength(1);
+      expect(await intactSnapshotsIn(fixture.storageOf(disk))).toHaveLength(1);
     });
   });
 
@@ -277,7 +277,7 @@ describe("snapshots under faults", () => {
         await Promise.all([one.kill("SIGTERM"), other.kill("SIGTERM")]);
         for (const destination of destinations) {
           const storage = fixture.storageOf(destination);
-          const held = await wholeSnapshotsIn(storage);
+          const held = await intactSnapshotsIn(storage);
           expect(held.length).toBeLessThanOrEqual(takenFor(destination.name).length - 2);
           expect(held.map(({ sha256 }) => sha256)).toContain(await pointedChecksum(storage));
         }
@@ -287,7 +287,7 @@ describe("snapshots under faults", () => {
   );
 
   describeOnBoth(["vault", "openbao"], "a cluster with a fault", (product) => {
-    it("gives no backup while its key service is away", async () => {
+    it("gives no backup while its KMS is unavailable", async () => {
       await using kms = await startFixture({ product, nodes: 1 });
       await using fixture = await startFixture({ product, nodes: 1, seal: { type: "transit", from: kms.cluster } });
       const disk = await fixture.directory();
@@ -323,7 +323,7 @@ describe("snapshots under faults", () => {
         product === "openbao" ? /has just lost leadership/u : /standby/u,
       );
       await untilAttempt(served, 1, "disk");
-      const nodes = (await wholeSnapshotsIn(fixture.storageOf(disk))).map(({ metadata }) => metadata?.node);
+      const nodes = (await intactSnapshotsIn(fixture.storageOf(disk))).map(({ metadata }) => metadata?.node);
       expect(nodes).toEqual([(await fixture.cluster.activeNode()).name]);
     });
 

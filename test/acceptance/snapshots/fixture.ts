@@ -178,7 +178,7 @@ export async function keysIn(storage: BackupStorage): Promise<readonly string[]>
 }
 
 /** Everything that a listing takes for a backup, oldest first. Throws if one of them is not whole. */
-export async function wholeSnapshotsIn(storage: BackupStorage) {
+export async function intactSnapshotsIn(storage: BackupStorage) {
   const keys = (await keysIn(storage)).filter((key) => key.endsWith(".snap") && !key.endsWith("-latest.snap"));
   const read = async (key: string) => ({
     key,

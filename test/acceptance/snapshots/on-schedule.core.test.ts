@@ -15,7 +15,7 @@ import {
   startFixture,
   taking,
   untilAttempt,
-  wholeSnapshotsIn,
+  intactSnapshotsIn,
   type SnapshotFixture,
 } from "./fixture.ts";
 
@@ -76,7 +76,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     await served.kill("SIGTERM");
 
     const storage = fixture.storageOf(disk);
-    const snapshots = await wholeSnapshotsIn(storage);
+    const snapshots = await intactSnapshotsIn(storage);
     const newest = snapshots.at(-1);
     expect(newest?.key).toMatch(new RegExp(`^prod-\\d{8}T\\d{6}Z-${clusterId.slice(0, 8)}[.]snap$`, "u"));
     const { bytes, sha256, index, term, metadata } = snapshots.at(-2) ?? {};
@@ -107,7 +107,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     const file = join(fixture.path, "by-hand.snap");
 
     const result = await sealwatch(["snapshot", "save", "-c", config, "--to", "second", "--json"]);
-    const [stored] = await wholeSnapshotsIn(fixture.storageOf(second));
+    const [stored] = await intactSnapshotsIn(fixture.storageOf(second));
     expect(stored?.key).toMatch(/^prod-\d{8}T\d{6}Z-manual[.]snap$/u);
     expect(JSON.parse(result.out)).toEqual({
       saved: true,

@@ -6,7 +6,7 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { AnyRun } from "../../../src/runs/screen/remarks.ts";
 import { answerOptions, currentTitle } from "../../../src/runs/screen/request.ts";
 import { ACTIONS, numbered } from "../../../src/slack/ids.ts";
-import { begin, type SlackFixture } from "../../support/slack-hands.ts";
+import { begin, type SlackFixture } from "../../support/slack-actions.ts";
 import { type PersonName } from "../../support/slack-people.ts";
 import { countWords, visibleText } from "./count-words.ts";
 import type { Emergency, Figures, Machines } from "./five.ts";
@@ -18,7 +18,7 @@ export type TestEnvironment = { readonly fixture: SlackFixture; readonly machine
 const FIRST_CLICKS = 2;
 
 /**
- * Plays an emergency and measures its thread. A message counts with the longest text that it had while a person was
+ * Runs an emergency and measures its thread. A message counts with the longest text that it had while a person was
  * asked, so that shortening it afterwards gains nothing. Forms are not counted; a dialog or a submit is a click.
  */
 export async function measureThread(

@@ -11,7 +11,7 @@ import { settingsOf, startSurroundings } from "../night-fixture.ts";
 import { FIVE, type Machines } from "./five.ts";
 import { browserHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
-import { startWholeApp } from "../../../src/app/app.ts";
+import { startReadyApp } from "../../../src/app/app.ts";
 
 /** A directory that gets each thread's screens, text and figures. */
 const SCREENS = process.env["THREAD_SCREENS"];
@@ -50,7 +50,7 @@ describeWith(["vault", "vault-previous", "chromium", "strace"], "by clicks at 37
       await using around = await startSurroundings({ product: "vault", nodes: 3, multiplier: 5, binary, tls: false });
       await using held = new AsyncDisposableStack();
       const { slack, cluster, env } = around;
-      const app = await startWholeApp({
+      const app = await startReadyApp({
         settings: await settingsOf(await around.configure(), env),
         env,
         logger: silentLogger,

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
-import { startPlays, type ScenarioFixture } from "../slack-scenarios-fixture.ts";
+import { startScenarioFixture, type ScenarioFixture } from "../slack-scenarios-fixture.ts";
 import { FIVE, OF_CLIENTS, WITH_AUTO_UNSEAL, type Figures, type Machines } from "./five.ts";
 import { browserHands, protocolHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
@@ -31,7 +31,7 @@ it.concurrent.each(
 )(
   "the thread of %s stays within its limits",
   async (name, emergency) => {
-    await using fixture = await startPlays("socket", emergency.variant === undefined ? "shamir" : "awskms");
+    await using fixture = await startScenarioFixture("socket", emergency.variant === undefined ? "shamir" : "awskms");
     await using browser = SCREENS === undefined ? undefined : await startChromium();
     const file = `${SCREENS}/${name.replaceAll(" ", "-")}`;
     const opened = browser && (await openPage(browser, fixture.slack.pageUrl, PHONE));

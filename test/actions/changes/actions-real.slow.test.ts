@@ -43,7 +43,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     expect(await action.probe()).toMatchObject({ verdict: "not-done" });
   };
 
-  it("vault.rate-limit-quota-set limits a path, and vault.rate-limit-quota-clear takes it away", async () => {
+  it("vault.rate-limit-quota-set limits a path, and vault.rate-limit-quota-clear removes the limit", async () => {
     const input = { name: "slow-cubby", path: "cubbyhole", rate: 12.5, interval_seconds: 10 };
     const set = await fixture.act("vault.rate-limit-quota-set", input);
     expect(broken(await set.preconditions())).toEqual([]);
@@ -169,7 +169,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     await expect(revoke.perform()).rejects.toMatchObject({ reason: "refused" });
   });
 
-  it("vault.snapshot-save keeps a snapshot that is whole, and none that was cut off", async () => {
+  it("vault.snapshot-save stores an intact snapshot, and never a truncated one", async () => {
     await using directory = await temporaryDirectory();
     const { storage } = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     const snapshots = createSnapshotTarget(new Map([["prod", createStoredSnapshots(storage)]]));

@@ -8,7 +8,7 @@ import { describeWith } from "../../support/real.ts";
 import { broken, createRealFixture } from "../real-fixture.ts";
 
 describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whose devices come by its API", () => {
-  it("takes a device away, is not believed for an answer, and never takes the last one", async () => {
+  it("disables a device, does not trust the response alone, and never disables the last one", async () => {
     await using server = await openBaoForTest({ nodes: 1, clusterName: "prod", tls: false });
     const [node] = server.nodes;
     if (node === undefined) throw new Error("there is no node");

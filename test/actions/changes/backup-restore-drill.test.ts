@@ -55,7 +55,7 @@ describe("backup.restore-drill", () => {
     expect(await drilling().probe(well(), { at: 1001 })).toMatchObject({ verdict: "not-done" });
   });
 
-  it("does not know what happened while the store is away", async () => {
+  it("does not know what happened while the store is unavailable", async () => {
     const last = async () => {
       throw new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the store" });
     };

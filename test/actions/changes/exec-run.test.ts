@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { execRun } from "../../../src/actions/changes/exec-run.ts";
-import type { ActionServices, ExecCommand, ProcessEnd } from "../../../src/actions/services.ts";
+import type { ActionServices, ExecCommand, ProcessResult } from "../../../src/actions/services.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { settle } from "../../contracts/action.contract.ts";
@@ -16,13 +16,17 @@ const COMMAND: ExecCommand = {
   timeoutMs: 1000,
   verify: { argv: ["/usr/bin/is-up", "{node}"], notDone: [3], timeoutMs: 1000 },
 };
-const WELL: ProcessEnd = { exitCode: 0, endedBy: "", timedOut: false, output: "", cut: false };
+const WELL: ProcessResult = { exitCode: 0, endedBy: "", timedOut: false, output: "", cut: false };
 
 type Fixture = { readonly services: ActionServices; readonly ran: (readonly string[])[] };
 
-function createFixture(command: Partial<ExecCommand> = {}, exit: Partial<ProcessEnd> = {}, executable = true): Fixture {
+function createFixture(
+  command: Partial<ExecCommand> = {},
+  exit: Partial<ProcessResult> = {},
+  executable = true,
+): Fixture {
   const ran: (readonly string[])[] = [];
-  const go = async (_: ExecCommand, argv: readonly string[]): Promise<ProcessEnd> => {
+  const go = async (_: ExecCommand, argv: readonly string[]): Promise<ProcessResult> => {
     ran.push(argv);
     return await Promise.resolve({ ...WELL, ...exit });
   };

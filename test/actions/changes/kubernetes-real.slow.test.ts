@@ -60,7 +60,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
   };
   const podOf = async (node: string) => ({ node, uid: (await read("pod", { node }))["uid"] ?? "" });
 
-  it("read a cluster that is well", async () => {
+  it("read a healthy cluster", async () => {
     const node = { node: standby };
     expect(await read("access")).toMatchObject({ reads: true, acts: true, namespace: "vault", stateful_set: "vault" });
     expect(await read("pod", node)).toMatchObject({

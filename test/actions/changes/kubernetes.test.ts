@@ -104,7 +104,7 @@ describe("kubernetes.restart-pod", () => {
     expect(await action.broken(well())).toContain("pod");
   });
 
-  it("knows that nothing was sent if the API server is away before the call, and knows nothing afterwards", async () => {
+  it("knows that nothing was sent if the API server is unavailable before the call, and knows nothing afterwards", async () => {
     const action = bind("restart-pod", POD, { isApiUp: false });
     expect(await settle(action.perform(well()))).toMatchObject({ reason: "refused" });
     expect(await action.probe(well())).toMatchObject({ verdict: "unknown" });

@@ -94,12 +94,12 @@ describe("the response time", () => {
     },
   );
 
-  it("fails with the reason, and blames no device, when the active node turns the read away", async () => {
+  it("fails with the reason, and blames no device, when the active node rejects the read", async () => {
     const { context } = contextWith({ "vault-0": { fails: "rate-limited" } });
     await expect(answerTime.read(context, {})).rejects.toMatchObject({ reason: "rate-limited" });
   });
 
-  it("blames no device of a standby that turns the read away", async () => {
+  it("blames no device of a standby that rejects the read", async () => {
     const { context } = contextWith({ "vault-2": { fails: "rate-limited" } });
     expect(await answerTime.read(context, {})).toMatchObject({ failed: [], answered: ["vault-0", "vault-1"] });
   });

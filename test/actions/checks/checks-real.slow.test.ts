@@ -42,7 +42,7 @@ type Case = {
 
 const NOTHING: Case["with"] = () => ({});
 
-/** What every check of Vault says of a cluster that is well. The compiler demands a case for each. */
+/** The expected result of every Vault check on a healthy cluster. The compiler demands a case for each. */
 const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault.${string}` }>["name"], Case>> = {
   "vault.answer-time": {
     with: () => ({ reads: 3 }),

@@ -4,7 +4,7 @@ import { clusterNodes } from "../../../src/actions/checks/cluster-nodes.ts";
 import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "../../../src/diagnosis/diagnosis.ts";
-import type { Memory } from "../../../src/diagnosis/evaluate.ts";
+import type { ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
@@ -47,7 +47,7 @@ describe("vault.cluster-nodes", () => {
       await createPollCluster(createDiagnosis(memory), clock)(cluster, { signal });
     const stopped = contextOf(Object.assign(createFakeCluster(["unreachable"]), { product: "unknown" as const }));
     const save: DiagnosisMemory["save"] = (name, memory) =>
-      after.save(name, readMemory(writeMemory(memory, "1"), "1") as Memory);
+      after.save(name, readMemory(writeMemory(memory, "1"), "1") as ClusterMemory);
     await poll({ ...before, save }, contextOf(createFakeCluster(["active"])));
     await poll(after, stopped);
 

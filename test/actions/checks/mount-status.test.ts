@@ -5,7 +5,7 @@ import { certificateWithDates } from "../../../src/sandbox/vault/der.ts";
 import { policyRuleOf } from "../../../src/vault/response-failure.ts";
 import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
-import { NOW } from "../../diagnosis/seen.ts";
+import { NOW } from "../../diagnosis/cluster-state.ts";
 
 const TABLES = {
   "sys/mounts": { "pki/": { type: "pki", accessor: "p" }, "team/db/": { type: "database", accessor: "d" } },

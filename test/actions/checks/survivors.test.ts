@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { survivors } from "../../../src/actions/checks/survivors.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { evaluateSketch } from "../../diagnosis/seen.ts";
+import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const peer = (id: string, address: string) => ({ id, address, non_voter: false });
@@ -93,7 +93,7 @@ describe("vault.survivors", () => {
     });
   });
 
-  it("calls no majority lost when a standby hears a living leader that we cannot reach", async () => {
+  it("reports no lost quorum when a standby hears a live leader that we cannot reach", async () => {
     const fake = createFakeCluster(["unreachable", "frozen", "standby"]);
     fake.node("vault-2").heartbeatAgeMs = 1200;
     await expect(survivors.read(contextOf(fake), {})).rejects.toMatchObject({

@@ -82,7 +82,7 @@ describe("vault.upgrade-order", () => {
     },
     { name: "is no member", change: { member: false }, waits: "vault-2 is no member of raft" },
     { name: "is behind", change: { index: 4000 }, waits: "vault-2 is 1000 entries behind the leader" },
-  ])("names nobody while a node $name, so that never two are away", async ({ change, waits }) => {
+  ])("names nobody while a node $name, so that two are never down at once", async ({ change, waits }) => {
     const { fake, context } = fakeOf(["active", "standby", "standby"]);
     Object.assign(fake.node("vault-2"), change);
     expect(await upgradeOrder.read(context, { target: TARGET })).toMatchObject({
@@ -92,7 +92,7 @@ describe("vault.upgrade-order", () => {
     });
   });
 
-  it("takes the node that is worked on for no loss, and another that is away for one", async () => {
+  it("counts another unavailable node as lost, but not the one being upgraded", async () => {
     const { fake, context } = fakeOf(["active", "unreachable", "unreachable"]);
     fake.node("vault-1").healthy = false;
     fake.node("vault-2").healthy = false;

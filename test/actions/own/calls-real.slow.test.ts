@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { Client } from "pg";
 import { z } from "zod";
-import type { Minting } from "../../../src/cli/subcommands/policy.ts";
+import type { MintingSetup } from "../../../src/cli/subcommands/policy.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { call } from "../../cli/captured-io.ts";
@@ -140,7 +140,7 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
     };
     await writeFile(join(folder, "token"), await server.createToken(await printed("all")));
     await admin("PUT", "sys/policies/acl/operator", { policy: await printed("operator") });
-    for (const { policies, role } of JSON.parse(await printed("actions", "--json")) as Minting[]) {
+    for (const { policies, role } of JSON.parse(await printed("actions", "--json")) as MintingSetup[]) {
       for (const each of policies)
         await admin("PUT", `sys/policies/acl/${each.name}`, { policy: renderPolicy(each.rules) });
       await admin("POST", role.path, role.settings);

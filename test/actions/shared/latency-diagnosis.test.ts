@@ -1,12 +1,20 @@
 import { describe, expect, it } from "@jest/globals";
 import { diagnose } from "../../../src/actions/shared/latency/diagnosis.ts";
-import type { Crowd, Follower, LatencyFacts, Own } from "../../../src/actions/shared/latency/facts.ts";
+import type {
+  InFlightSummary,
+  Follower,
+  LatencyFacts,
+  OwnRequests,
+} from "../../../src/actions/shared/latency/facts.ts";
 import { measured, times } from "./latency-facts.ts";
 
-const HANGING: Own = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [], unanswered: 2 } };
-const SLOW_READS: Own = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [900, 800], unanswered: 0 } };
-const STARVED: Own = { health: { ms: [372, 380, 360], unanswered: 0 }, read: { ms: [425, 430], unanswered: 0 } };
-const DEAF: Own = { health: { ms: [], unanswered: 2 }, read: { ms: [], unanswered: 2 } };
+const HANGING: OwnRequests = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [], unanswered: 2 } };
+const SLOW_READS: OwnRequests = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [900, 800], unanswered: 0 } };
+const STARVED: OwnRequests = {
+  health: { ms: [372, 380, 360], unanswered: 0 },
+  read: { ms: [425, 430], unanswered: 0 },
+};
+const DEAF: OwnRequests = { health: { ms: [], unanswered: 2 }, read: { ms: [], unanswered: 2 } };
 const HOST = measured().host;
 
 const slowDisk = (name: string): Follower => ({
@@ -15,7 +23,7 @@ const slowDisk = (name: string): Follower => ({
   disk: times(100, 280),
 });
 
-const crowd = (share: number, atOnce = 30): Crowd => ({
+const crowd = (share: number, atOnce = 30): InFlightSummary => ({
   atOnce,
   oldestMs: 300,
   busiest: { name: "client c0ffee12", share, mount: "secret/", mountShare: 1, mountPerSecond: 800 },

@@ -1,7 +1,7 @@
-import type { LatencyFacts, LeaderMetrics, Spent } from "../../../src/actions/shared/latency/facts.ts";
+import type { LatencyFacts, LeaderMetrics, TimeSpent } from "../../../src/actions/shared/latency/facts.ts";
 
 /** So many of something that took so long each. */
-export function times(count: number, ms: number): Spent {
+export function times(count: number, ms: number): TimeSpent {
   return { count, ms: count * ms };
 }
 

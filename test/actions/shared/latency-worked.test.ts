@@ -1,6 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { hostBetween } from "../../../src/actions/shared/host.ts";
-import { crowdOf, metricsBetween, requestsOnMount, spentOn } from "../../../src/actions/shared/latency/facts.ts";
+import {
+  summarizeInFlight,
+  metricsBetween,
+  requestsOnMount,
+  spentOn,
+} from "../../../src/actions/shared/latency/facts.ts";
 import { readTotals } from "../../../src/actions/shared/metrics.ts";
 import { settle } from "../../contracts/action.contract.ts";
 
@@ -109,7 +114,7 @@ describe("who was served", () => {
   const unknown = { paths: [], perSecond: () => undefined };
 
   it("is the client with most, by the beginning of its id, on the mount that it calls most", () => {
-    const crowd = crowdOf(
+    const crowd = summarizeInFlight(
       [
         {
           at: 5000,
@@ -135,12 +140,12 @@ describe("who was served", () => {
     { what: "a login", id: "", path: "auth/userpass/login/x", name: "callers that log in", mount: "auth/userpass/" },
     { what: "an engine that is not known", id: "c0ffee1234", path: "kv/data/x", name: "client c0ffee12", mount: "kv/" },
   ])("finds the mount of $what", ({ id, path, name, mount }) => {
-    const crowd = crowdOf([{ at: 0, requests: [request(id, path)] }], unknown);
+    const crowd = summarizeInFlight([{ at: 0, requests: [request(id, path)] }], unknown);
     expect(crowd?.busiest).toMatchObject({ name, mount });
   });
 
   it("is determined from those whose caller the server knows: others wait for that", () => {
-    const crowd = crowdOf(
+    const crowd = summarizeInFlight(
       [{ at: 0, requests: [request("", "kv/a"), request("", "kv/a"), request("c0ffee1234", "kv/a")] }],
       unknown,
     );
@@ -148,16 +153,23 @@ describe("who was served", () => {
   });
 
   it("has no name as long as the server knows none", () => {
-    const crowd = crowdOf([{ at: 0, requests: [request("", "kv/a"), request("", "auth/token/lookup-self")] }], {
-      ...unknown,
-      paths: ["kv/"],
-    });
+    const crowd = summarizeInFlight(
+      [{ at: 0, requests: [request("", "kv/a"), request("", "auth/token/lookup-self")] }],
+      {
+        ...unknown,
+        paths: ["kv/"],
+      },
+    );
     expect(crowd?.busiest).toMatchObject({ name: "callers not known yet", share: 1, mount: "kv/" });
   });
 
   it("is nobody when nothing is under way, and unknown when the requests could not be read", () => {
-    expect(crowdOf([{ at: 0, requests: [] }], unknown)).toEqual({ atOnce: 0, oldestMs: 0, busiest: undefined });
-    expect(crowdOf([], unknown)).toBeUndefined();
+    expect(summarizeInFlight([{ at: 0, requests: [] }], unknown)).toEqual({
+      atOnce: 0,
+      oldestMs: 0,
+      busiest: undefined,
+    });
+    expect(summarizeInFlight([], unknown)).toBeUndefined();
   });
 });
 

@@ -1,4 +1,4 @@
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { restart } from "../../incidents/operator.ts";

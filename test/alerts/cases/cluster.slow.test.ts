@@ -1,5 +1,5 @@
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";

@@ -8,7 +8,7 @@ import { createCertificateAuthority, type Certificate } from "../../../src/demo/
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { startOwnedProcess } from "../../../src/demo/openbao/owned-process.ts";
 import { configFile } from "../../../src/demo/openbao/server-node.ts";
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { editConfig, openssl, reload, restart, write } from "../../incidents/operator.ts";

@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { keepWriting, reconfigure } from "../../deployments/real.ts";
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { startHaproxy } from "../../support/haproxy.ts";
 import { describeWith } from "../../support/real.ts";
 import { SHARED_STORAGES, type SharedStorage } from "../../support/shared-storage.ts";

@@ -12,9 +12,9 @@ import { describeWith } from "../../support/real.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 
-const WELL = { expiresInDays: 200, terminatesInDays: 260, state: "stream-wals", connection: "ready" };
+const HEALTHY = { expiresInDays: 200, terminatesInDays: 260, state: "stream-wals", connection: "ready" };
 
-let reported = WELL;
+let reported = HEALTHY;
 
 function ownResponse(path = ""): object | undefined {
   const inDays = (days: number): string => new Date(systemClock.now() + days * 86_400_000).toISOString();
@@ -65,13 +65,13 @@ const behindProxy: MakeSetup = async (hold) => {
   };
 };
 
-function testCase(alert: string, says: string, change: Partial<typeof WELL>): AlertTestCase {
+function testCase(alert: string, says: string, change: Partial<typeof HEALTHY>): AlertTestCase {
   return {
     alert,
     how: `Needs Vault Enterprise, so a proxy before a community server says that ${says}`,
     provoke: async () => {
-      reported = { ...WELL, ...change };
-      return () => (reported = WELL);
+      reported = { ...HEALTHY, ...change };
+      return () => (reported = HEALTHY);
     },
   };
 }

@@ -11,8 +11,8 @@ import { restart, write } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 
-/** Neither product would try its key service within 10 minutes; OpenBao can be told to, and Vault does at a takeover. */
-function playOutage(product: ServerProduct): void {
+/** Neither product would try its KMS within 10 minutes; OpenBao can be told to, and Vault does at a takeover. */
+function runOutage(product: ServerProduct): void {
   let kms: OpenBaoCluster;
   const isVault = product === "vault";
   const setup: MakeSetup = async (hold) => {
@@ -36,8 +36,8 @@ function playOutage(product: ServerProduct): void {
 }
 
 for (const product of ["openbao", "vault"] as const)
-  describeWith([product, "prometheus", "alertmanager"], `the alert of the key service, on ${product}`, () => {
-    playOutage(product);
+  describeWith([product, "prometheus", "alertmanager"], `the alert of the KMS, on ${product}`, () => {
+    runOutage(product);
   });
 
 describeWith(["openbao", "moto", "prometheus", "alertmanager"], "alerts of the key that unseals", () => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { startApplication } from "../../incidents/application.ts";
@@ -19,7 +19,7 @@ async function cutOffStandby({ cluster }: AlertTestEnvironment): Promise<Heal> {
   link?.cut();
   return async () => {
     using _ = application;
-    link?.mend();
+    link?.reconnect();
     await waitUntilSettled(cluster);
   };
 }

@@ -3,7 +3,7 @@ import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { PRODUCTS } from "../../support/real.ts";
-import { holds } from "../../support/slack-hands.ts";
+import { holds } from "../../support/slack-actions.ts";
 import { openAndRead, waitForSeries } from "../../incidents/surfaces.ts";
 import { TEST_CASE_SPEED } from "../../support/rules.ts";
 import { startIncidentFixture, type IncidentFixture } from "../../incidents/incident-fixture.ts";

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect } from "@jest/globals";
 import { stringify } from "yaml";
 import { z } from "zod";
-import { seeRun } from "../../runbooks/drills/carry-out.ts";
+import { waitForRun } from "../../runbooks/drills/run-drill.ts";
 import { describeWith } from "../../support/real.ts";
-import { approve, begin, giveUp } from "../../support/slack-hands.ts";
+import { approve, begin, giveUp } from "../../support/slack-actions.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase, Setup, AlertTestEnvironment } from "./test-case.ts";
 
@@ -48,7 +48,7 @@ async function restart({ stopApp }: AlertTestEnvironment): Promise<void> {
 }
 
 async function standing(environment: AlertTestEnvironment, runId: string, phase: string) {
-  return await seeRun(
+  return await waitForRun(
     environment,
     runId,
     `in ${phase}`,
@@ -138,7 +138,7 @@ const OF_RUNS: readonly AlertTestCase[] = [
       // The restart spares the five minutes for which sealwatch remembers the times of drills.
       const practise = async (): Promise<void> => {
         const runId = await begin(environment, { command: "runbook practise prod --drill" });
-        await seeRun(environment, runId, "ended", ({ run }) => run.status === "finished");
+        await waitForRun(environment, runId, "ended", ({ run }) => run.status === "finished");
         await restart(environment);
       };
       await practise();

@@ -1,4 +1,4 @@
-import { standbysOf } from "../../runbooks/drills/seen.ts";
+import { standbysOf } from "../../runbooks/drills/inspect.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { restart, rollOut } from "../../incidents/operator.ts";

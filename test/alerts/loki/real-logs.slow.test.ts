@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { startWholeApp } from "../../../src/app/app.ts";
+import { startReadyApp } from "../../../src/app/app.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
@@ -80,7 +80,7 @@ async function scrapeWith({ nodes, caFile }: OpenBaoCluster, token: string): Pro
     runbooks: { directory: await mkdtemp(join(directory.path, "none")) },
     clusters: [{ ...watched, tls: { caFile }, token: { file } }],
   });
-  const app = await startWholeApp({ settings: await load(), env: {}, logger: silentLogger });
+  const app = await startReadyApp({ settings: await load(), env: {}, logger: silentLogger });
   try {
     await (await fetch(`${app.address}/metrics`)).text();
   } finally {

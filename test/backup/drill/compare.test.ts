@@ -1,6 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { readCanary } from "../../../src/backup/drill/canary.ts";
-import { compareInventories, whyUnreadable, type Inventory, type Read } from "../../../src/backup/drill/compare.ts";
+import {
+  compareInventories,
+  whyUnreadable,
+  type Inventory,
+  type ReadEndpoint,
+} from "../../../src/backup/drill/compare.ts";
 
 const denied = { failure: { reason: "denied", retryable: false, message: "denied (403)" } } as const;
 
@@ -67,7 +72,7 @@ describe("the canary", () => {
   const read = async (newest: object): Promise<string> => {
     const version = { created_time: "2026-02-01T10:00:00.123456789Z", deletion_time: "", destroyed: false };
     const data = { current_version: 2, versions: { 1: version, 2: { ...version, ...newest } } };
-    const copy: Read = async ({ response }) => response.parse({ data });
+    const copy: ReadEndpoint = async ({ response }) => response.parse({ data });
     return await readCanary(copy, { mount: "/team/kv/", path: "/canary" }, NOW);
   };
 

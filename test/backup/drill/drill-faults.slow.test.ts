@@ -94,7 +94,7 @@ describe("restore drills", () => {
       );
     });
 
-    it("reaches a key service by name only if it is allowed, and only with a certificate for that name", async () => {
+    it("reaches a KMS by name only if it is allowed, and only with a certificate for that name", async () => {
       // This proxy stands for the name service: it leads every name to loopback.
       await using proxy = await startTunnelProxy();
       const { port } = new URL((await kms.activeNode()).address);

@@ -91,7 +91,7 @@ describeOnBoth(["vault", "openbao", "bwrap", "postgresql", "openssl"], "a restor
     expect(shamir.record).toMatchObject({ passed: true, snapshot: "nightly.snap" });
   });
 
-  it("unseals by the key service alone, and calls nothing the same while the source is down", () => {
+  it("unseals by the KMS alone, and calls nothing the same while the source is down", () => {
     const { result } = transit;
     expect(result).toMatchObject({ passed: true, waitedMs: 0, notRecorded: "there is no store" });
     expect(result.comparisons.map(({ verdict }) => verdict)).toEqual(Array.from({ length: 5 }, () => "unknown"));

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
-import { NotWhole, readSnapshot } from "../../../src/backup/read-snapshot.ts";
+import { InvalidSnapshotError, readSnapshot } from "../../../src/backup/read-snapshot.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { inPieces, realSnapshot } from "../make-snapshot.ts";
 
@@ -64,7 +64,7 @@ async function read(file: Buffer, piece: number) {
     const { bytes: _bytes, sha256: _sha256, ...facts } = await readSnapshot(inPieces(file, piece), { signal });
     return facts;
   } catch (error) {
-    if (error instanceof NotWhole) return error.finding;
+    if (error instanceof InvalidSnapshotError) return error.finding;
     throw error;
   }
 }
@@ -92,7 +92,7 @@ describe.each(["vault-1.21.4-awskms", "openbao-2.7.2-static"] as const)("a snaps
       const isPacked = number % 2 === 0;
       const { changed, at, piece, what } = corrupt(isPacked ? file : tar, number);
       const result = await read(isPacked ? changed : gzipSync(changed, { level: 0 }), piece);
-      // Damage counts as mere doubt only if it took away the start, by which a snapshot is known.
+      // Damage counts as an unknown format only if it hit the first bytes, which identify a snapshot.
       if (result === "foreign") expect({ what, isAtStart: at < 10 }).toEqual({ what, isAtStart: true });
       if (typeof result === "string") continue;
       passed += 1;

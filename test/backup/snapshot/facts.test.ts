@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readSnapshot } from "../../../src/backup/read-snapshot.ts";
 import { inPieces, makeSnapshot, packSnapshot, realSnapshot, record, snapshotParts } from "../make-snapshot.ts";
-import { createStateWalk } from "../../../src/backup/snapshot/state.ts";
+import { createStateScanner } from "../../../src/backup/snapshot/state.ts";
 
 const { signal } = new AbortController();
 const read = async (file: Buffer) => await readSnapshot(inPieces(file, 4096), { signal });
@@ -74,7 +74,7 @@ describe("the facts of a snapshot", () => {
       record("sys/expire/id/a", Buffer.alloc(300_000)),
       record("sys/expire/token/no-lease", value),
     ]);
-    const walk = createStateWalk();
+    const walk = createStateScanner();
     for (let at = 0; at < state.length; at += bytes) walk.push(state.subarray(at, at + bytes));
     expect(walk.end()).toEqual({ records: 5, leases: 2, seal: { type: "shamir", shares: 5, threshold: 3 } });
   });

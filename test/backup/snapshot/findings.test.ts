@@ -1,6 +1,11 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
-import { NotWhole, notWholeFailure, readSnapshot, type SnapshotFinding } from "../../../src/backup/read-snapshot.ts";
+import {
+  InvalidSnapshotError,
+  invalidSnapshotFailure,
+  readSnapshot,
+  type SnapshotFinding,
+} from "../../../src/backup/read-snapshot.ts";
 import { head, inPieces, packSnapshot, padded, realSnapshot, snapshotParts, tar } from "../make-snapshot.ts";
 
 const { signal } = new AbortController();
@@ -12,7 +17,7 @@ const joined = (...parts: readonly (Buffer | string)[]): Buffer =>
   Buffer.concat(parts.map((part) => (typeof part === "string" ? latin1(part) : part)));
 const withMeta = (fields: object): Buffer => packSnapshot(snapshotParts(undefined, undefined, fields));
 
-describe("a file that is not a whole snapshot", () => {
+describe("a file that is not an intact snapshot", () => {
   const files: readonly (readonly [string, Buffer, SnapshotFinding, string])[] = [
     ["no bytes", Buffer.alloc(0), "empty", "it is empty"],
     ["a gzip of a command that printed nothing", gzipSync(""), "empty", "its gzip is empty"],
@@ -64,8 +69,12 @@ describe("a file that is not a whole snapshot", () => {
   });
 
   it("blames the seal only if the server stopped early", () => {
-    expect(notWholeFailure("a.snap", new NotWhole("truncated", "why")).message).toContain("seal's key");
-    expect(notWholeFailure("a.snap", new NotWhole("foreign", "why")).message).toMatch(/why; a server sends no such/u);
+    expect(invalidSnapshotFailure("a.snap", new InvalidSnapshotError("truncated", "why")).message).toContain(
+      "seal's key",
+    );
+    expect(invalidSnapshotFailure("a.snap", new InvalidSnapshotError("foreign", "why")).message).toMatch(
+      /why; a server sends no such/u,
+    );
   });
 });
 

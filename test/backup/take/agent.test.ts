@@ -37,7 +37,7 @@ function createFixture() {
       everyMs: DAY,
       keep: { last: 1 },
     };
-    const parts = { lock, logger, queue: createKeyedMutex(), chance: () => 0, afterTurn: () => void turns++ };
+    const parts = { lock, logger, queue: createKeyedMutex(), chance: () => 0, afterIteration: () => void turns++ };
     const agent = new SnapshotAgent({ ...job, ...time, ...parts, ...more });
     agents.push(agent);
     return agent;
@@ -184,7 +184,7 @@ describe("the snapshot agent", () => {
     expect([on.objects.size, on.lines]).toEqual([0, [expect.stringContaining("this replica lost the lock")]]);
   });
 
-  it("waits five minutes for a store that is away, then takes the snapshot and removes nothing", async () => {
+  it("waits five minutes for a store that is unavailable, then takes the snapshot and removes nothing", async () => {
     await using on = createFixture();
     on.start({
       lock: { ...on.lock, acquire: async () => await Promise.reject(failure("unreachable", "no database")) },

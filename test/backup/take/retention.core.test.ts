@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import type { Job, Rules } from "../../../src/backup/take/job.ts";
+import type { SnapshotJob, RetentionRules } from "../../../src/backup/take/job.ts";
 import { previewRetention } from "../../../src/backup/take/preview.ts";
-import { takeTurn } from "../../../src/backup/take/turn.ts";
+import { runIteration } from "../../../src/backup/take/iteration.ts";
 import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from "./job.ts";
 
 const START = Date.parse("2026-03-01T00:00:00Z");
@@ -17,12 +17,12 @@ const DAMAGE = {
 };
 
 /** Destinations that share one bucket. A turn gives its error, or undefined. */
-function createFixture(...destinations: Rules[]) {
+function createFixture(...destinations: RetentionRules[]) {
   const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
   const parts = new Map(destinations.map(({ destination }) => [destination, jobIn(bucket.storage)]));
   const siblings = async () => destinations.map((each) => ({ ...each, isHere: true }));
   const watchdog = { signal: new AbortController().signal, waitFor: () => {} };
-  const jobOf = (rules: Rules & Partial<Job>, at: number) => ({
+  const jobOf = (rules: RetentionRules & Partial<SnapshotJob>, at: number) => ({
     ...(parts.get(rules.destination) ?? jobIn(bucket.storage)),
     source,
     logger,
@@ -31,8 +31,8 @@ function createFixture(...destinations: Rules[]) {
     ...rules,
   });
   const notes = { onTaken: () => {}, onRemoved: () => {}, onRetentionFailed: () => {} };
-  const turn = async (rules: Rules & Partial<Job>, at: number, signal = watchdog.signal) =>
-    await takeTurn(jobOf(rules, at), { ...watchdog, ...notes, signal, mayRemove: true }).catch(String);
+  const turn = async (rules: RetentionRules & Partial<SnapshotJob>, at: number, signal = watchdog.signal) =>
+    await runIteration(jobOf(rules, at), { ...watchdog, ...notes, signal, mayRemove: true }).catch(String);
   const snapshots = () => [...bucket.objects.keys()].filter((key) => key.endsWith(".snap") && key !== POINTER);
   return {
     ...bucket,
@@ -40,7 +40,7 @@ function createFixture(...destinations: Rules[]) {
     lines,
     turn,
     snapshots,
-    preview: async (rules: Rules, at: number) => await previewRetention(jobOf(rules, at), watchdog),
+    preview: async (rules: RetentionRules, at: number) => await previewRetention(jobOf(rules, at), watchdog),
     /** Snapshots as version 1.0.0 took them, without an owner. */
     inherit: async (times: readonly number[]) => {
       for (const at of times) await turn({ destination: "old", everyMs: HOUR, keep: undefined }, at);
@@ -162,7 +162,7 @@ describe("retention (P16)", () => {
     expect([objects.has(POINTER), lines.join().includes("take.latest")]).toEqual([hasPointer, hasPointer]);
   });
 
-  it("previews exactly what the next turn removes, and changes nothing", async () => {
+  it("previews exactly what the next iteration removes, and changes nothing", async () => {
     const rules = { ...HOURLY, keep: { last: 2, daily: 3 } };
     const { turn, inherit, preview, snapshots, changes } = createFixture(rules);
     const inherited = await inherit(before(16, 6 * HOUR));
@@ -197,7 +197,7 @@ describe("retention (P16)", () => {
         const corrupt = new Set<Buffer | undefined>();
         const spoiled = (content: Buffer) => (corrupt.add(content), content);
         const ownerOf = (key: string) => /"destination": "(\w+)"/u.exec(String(objects.get(`${key}.json`)))?.[1];
-        const intactFor = ({ destination }: Rules) =>
+        const intactFor = ({ destination }: RetentionRules) =>
           snapshots().filter((key) => !corrupt.has(objects.get(key)) && (ownerOf(key) ?? destination) === destination);
         const days = (keys: readonly string[]) => new Set(keys.map((key) => /\d{8}/u.exec(key)?.[0])).size;
         let now = 0;

@@ -8,7 +8,7 @@ import type { NativeSample } from "../../../src/diagnosis/reads.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import type { ListenerCertificate } from "../../../src/vault/call.ts";
 import { EMPTY } from "../../backup/fake-watch.ts";
-import { seen, type Sketch } from "../../diagnosis/seen.ts";
+import { buildClusterState, type Sketch } from "../../diagnosis/cluster-state.ts";
 import { fakeNode, health, leader } from "../../vault/fake-node.ts";
 
 /** When every exam took place. */
@@ -109,9 +109,9 @@ export function tokenExam(changes: Partial<TokenExam> = {}): TokenExam {
   };
 }
 
-/** What these problems say of a cluster; without any, that all is well. */
+/** Evaluates a cluster for these problems; without any, it is healthy. */
 export function evaluation(sketch: Sketch = {}, ...problems: readonly Problem[]): Evaluation {
-  return evaluateCluster(problems, seen(sketch), undefined).evaluation;
+  return evaluateCluster(problems, buildClusterState(sketch), undefined).evaluation;
 }
 
 /** A cluster of three nodes without fault, with changes; `config` changes its configuration. */

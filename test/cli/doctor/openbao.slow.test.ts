@@ -58,7 +58,7 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
     return { code, err, rows };
   };
 
-  it("finds nothing to say of one that is well, with exactly the policy that sealwatch prints", async () => {
+  it("finds nothing wrong with a healthy one, with exactly the policy that sealwatch prints", async () => {
     const { code, err, rows } = await examine(await tokenWith(await policy()));
     expect(code).toBe(0);
     // On a busy machine a node may need a moment, and doctor says so.

@@ -11,7 +11,7 @@ import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
 import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
-import { evaluateSketch, newProblem } from "../../diagnosis/seen.ts";
+import { evaluateSketch, newProblem } from "../../diagnosis/cluster-state.ts";
 import { leader } from "../../vault/fake-node.ts";
 import { activeNode, DAY, exam, failed, evaluation, node, NOW, sample, tokenExam } from "./exam.ts";
 
@@ -23,7 +23,7 @@ const trial = (action: string): OperatorTrial => ({
 });
 
 /** What a rule says, one line each: `level node: seen → fix`. */
-function said(name: string, examined: ClusterExam): readonly string[] {
+function verdictLinesOf(name: string, examined: ClusterExam): readonly string[] {
   const rule = rules.find((each) => each.name === name);
   if (rule === undefined) throw new Error(`there is no rule ${name}`);
   return rule.evaluate(examined).map(({ level, node: of, seen, fix, notNow }) => {
@@ -52,7 +52,7 @@ describe("rules", () => {
     expect(reported).toEqual([[rule, level]]);
   });
 
-  it.each(rules)("$name finds no fault in a cluster that is well, and says so", ({ evaluate }) => {
+  it.each(rules)("$name finds no fault in a healthy cluster, and says so", ({ evaluate }) => {
     const diagnoses = evaluate(exam());
     expect(diagnoses.length).toBeGreaterThan(0);
     expect(diagnoses.filter(({ level }) => level !== "ok")).toEqual([]);
@@ -515,7 +515,7 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
 
 describe("evaluation", () => {
   it.each(rows)("$rule: $name", ({ rule, exam: examined, expected }) => {
-    expect(said(rule, examined)).toEqual(expected);
+    expect(verdictLinesOf(rule, examined)).toEqual(expected);
   });
 });
 
@@ -540,11 +540,11 @@ describe("a request that timed out", () => {
     ["members", { token: tokenExam({ raft: late }) }],
     ["telemetry", { token: tokenExam({ settings: late }) }],
   ])("neither passes nor fails the rule %s", (rule, changes) => {
-    expect(said(rule, exam(changes))).toEqual([expect.stringMatching(/^warning.* not checked/u)]);
+    expect(verdictLinesOf(rule, exam(changes))).toEqual([expect.stringMatching(/^warning.* not checked/u)]);
   });
 
   it("differs from a handshake that failed", () => {
-    expect(said("certificate", exam({ nodes: [activeNode({ listener })] }))).toEqual([
+    expect(verdictLinesOf("certificate", exam({ nodes: [activeNode({ listener })] }))).toEqual([
       expect.stringMatching(/^problem/u),
     ]);
   });

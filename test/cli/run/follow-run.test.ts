@@ -201,7 +201,7 @@ describe("followRun", () => {
     expect(fixture.requests).toHaveLength(2);
   });
 
-  it("takes back a question that someone else answered", async () => {
+  it("withdraws a question that someone else answered", async () => {
     const signals: AbortSignal[] = [];
     const fixture = follow([start, denied], async (_question, signal) => {
       signals.push(signal);
@@ -244,7 +244,7 @@ async function untilAborted(signal: AbortSignal): Promise<undefined> {
   return undefined;
 }
 
-/** Follows a run that stands where the commands lead; `after` is where an answer that is taken leads. */
+/** Follows a run in the state that the commands lead to; `after` is where an accepted answer leads. */
 function follow(
   commands: readonly RunCommand[],
   ask?: Io["ask"],

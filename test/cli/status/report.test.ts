@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { renderStatus, toReport } from "../../../src/cli/subcommands/status.ts";
 import { defineProblem } from "../../../src/diagnosis/problem.ts";
 import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
-import { evaluateSketch, NOW } from "../../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../../diagnosis/cluster-state.ts";
 
 const rusts = defineProblem({
   name: "rusting-node",

@@ -33,7 +33,7 @@ describeWith(["vault", "openssl"], "sealwatch status on a real HashiCorp Vault",
   });
   afterAll(async () => await resources.disposeAsync());
 
-  it("finds nothing critical in one that is well, and knows whether writes end", async () => {
+  it("finds nothing critical in a healthy one, and knows whether writes complete", async () => {
     const { code, report } = await status();
     expect(code).toBe(0);
     expect(report.unknown.map(({ problem }) => problem)).not.toContain("leader-writes-nothing");

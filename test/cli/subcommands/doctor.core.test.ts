@@ -48,7 +48,7 @@ describe("sealwatch doctor", () => {
     ]);
   });
 
-  it("gives 0 for a cluster that is well, and says of each rule what it saw", async () => {
+  it("gives 0 for a healthy cluster, and says of each rule what it saw", async () => {
     await using fixture = await startFixture([...LINES, ...DIAGNOSIS_POLICY]);
     const { code, out, err } = await fixture.doctor();
     // On a busy machine a node may need a moment, and doctor says so.

@@ -171,7 +171,7 @@ describe("sealwatch policy", () => {
     ]);
   });
 
-  it("prints no policy of runbooks while one is broken, for it would take permissions away; others it does", async () => {
+  it("prints no policy of runbooks while one is broken, for it would remove permissions; others it does", async () => {
     await using files = await startClusterFiles({ runbooks: { directory: join(import.meta.dirname, "no-runbooks") } });
     const { code, out, err } = await call(["policy", "runbooks", "--config", files.config]);
     expect({ code, out }).toEqual({ code: 2, out: "" });

@@ -44,7 +44,7 @@ describe("sealwatch locks", () => {
 });
 
 describe("sealwatch break-lock", () => {
-  it("takes the lock away, which stands in the run's timeline, and names what it does", async () => {
+  it("breaks the lock, records that in the run's timeline, and says what it does", async () => {
     await using files = await startClusterFiles(admin);
     await withLock(files);
     const { code, out, err } = await call(["break-lock", "prod", "--reason", "R1 hangs", "--config", files.config]);

@@ -193,7 +193,7 @@ describe("sealwatch runbook new", () => {
     expect(err).toContain("exists, and is never overwritten");
   });
 
-  it("leaves no half if a file appears while the person answers", async () => {
+  it("leaves no partial output if a file appears while the person answers", async () => {
     const { io } = captureIo(async () => (await writeFile(join(directory, "mine.test.yaml"), "kept"), ""));
     const args = ["runbook", "new", "mine", "--title", "t", "--kind", "look", "--directory", directory];
     expect(await main(args, { io, env: {}, signal: new AbortController().signal })).toBe(1);

@@ -36,7 +36,7 @@ async function fileWith(name: string, content: Buffer | string): Promise<string>
 }
 
 describe("snapshot inspect of a file", () => {
-  it("says what is in a whole snapshot, what a restore needs and what is not proved", async () => {
+  it("says what is in an intact snapshot, what a restore needs and what is not proved", async () => {
     const file = await fileWith("whole.snap", whole);
     const { code, out } = await inspect(file);
     expect(code).toBe(0);

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import { main } from "../../../src/cli/main.ts";
-import type { NodeStatus } from "../../../src/cli/subcommands/status.ts";
+import type { NodeReport } from "../../../src/cli/subcommands/status.ts";
 import { STATUS_POLICY } from "../../support/status-policy.ts";
 import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
@@ -195,9 +195,9 @@ describe("sealwatch status", () => {
   });
 });
 
-async function json(config: string): Promise<{ readonly code: number; readonly nodes: readonly NodeStatus[] }> {
+async function json(config: string): Promise<{ readonly code: number; readonly nodes: readonly NodeReport[] }> {
   const { code, out } = await call(["status", "--json", "--config", config]);
-  const [prod] = JSON.parse(out) as readonly { cluster: string; nodes: readonly NodeStatus[] }[];
+  const [prod] = JSON.parse(out) as readonly { cluster: string; nodes: readonly NodeReport[] }[];
   expect(prod?.cluster).toBe("prod");
   return { code, nodes: prod?.nodes ?? [] };
 }

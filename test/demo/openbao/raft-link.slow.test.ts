@@ -7,7 +7,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 
-it("passes bytes on both ways, in order; a cut breaks what is open and what comes, until it is mended", async () => {
+it("forwards bytes both ways, in order; a cut breaks open and new connections until the link is restored", async () => {
   const echo = createServer((socket) => socket.pipe(socket));
   echo.listen(0, "127.0.0.1");
   await once(echo, "listening");
@@ -26,7 +26,7 @@ it("passes bytes on both ways, in order; a cut breaks what is open and what come
   const second = connect(port, "127.0.0.1");
   second.on("error", () => {});
   await once(second, "close");
-  link?.mend();
+  link?.reconnect();
   const third = connect(port, "127.0.0.1");
   third.write("three");
   expect(await readText(third, 5)).toBe("three");
@@ -42,7 +42,7 @@ describeWith(["openbao"], "a cluster with links", () => {
     standby?.link?.cut();
     await waitFor("an unhealthy voter", async () => (await healthy(standby?.name)) === false || undefined);
     expect((await cluster.call(standby ?? leader, "GET", "sys/seal-status")).statusCode).toBe(200);
-    standby?.link?.mend();
+    standby?.link?.reconnect();
     await waitFor("a healthy voter", async () => (await healthy(standby?.name)) === true || undefined);
 
     async function healthy(name: string | undefined): Promise<boolean | undefined> {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { clientFamilies } from "../../../src/exporter/client-families.ts";
 import { readCrlDates } from "../../../src/lib/crl-dates.ts";
 import { certificateWithDates, crlWithDates } from "../../../src/sandbox/vault/der.ts";
-import { certificate, evaluateSketch, NOW } from "../seen.ts";
+import { certificate, evaluateSketch, NOW } from "../cluster-state.ts";
 import { DAY, failure, HOUR, pki, watch } from "./fake-vault.ts";
 
 const ttl = (days) => ({ ttl: days * 86_400 });

@@ -1,7 +1,7 @@
 import { dependencies } from "../../../src/diagnosis/facts/dependencies.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { certificateWithDates, crlWithDates } from "../../../src/sandbox/vault/der.ts";
-import { evaluateSketch, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";
 
 export const HOUR = 3_600_000;
 export const DAY = 24 * HOUR;
@@ -52,7 +52,7 @@ export function watch(answers, { tokens = [] } = {}) {
       cluster: { clients: { tokens } },
       clock: { now: () => at },
       timeoutMs: 9000,
-      observation: seen({ at }),
+      observation: buildClusterState({ at }),
       foundBefore: vault.foundBefore,
       active: async () => node,
       native: async () => [{ name: "core_mount_table_num_entries", value: mounts().length }],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { followDevices, idleDevices, type AuditDevices } from "../../../src/diagnosis/facts/audit.ts";
+import { updateDeviceCounters, idleDevices, type AuditDevices } from "../../../src/diagnosis/facts/audit.ts";
 import type { AuditDevice } from "../../../src/vault/endpoints/audit.ts";
 
 const FILES: readonly AuditDevice[] = [
@@ -22,7 +22,7 @@ function pollRepeatedly(
   } as const;
   return pages.reduce<AuditDevices | undefined>((before, page, poll) => {
     const samples = Object.entries(page).map(([key, value]) => ({ name: names[key as keyof Page], labels: {}, value }));
-    return followDevices({ leader: leaderAt(poll), listed, samples, at: poll * 10_000 }, before);
+    return updateDeviceCounters({ leader: leaderAt(poll), listed, samples, at: poll * 10_000 }, before);
   }, undefined) as AuditDevices;
 }
 
@@ -58,7 +58,7 @@ describe("what the audit devices write", () => {
     expect(idleDevices(pollRepeatedly(pages))).toEqual(idle);
   });
 
-  it("begins anew with another leader, whose counters are its own", () => {
+  it("begins again with another leader, whose counters are its own", () => {
     const pages = [
       { "file-a": 500, pipe: 500 },
       { "file-a": 900, pipe: 4 },

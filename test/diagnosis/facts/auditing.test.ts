@@ -1,12 +1,12 @@
 import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
-import { auditing, auditSign, readAudited, type Auditing } from "../../../src/diagnosis/facts/audit.ts";
+import { auditing, classifyAuditError, readAudited, type AuditingStatus } from "../../../src/diagnosis/facts/audit.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { responseFailure } from "../../../src/vault/response-failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
 /** Polls a leader whose audited read takes so long, and waits 3 s for it. */
-async function resultAfter(tookMs: number, before?: Omit<Auditing, "leader">, healthMs = 5) {
+async function resultAfter(tookMs: number, before?: Omit<AuditingStatus, "leader">, healthMs = 5) {
   let now = 0;
   const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
     now += Math.min(tookMs, timeoutMs);
@@ -56,7 +56,7 @@ it.each([
     address: "http://a:8200",
   } as const;
 
-  expect(auditSign(responseFailure(call, { statusCode, headers: {}, text: "", body: { errors: [message] } }))).toBe(
-    sign,
-  );
+  expect(
+    classifyAuditError(responseFailure(call, { statusCode, headers: {}, text: "", body: { errors: [message] } })),
+  ).toBe(sign);
 });

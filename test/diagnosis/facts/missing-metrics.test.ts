@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { auditDevices as auditFact } from "../../../src/diagnosis/facts/audit.ts";
 import { missingMetrics } from "../../../src/diagnosis/facts/missing-metrics.ts";
 import { createReplay } from "../outcomes/replay.ts";
-import { evaluateSketch, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";
 
 const BUSY = [
   ...["check_token_count", "handle_request_count", "handle_login_request_count", "in_flight_requests"].map(
@@ -17,7 +17,10 @@ const BUSY = [
 
 async function read(names: readonly string[], { value = 500, leader = "vault-0", before } = {}) {
   const native = () => names.map((name) => ({ name, labels: { auth_method: "approle" }, value }));
-  return await missingMetrics.read({ active: () => ({ name: leader }), native, observation: seen() }, before);
+  return await missingMetrics.read(
+    { active: () => ({ name: leader }), native, observation: buildClusterState() },
+    before,
+  );
 }
 
 const without = (start: string) => BUSY.filter((name) => !name.startsWith(start));
@@ -64,7 +67,7 @@ it("does not take revoked tokens for children while the token store's counters a
 
 it("does not clear audit devices of which none has a counter", async () => {
   const active = () => ({ name: "vault-0", read: async () => [{ path: "file/" }] });
-  const auditDevices = await auditFact.read({ active, native: () => [], observation: seen() }, undefined);
+  const auditDevices = await auditFact.read({ active, native: () => [], observation: buildClusterState() }, undefined);
   const { unknown } = evaluateSketch({ facts: { auditDevices, auditing: { answer: "answered" } } });
   expect(unknown.map(({ name }) => name)).toEqual(
     expect.arrayContaining(["audit-device-fails", "audit-device-left-out"]),

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
-import { followProcesses, processes as fact, type Processes } from "../../../src/diagnosis/facts/processes.ts";
+import { updateProcesses, processes as fact, type Processes } from "../../../src/diagnosis/facts/processes.ts";
 import { descriptorsLow } from "../../../src/diagnosis/problems/descriptors-low.ts";
 import { leaderRestarts } from "../../../src/diagnosis/problems/leader-restarts.ts";
 import { nativeSamples } from "../../../src/exporter/native/samples.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 /** Who leads at which second, and at which second its process started. */
 type ProcessObservation = readonly [at: number, leader: string, started: number, version?: string];
@@ -14,7 +14,7 @@ function restartsAfter(observations: readonly ProcessObservation[], skewMs = 0) 
   for (const [at, leader, started, version = "2.2.2"] of observations) {
     const values = { start_time_seconds: (NOW + skewMs) / 1000 + started, resident_memory_bytes: 4e8 + at * 1e5 };
     const samples = Object.entries(values).map(([name, value]) => ({ name, value, labels: {} }));
-    processes = followProcesses({ leader, samples, version, at: NOW + at * 1000, skewMs }, processes);
+    processes = updateProcesses({ leader, samples, version, at: NOW + at * 1000, skewMs }, processes);
   }
   return found(leaderRestarts, { at: NOW + (observations.at(-1)?.[0] ?? 0) * 1000, facts: { processes } });
 }
@@ -55,7 +55,7 @@ it("file descriptors are low above 80 % of the limit, by a real page", async () 
   const withOpen = async (open: number) => {
     const body = [Buffer.from(page.replace("\nprocess_open_fds 25", `\nprocess_open_fds ${open}`))];
     const samples = await nativeSamples({ stream: () => ({ body }) }, fact.native, { timeoutMs: 1000 });
-    const processes = followProcesses({ leader: "vault-0", samples, version: "", at: NOW, skewMs: 0 });
+    const processes = updateProcesses({ leader: "vault-0", samples, version: "", at: NOW, skewMs: 0 });
     return found(descriptorsLow, { facts: { processes } });
   };
 

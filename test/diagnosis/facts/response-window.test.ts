@@ -18,7 +18,7 @@ it("compares with what was one to two minutes ago", () => {
   expect(spans).toEqual([10, 60, 110, 60, 70, 60]);
 });
 
-it("begins anew with another leader, and with one that was restarted", () => {
+it("begins again with another leader, and with one that was restarted", () => {
   const now = { at: 400_000, all: 3, failed: 1 };
 
   expect(updateResponseWindow("vault-1", { ...now, all: 900 }, windowAfter(30)).from.all).toBe(900);

@@ -33,7 +33,7 @@ const at = (...destinations: readonly Partial<Destination>[]): Change => ({
 });
 
 describe("the hardening checklist", () => {
-  it("finds a hardened cluster good in nine points, with nothing to mend", () => {
+  it("finds a hardened cluster good in nine points, with nothing to fix", () => {
     expect(evaluateHardening(HARDENED).map(({ state, mend }) => [state, mend])).toEqual(
       Array.from({ length: 9 }, () => ["good", []]),
     );

@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { DIAGNOSIS_NATIVE } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
-import { evaluateCluster, type Evaluation, type Memory } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type Evaluation, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { createNativeCapture } from "../../../src/exporter/native/samples.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { NOW, seen } from "../seen.ts";
+import { NOW, buildClusterState } from "../cluster-state.ts";
 
 /** How many requests of each recorded batch are sent in one step, to the three nodes in turn. */
 export type Traffic = Readonly<Record<string, number>>;
@@ -49,7 +49,7 @@ export function createReplay(product: string) {
   const totals = new Map<string, number>();
   const asked: string[] = [];
   const answers = new Map<string, unknown>([["sys/mounts", { data: { "pki-int/": {}, "database/": {} } }]]);
-  const state = { at: NOW, ledSince: NOW, memory: undefined as Memory | undefined };
+  const state = { at: NOW, ledSince: NOW, memory: undefined as ClusterMemory | undefined };
   const read = async ({ path, response }) => {
     asked.push(path);
     if (!answers.has(path)) throw new FailureError({ reason: "denied", retryable: false, message: path });
@@ -64,7 +64,7 @@ export function createReplay(product: string) {
     const standby = { health: { hasVaultOnlyKeys: product === "vault" } };
     const sketch = { at, nodes: { "vault-0": leader, "vault-1": standby, "vault-2": standby } };
     const reads = {
-      observation: seen(sketch),
+      observation: buildClusterState(sketch),
       timeoutMs: 1000,
       active: () => ({ name: "vault-0", read }),
       native: () => capture.samples,
@@ -73,7 +73,7 @@ export function createReplay(product: string) {
     const value = await outcomes.read(reads, memory?.last.outcomes);
     const evaluated = evaluateCluster(
       OF_CLIENTS,
-      seen({ ...sketch, facts: { outcomes: value, answers: NO_ERRORS } }),
+      buildClusterState({ ...sketch, facts: { outcomes: value, answers: NO_ERRORS } }),
       memory,
     );
     // As after a restart of sealwatch.

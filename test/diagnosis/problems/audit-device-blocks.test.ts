@@ -1,9 +1,9 @@
 import { expect, it } from "@jest/globals";
-import type { Auditing } from "../../../src/diagnosis/facts/audit.ts";
+import type { AuditingStatus } from "../../../src/diagnosis/facts/audit.ts";
 import { auditDeviceBlocks } from "../../../src/diagnosis/problems/audit-device-blocks.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
-const withAuditResult = (answer: Auditing["answer"]) => ({ facts: { auditing: { leader: "vault-0", answer } } });
+const withAuditResult = (answer: AuditingStatus["answer"]) => ({ facts: { auditing: { leader: "vault-0", answer } } });
 
 it.each([
   { answer: "waits", there: true },
@@ -12,7 +12,7 @@ it.each([
   { answer: "answered", there: false },
   { answer: "slow", there: false },
   { answer: "refused", there: false },
-] as const)("is there when an audited read is $answer: $there", ({ answer, there }) => {
+] as const)("is reported when an audited read is $answer: $there", ({ answer, there }) => {
   expect(found(auditDeviceBlocks, withAuditResult(answer))).toEqual(there ? [["vault-0"]] : []);
 });
 

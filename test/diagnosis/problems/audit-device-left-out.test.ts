@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { auditDeviceLeftOut } from "../../../src/diagnosis/problems/audit-device-left-out.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 const devices = [
   { path: "file/", written: 90, missed: 0 },
@@ -14,7 +14,7 @@ it("names the device to which a leader that responds writes nothing", () => {
   expect(found(auditDeviceLeftOut, { facts: { auditDevices, auditing } })).toEqual([["vault-0", "it is second/"]]);
 });
 
-it("is not there while the leader waits: then the device blocks", () => {
+it("is not reported while the leader waits: then the device blocks", () => {
   const auditing = { leader: "vault-0", answer: "late" } as const;
 
   expect(found(auditDeviceLeftOut, { facts: { auditDevices, auditing } })).toEqual([]);

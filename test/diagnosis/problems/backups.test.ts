@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { listingOfReport } from "../../../src/backup/report.ts";
-import { foundIn, type ListedDestination } from "../../../src/diagnosis/facts/backups.ts";
+import { summarizeListing, type ListedDestination } from "../../../src/diagnosis/facts/backups.ts";
 import { brokenBackup } from "../../../src/diagnosis/problems/broken-backup.ts";
 import { staleBackup } from "../../../src/diagnosis/problems/stale-backup.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const HOUR_MS = 3_600_000;
 const ago = (hours: number): number => NOW - hours * HOUR_MS;
@@ -67,7 +67,7 @@ describe("a destination that only reports", () => {
   ] as const)(
     "is evaluated by its last success ($lastSuccess), and has no file to be broken",
     ({ lastSuccess, stale }) => {
-      const listing = nightly(foundIn(listingOfReport({ lastSuccess, trouble })));
+      const listing = nightly(summarizeListing(listingOfReport({ lastSuccess, trouble })));
 
       expect(found(staleBackup, listing)).toEqual(stale === undefined ? [] : [["", stale]]);
       expect(found(brokenBackup, listing)).toEqual([]);

@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
 import { clocksApart } from "../../../src/diagnosis/problems/clocks-apart.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
-it("is there when nodes differ, and not when sealwatch's own clock is wrong", () => {
+it("is reported when nodes differ, and not when sealwatch's own clock is wrong", () => {
   const skewed = (seconds: number) => ({ view: { clockSkewSeconds: seconds } });
 
   expect(found(clocksApart, { nodes: { "vault-1": skewed(-40) } })).toEqual([

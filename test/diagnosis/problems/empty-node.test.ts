@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { emptyNode } from "../../../src/diagnosis/problems/empty-node.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 const EMPTY = { state: "uninitialized" } as const;
 

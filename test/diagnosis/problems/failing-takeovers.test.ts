@@ -1,19 +1,19 @@
 import { expect, it } from "@jest/globals";
 import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { NOW, seen } from "../seen.ts";
-import { evaluateCluster, type Memory } from "../../../src/diagnosis/evaluate.ts";
+import { NOW, buildClusterState } from "../cluster-state.ts";
+import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 
 /** Polls two standbys without a leader every 10 s, with these raft indexes. */
-function follow(indexes: readonly number[]) {
-  let before: Memory | undefined;
+function pollIndexes(indexes: readonly number[]) {
+  let before: ClusterMemory | undefined;
   for (const [index, committed] of indexes.entries()) {
     const standby = {
       health: { haConnectionHealthy: false },
       leader: { leaderAddress: "", raftCommittedIndex: committed },
     };
     const at = NOW + index * 10_000;
-    const state = seen({
+    const state = buildClusterState({
       at,
       nodes: { "vault-0": "closed", "vault-1": standby, "vault-2": standby },
       last: before?.last ?? {},
@@ -25,26 +25,26 @@ function follow(indexes: readonly number[]) {
   return [];
 }
 
-it("is there while raft goes on and no node leads", () => {
-  expect(follow([85, 129, 170, 210])).toMatchObject([
+it("is reported while raft goes on and no node leads", () => {
+  expect(pollIndexes([85, 129, 170, 210])).toMatchObject([
     { since: NOW + 10_000, detail: "raft has advanced to index 210 although no node is active" },
   ]);
 });
 
 it("lasts through the pauses that OpenBao makes between two tries, and ends after half a minute without one", () => {
-  expect(follow([47, 124, 142, 142, 142, 145])).toMatchObject([{ since: NOW + 10_000 }]);
-  expect(follow([47, 124, 142, 142, 142, 142])).toEqual([]);
+  expect(pollIndexes([47, 124, 142, 142, 142, 145])).toMatchObject([{ since: NOW + 10_000 }]);
+  expect(pollIndexes([47, 124, 142, 142, 142, 142])).toEqual([]);
 });
 
 it("is not there without a majority, when the index stands still, nor after the first election", () => {
-  expect(follow([85, 85, 85])).toEqual([]);
-  expect(follow([85, 87, 87])).toEqual([]);
+  expect(pollIndexes([85, 85, 85])).toEqual([]);
+  expect(pollIndexes([85, 87, 87])).toEqual([]);
 });
 
 it.each(["refuses-us", "unreached"] as const)(
   "is not reported while OpenBao's standbys follow a leader that we cannot query: %s",
   (leader) => {
-    let before: Memory | undefined;
+    let before: ClusterMemory | undefined;
     const reported = [100, 120, 140].map((index, turn) => {
       const standby = {
         health: { haConnectionHealthy: undefined },
@@ -53,7 +53,7 @@ it.each(["refuses-us", "unreached"] as const)(
       const nodes = { "vault-0": leader, "vault-1": standby, "vault-2": standby };
       const { evaluation, memory } = evaluateCluster(
         PROBLEMS,
-        seen({ at: NOW + turn * 10_000, nodes, last: before?.last ?? {} }),
+        buildClusterState({ at: NOW + turn * 10_000, nodes, last: before?.last ?? {} }),
         before,
       );
       before = memory;

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { foreignNode } from "../../../src/diagnosis/problems/foreign-node.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 it("is there for a node that names another cluster", () => {
   const stranger = { state: "active", health: { clusterId: "theirs" }, view: { membership: "stranger" } } as const;

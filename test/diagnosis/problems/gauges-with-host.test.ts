@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { gaugesWithHost } from "../../../src/diagnosis/problems/gauges-with-host.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 it("shows how a gauge is called", () => {
   const named = (host: string | undefined) => ({ facts: { gaugeNames: { leader: "vault-0", host } } });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { writes } from "../../../src/diagnosis/facts/writes.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { evaluateSketch, NOW, seen, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";
 
 const TIMEOUT = { reason: "timeout", retryable: true, message: "no answer" } as const;
 const WAITING = { leader: "vault-0", begun: 9, ended: 5, begunAtLastEnd: 5, waitingSince: NOW - 60_000 };
@@ -34,7 +34,7 @@ describe("a leader whose disk hangs", () => {
 
   it("is not forgotten when its metrics hang, until its index moves", async () => {
     const reads = {
-      observation: seen(),
+      observation: buildClusterState(),
       active: async () => ({ name: "vault-0" }),
       native: async () => await Promise.reject(new FailureError(TIMEOUT)),
     } as unknown as FactReads;

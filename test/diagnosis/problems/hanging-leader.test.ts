@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const led = (wasReplaced: boolean) => ({
   leaderless: {
@@ -15,11 +15,11 @@ it("is reported when the others still hear the heartbeat of a node that does not
   ]);
 });
 
-it("is not there when it is us alone whom the leader refuses", () => {
+it("is not reported when it is us alone whom the leader refuses", () => {
   expect(found(hangingLeader, { nodes: { "vault-0": "refuses-us" } })).toEqual([]);
 });
 
-it("is there when HashiCorp's other heartbeat has ended, as after a step-down, and the others elect no other", () => {
+it("is reported when HashiCorp's other heartbeat has ended, as after a step-down, and the others elect no other", () => {
   const unheard = { health: { statusCode: 474, haConnectionHealthy: false, heartbeatAgeMs: 53_000 } };
   const nodes = { "vault-0": "silent", "vault-1": unheard, "vault-2": unheard } as const;
 

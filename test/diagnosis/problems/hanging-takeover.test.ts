@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { hangingTakeover } from "../../../src/diagnosis/problems/hanging-takeover.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const ledBy = (lastLeader: string) => ({
   leaderless: {

@@ -2,13 +2,13 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
-import { found, evaluateSketch, NOW } from "../seen.ts";
+import { found, evaluateSketch, NOW } from "../cluster-state.ts";
 
-const away = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };
+const unavailable = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };
 
-it("says when the key service could last be used, and lets no node be restarted", () => {
-  expect(found(keyServiceAway, away)).toEqual([["", "it could last use it 1m 35s ago"]]);
-  expect(evaluateSketch(away, { problem: keyServiceAway }).problems).toMatchObject([
+it("says when the KMS could last be used, and lets no node be restarted", () => {
+  expect(found(keyServiceAway, unavailable)).toEqual([["", "it could last use it 1m 35s ago"]]);
+  expect(evaluateSketch(unavailable, { problem: keyServiceAway }).problems).toMatchObject([
     { forbids: [{ remedy: "restart" }] },
   ]);
 });
@@ -30,7 +30,7 @@ it("goes by the series of all seals: that of a single one reports an outage that
   expect(unreachableMs([single])).toBeUndefined();
 });
 
-it("counts one working seal of several as a key service that can be used", () => {
+it("counts one working seal of several as a KMS that can be used", () => {
   const backends = [true, false].map((healthy, at) => ({ name: `seal-${at}`, healthy }));
 
   expect(canUnseal({ healthy: false, backends })).toBe(true);

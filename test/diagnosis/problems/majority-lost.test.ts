@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { majorityLost } from "../../../src/diagnosis/problems/majority-lost.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 it("counts only nodes whose process does not run, or which have no data", () => {
   const alone = { health: { haConnectionHealthy: false }, leader: { leaderAddress: "" } };

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { majoritySealed } from "../../../src/diagnosis/problems/majority-sealed.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 const SEALED = { state: "sealed" } as const;
 

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { manyTokensEnded } from "../../../src/diagnosis/problems/many-tokens-ended.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const revoked = (count: number, secondsAgo: number) => {
   const lately = { count, since: NOW - 300_000, until: NOW - secondsAgo * 1000 };

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { misplacedMember } from "../../../src/diagnosis/problems/misplaced-member.ts";
-import { found, member, NOW } from "../seen.ts";
+import { found, member, NOW } from "../cluster-state.ts";
 
 const at = (address: string) => ({ facts: { members: [member("vault-0"), member("vault-1", { address })] } });
 const own = (address: string) => ({

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { missingKey } from "../../../src/diagnosis/problems/missing-key.ts";
-import { found, evaluateSketch } from "../seen.ts";
+import { found, evaluateSketch } from "../cluster-state.ts";
 
 const refusing = (message: string) => ({
   health: { statusCode: 474, haConnectionHealthy: false },
@@ -10,7 +10,7 @@ const refusing = (message: string) => ({
 });
 const WITHOUT_KEY = refusing("GET sys/leader: 500: no decryption key available for term 23");
 
-it("is there when a standby cannot decrypt who leads, and not for another error", () => {
+it("is reported when a standby cannot decrypt who leads, and not for another error", () => {
   const nodes = { "vault-1": refusing("GET sys/leader: 500: internal error"), "vault-2": WITHOUT_KEY };
 
   expect(found(missingKey, { nodes })).toEqual([["vault-2", "it has no key of term 23"]]);

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { mountSlow } from "../../../src/diagnosis/problems/mount-slow.ts";
-import { evaluateSketch } from "../seen.ts";
+import { evaluateSketch } from "../cluster-state.ts";
 
 function find(used: readonly string[], namespaces: readonly string[] | undefined) {
   const hanging = { database: { requests: 5, oldestMs: 20_000 } };

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { noLeader } from "../../../src/diagnosis/problems/no-leader.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
 

@@ -1,10 +1,10 @@
 import { expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { noTelemetry } from "../../../src/diagnosis/problems/no-telemetry.ts";
-import { seen } from "../seen.ts";
+import { buildClusterState } from "../cluster-state.ts";
 
 it("names the leader that has its metrics switched off", () => {
-  const healthy = seen();
+  const healthy = buildClusterState();
   const unknown = { reason: "disabled", retryable: false, message: "cannot read sys/metrics" } as const;
   const off = { ...healthy, facts: { ...healthy.facts, writes: { unknown } } };
 

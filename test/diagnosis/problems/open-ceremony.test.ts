@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { openCeremony } from "../../../src/diagnosis/problems/open-ceremony.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 it("says what is made, and how many shares were given", () => {
   const ceremonies = [

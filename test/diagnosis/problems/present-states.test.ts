@@ -8,7 +8,7 @@ import { collect } from "../../../src/exporter/scrape.ts";
 import type { KeyReport } from "../../../src/kms/report.ts";
 import { DAY_MS } from "../../../src/lib/alert-thresholds.ts";
 import { fakeCluster } from "../../exporter/cluster-fixture.ts";
-import { evaluateSketch, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";
 
 const LIMITS = { clock: { now: () => NOW }, signal: new AbortController().signal, timeoutMs: 5000 };
 const inDays = (days: number): number => NOW + days * DAY_MS;
@@ -54,7 +54,7 @@ it.each<[string, object, object]>([
 });
 
 it("takes a configured threshold", () => {
-  const state = { ...seen({ facts: { leaseCount: 60_000 } }), thresholds: { leases: 100_000 } };
+  const state = { ...buildClusterState({ facts: { leaseCount: 60_000 } }), thresholds: { leases: 100_000 } };
   expect(evaluateCluster(PROBLEMS, state, undefined).evaluation.problems).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { quorumAtRisk } from "../../../src/diagnosis/problems/quorum-at-risk.ts";
-import { found, evaluateSketch, member, NOW } from "../seen.ts";
+import { found, evaluateSketch, member, NOW } from "../cluster-state.ts";
 import type { Member } from "../../../src/diagnosis/facts/members.ts";
 
 const three = (third: Partial<Member> = {}) => ({

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { refusingNode } from "../../../src/diagnosis/problems/refusing-node.ts";
-import { certificate, found, evaluateSketch, NOW, type NodeSketch } from "../seen.ts";
+import { certificate, found, evaluateSketch, NOW, type NodeSketch } from "../cluster-state.ts";
 
 const refusal = (differs: object) =>
   ({

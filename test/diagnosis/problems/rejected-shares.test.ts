@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { rejectedShares } from "../../../src/diagnosis/problems/rejected-shares.ts";
-import { found, NOW, seen } from "../seen.ts";
+import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 const sealed = (progress: number) =>
   ({ nodes: { "vault-2": { state: "sealed", seal: { progress, threshold: 3 } } } }) as const;
@@ -8,7 +8,7 @@ const before = (given: number) => ({
   last: { shares: { value: { "vault-2": { given, needed: 3, fellBackAt: undefined } }, at: NOW - 15_000 } },
 });
 
-it("is there when the count fell back after the last share", () => {
+it("is reported when the count fell back after the last share", () => {
   expect(found(rejectedShares, { ...sealed(0), ...before(2) })).toEqual([["vault-2", "the count fell back to 0 of 3"]]);
   expect(found(rejectedShares, { ...sealed(2), ...before(1) })).toEqual([]);
   expect(found(rejectedShares, { ...sealed(0), ...before(1) })).toEqual([]);
@@ -16,7 +16,7 @@ it("is there when the count fell back after the last share", () => {
 
 it("outlasts a poll at which the node is unresponsive, and not one at which its process is gone", () => {
   const after = (between: "silent" | "closed") => {
-    const { last } = seen({ nodes: { "vault-2": between }, ...before(2) });
+    const { last } = buildClusterState({ nodes: { "vault-2": between }, ...before(2) });
     return found(rejectedShares, { ...sealed(0), last });
   };
 

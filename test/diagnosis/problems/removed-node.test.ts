@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { removedNode } from "../../../src/diagnosis/problems/removed-node.ts";
-import { found, member } from "../seen.ts";
+import { found, member } from "../cluster-state.ts";
 
 const nodes = { "vault-2": { state: "removed" } } as const;
 

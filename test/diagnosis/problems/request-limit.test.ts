@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { requestLimit } from "../../../src/diagnosis/problems/request-limit.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const refusal = { path: "sys/leader", reason: "rate-limited", retryable: true, message: "too many" } as const;
 const nodes = { "vault-0": { view: { refusals: [{ ...refusal, obstacle: undefined }] } } };

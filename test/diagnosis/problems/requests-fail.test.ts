@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { requestsFail } from "../../../src/diagnosis/problems/requests-fail.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 it.each([
   { name: "many of few", all: 40, failed: 20, told: [["vault-0", "50 % of the last 40"]] },

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { sealedNode } from "../../../src/diagnosis/problems/sealed-node.ts";
-import { found, member } from "../seen.ts";
+import { found, member } from "../cluster-state.ts";
 
 const nodes = { "vault-2": { state: "sealed", seal: { progress: 1 } } } as const;
 
@@ -11,7 +11,7 @@ it("reports the unseal progress", () => {
   ]);
 });
 
-it("does not blame the key service for a node that waits for a seal migration", () => {
+it("does not blame the KMS for a node that waits for a seal migration", () => {
   const migrating = { "vault-2": { state: "sealed", seal: { type: "transit", migration: true } } } as const;
 
   expect(found(sealedNode, { nodes: migrating })).toEqual([

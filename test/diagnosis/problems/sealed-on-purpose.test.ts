@@ -6,14 +6,14 @@ import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
 import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
 import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
-import { evaluateSketch, NOW, seen, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";
 
 const AT = NOW - 120_000;
 const SENTENCE = "Sealed on purpose by alice at 03:00 UTC. Do not unseal.";
 const sealed = { state: "sealed" } as const;
 const ALL: Sketch = { nodes: { "vault-0": sealed, "vault-1": sealed, "vault-2": sealed } };
 const ONE: Sketch = { nodes: { "vault-2": sealed } };
-const TWO: Sketch = { nodes: { "vault-0": sealed, "vault-2": sealed }, lead: { by: "nobody" } };
+const TWO: Sketch = { nodes: { "vault-0": sealed, "vault-2": sealed }, leaderStatus: { by: "nobody" } };
 const STOPPED: Sketch = { nodes: { "vault-0": "closed", "vault-1": "unreached", "vault-2": "closed" } };
 
 const run = (differs: Partial<RecordedRun>): RecordedRun => ({
@@ -39,7 +39,7 @@ async function poll(
   before?: Evaluation,
 ): Promise<Evaluation> {
   const runs = async () => recorded ?? (await Promise.reject(new Error("the store is down")));
-  const reads = { observation: seen(sketch), runs } as unknown as FactReads;
+  const reads = { observation: buildClusterState(sketch), runs } as unknown as FactReads;
   const value = await operations.read(reads, before?.operations && { value: before.operations, at: NOW });
   return evaluateSketch({ ...sketch, facts: { operations: value } });
 }
@@ -47,7 +47,7 @@ async function poll(
 const status = async (...given: Parameters<typeof poll>): Promise<string> =>
   renderStatus(buildStatusView(await poll(...given))).join("\n");
 
-describe("a seal on purpose", () => {
+describe("an intentional seal", () => {
   it.each([
     ["every node is sealed", ALL, [SEAL]],
     ["Vault's last standby stays unsealed", TWO, [SEAL]],

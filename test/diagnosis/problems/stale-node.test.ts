@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { staleNode } from "../../../src/diagnosis/problems/stale-node.ts";
-import { found, member } from "../seen.ts";
+import { found, member } from "../cluster-state.ts";
 
 const facts = { members: [member("vault-0"), member("vault-1")] };
 
@@ -11,7 +11,7 @@ it("is there for a standby of OpenBao that raft does not list any more", () => {
   expect(found(staleNode, { facts })).toEqual([]);
 });
 
-it("is not there while a member may be that node under another name", () => {
+it("is not reported while a member may be that node under another name", () => {
   const unknown = { members: [...facts.members, member("f00d", { node: undefined })] };
 
   expect(found(staleNode, { facts: unknown, nodes: { "vault-2": { health: { hasVaultOnlyKeys: false } } } })).toEqual(

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { stalledStandby } from "../../../src/diagnosis/problems/stalled-standby.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW } from "../cluster-state.ts";
 
 const before = (index: number) => ({
   last: {

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { storageWaits as fact } from "../../../src/diagnosis/facts/storage-waits.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
 import { responseFailure } from "../../../src/vault/response-failure.ts";
-import { evaluateSketch, NOW, seen, type NodeSketch, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, buildClusterState, type NodeSketch, type Sketch } from "../cluster-state.ts";
 
 function saying(error: string, statusCode = 500): NodeSketch {
   const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
@@ -61,7 +61,7 @@ it.each([
 ])("takes a waiting request, while standbys read the lock in %d ms, for %s", async (leaderMs, name) => {
   const nodes = all({ seal: { storageType: "postgresql" } });
   const everyProbe = () => [{ state: "standby", healthMs: 30, leaderMs }];
-  const storageWaits = await fact.read({ observation: seen({ nodes }), everyProbe }, undefined);
+  const storageWaits = await fact.read({ observation: buildClusterState({ nodes }), everyProbe }, undefined);
   const auditing = { leader: "vault-0", answer: "waits" };
 
   expect(evaluateSketch({ nodes, facts: { storageWaits, auditing } }).problems).toMatchObject([{ name }]);

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { tooFewVoters } from "../../../src/diagnosis/problems/too-few-voters.ts";
-import { found, member } from "../seen.ts";
+import { found, member } from "../cluster-state.ts";
 
 const TWO = [member("vault-0"), member("vault-1")];
 

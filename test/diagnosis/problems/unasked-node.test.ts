@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { evaluateSketch } from "../seen.ts";
+import { evaluateSketch } from "../cluster-state.ts";
 
 it.each([
   ["own-side", "unasked-node"],

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { unfixedVersion } from "../../../src/diagnosis/problems/unfixed-version.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 it.each([
   { version: "1.21.4", health: {}, isThere: true },

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { unlikeShares } from "../../../src/diagnosis/problems/unlike-shares.ts";
-import { found } from "../seen.ts";
+import { found } from "../cluster-state.ts";
 
 const SEALED = { state: "sealed", seal: { threshold: 3, shares: 5 } } as const;
 

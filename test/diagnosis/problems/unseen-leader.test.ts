@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
-import { found, NOW, seen } from "../seen.ts";
+import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 it("is reported when too few nodes respond, and none of them hears a leader", () => {
   const alone = { health: { haConnectionHealthy: false }, leader: { leaderAddress: "" } };
@@ -12,7 +12,7 @@ it("is reported when too few nodes respond, and none of them hears a leader", ()
   expect(found(unseenLeader, { nodes: { "vault-0": "unreached", "vault-1": "unreached" } })).toEqual([]);
 });
 
-it("is there when the named leader refuses us, and its standbys have lost it", () => {
+it("is reported when the named leader refuses us, and its standbys have lost it", () => {
   const alone = { health: { haConnectionHealthy: false } };
 
   expect(found(unseenLeader, { nodes: { "vault-0": "refuses-us", "vault-1": alone, "vault-2": alone } })).toEqual([
@@ -30,7 +30,7 @@ it("believes one standby of OpenBao, which reports no heartbeat, only while it g
 });
 
 it("points to the discovery when there is no node at all", () => {
-  const { evaluation } = evaluateCluster([unseenLeader], { ...seen({}), nodes: [] }, undefined);
+  const { evaluation } = evaluateCluster([unseenLeader], { ...buildClusterState({}), nodes: [] }, undefined);
 
   expect(evaluation.problems).toMatchObject([
     {

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { voteWithoutNode } from "../../../src/diagnosis/problems/vote-without-node.ts";
-import { found, member } from "../seen.ts";
+import { found, member } from "../cluster-state.ts";
 
 it("names the members that are unresponsive and match no configured node", () => {
   const old = member("vault-9", { node: undefined, healthy: false });

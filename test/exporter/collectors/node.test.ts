@@ -252,7 +252,7 @@ describe("the leader in a node's eyes", () => {
     ]);
   });
 
-  it("is not there while the node knows of none, and the page says that it knows of none", async () => {
+  it("is not reported while the node knows of none, and the page says that it knows of none", async () => {
     const lines = await linesOf([{ name: "vault-0", state: "standby", leader: { leaderAddress: "" } }]);
 
     expect(only(lines, "node_leader_known", "node_leader_info")).toEqual([

@@ -109,7 +109,7 @@ describe("createLeaseWalker", () => {
     await walker.stop();
   });
 
-  it("sends the token to no stranger that calls itself active", async () => {
+  it("sends the token to no node of another cluster that calls itself active", async () => {
     const { time, lock } = createFixture();
     const stranger = { name: "vault-1", state: "active" as const, health: { clusterId: "another" } };
     const cluster = fakeCluster({
@@ -198,9 +198,9 @@ describe("several replicas", () => {
   it("do not walk while the store cannot say who walks", async () => {
     const { time, lock } = createFixture();
     const cluster = clusterWith({});
-    let away = true;
+    let unavailable = true;
     const acquire: TimedLock["acquire"] = async (name, at) => {
-      if (away) throw new Error("the store is away");
+      if (unavailable) throw new Error("the store is away");
       return await lock.acquire(name, at);
     };
     const walker = walkerOf({ time, lock: { ...lock, acquire } }, cluster);
@@ -208,7 +208,7 @@ describe("several replicas", () => {
 
     await time.advance(HOUR_MS);
     expect(cluster.calls).toEqual([]);
-    away = false;
+    unavailable = false;
     await time.advance(2 * LOCK_TTL_MS);
 
     expect(walker.view().walker).toBe(true);

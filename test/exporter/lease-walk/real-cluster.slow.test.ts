@@ -17,7 +17,7 @@ import { outcomeOf } from "../scrape.ts";
 const EACH = 900;
 const TEAM = 150;
 const USERS = { alice: 20, bob: 30 };
-const AT_ONCE = 20;
+const CONCURRENCY = 20;
 const REAL_SCRAPE = { timeoutMs: 10_000 };
 
 describeWith(["openbao", "openssl"], "walking the leases of a real cluster", () => {
@@ -127,7 +127,7 @@ async function times(count: number, work: () => Promise<unknown>): Promise<void>
   const worker = async (): Promise<void> => {
     while (left-- > 0) await work();
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, worker));
+  await Promise.all(Array.from({ length: CONCURRENCY }, worker));
 }
 
 async function stepDown(bao: OpenBaoCluster): Promise<void> {

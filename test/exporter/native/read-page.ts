@@ -1,10 +1,14 @@
-import type { Collector, Outcome } from "../../../src/exporter/collector.ts";
+import type { Collector, CollectorOutcome } from "../../../src/exporter/collector.ts";
 import { expose } from "../../../src/exporter/expose.ts";
 import { collect, prepareReads, type CollectOptions } from "../../../src/exporter/scrape.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 
 /** A scrape, read to its end. */
-export type ReadPage = { readonly native: string; readonly families: string; readonly outcomes: readonly Outcome[] };
+export type ReadPage = {
+  readonly native: string;
+  readonly families: string;
+  readonly outcomes: readonly CollectorOutcome[];
+};
 
 type Options = Partial<Pick<CollectOptions, "timeoutMs" | "signal">> & {
   readonly mode?: "off" | "active" | "all";

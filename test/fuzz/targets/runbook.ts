@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { compileRunbook } from "../../../src/runbook/compile.ts";
 import { includedIn } from "../../../src/runbook/library.ts";
-import { lintRest, lintRunbook } from "../../../src/runbook/lint.ts";
+import { lintValidParts, lintRunbook } from "../../../src/runbook/lint.ts";
 import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { declarations } from "../../runbook/declarations.ts";
 import { findingsIn, fixtures, library, readFixture } from "../../runbook/fixtures.ts";
@@ -21,7 +21,7 @@ export const runbook = fuzzerOf({
     const parsing = parseRunbook("fuzz.yaml", text);
     const findings = parsing.ok
       ? lintRunbook(parsing.parsed, declarations, { library })
-      : lintRest({ file: "fuzz.yaml", text, findings: parsing.findings }, declarations, { library });
+      : lintValidParts({ file: "fuzz.yaml", text, findings: parsing.findings }, declarations, { library });
     assertHelpful(findings, text);
     if (findings.length > 0) return false;
     assert.ok(parsing.ok, "refused without a finding");

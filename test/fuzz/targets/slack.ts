@@ -66,7 +66,7 @@ const bot = fakeBot({
 });
 Object.assign(bot.outgoing, {
   respond: async (_url: string, content: Content) => await show(content),
-  whisper: async (_location: unknown, _user: string, content: Content) => await show(content),
+  postEphemeral: async (_location: unknown, _user: string, content: Content) => await show(content),
   direct: async (_user: string, content: Content) => await show(content),
   viewErrors: (errors: object) => hear(errors),
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { NotWhole, readSnapshot } from "../../../src/backup/read-snapshot.ts";
+import { InvalidSnapshotError, readSnapshot } from "../../../src/backup/read-snapshot.ts";
 import { inPieces, makeSnapshot, record, snapshotParts, tar } from "../../backup/make-snapshot.ts";
 import { fuzzerOf } from "../fuzz.ts";
 import { mutateBytes } from "../mutate.ts";
@@ -31,7 +31,7 @@ export const snapshot = fuzzerOf({
       if (!isForged) assert.deepEqual([found.index, found.stateBytes], [index, stateBytes]);
       return true;
     } catch (error) {
-      if (error instanceof NotWhole) return false;
+      if (error instanceof InvalidSnapshotError) return false;
       throw error;
     }
   },

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import { keepLastGood, type Loading } from "../../../src/lib/document/last-good.ts";
+import { keepLastGood, type ReloadResult } from "../../../src/lib/document/last-good.ts";
 
 const bad = { ok: false as const, findings: [{ file: "f", line: 1, column: 1, rule: "r", message: "m" }] };
 
-function scripted(loads: readonly (Loading<string> | Error)[]) {
+function scripted(loads: readonly (ReloadResult<string> | Error)[]) {
   let at = 0;
   let now = 0;
   return keepLastGood({

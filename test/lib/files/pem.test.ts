@@ -57,7 +57,7 @@ describeWith(["openssl"], "PEM files", () => {
       "holds no certificate that can be read",
     ],
     ["nothing", () => "\n", "is empty"],
-  ])("are refused as an authority when they hold %s", (_, content, says) => {
+  ])("are refused as a CA when they hold %s", (_, content, says) => {
     expect(parse({ caFile: saved(content()) })).toEqual({
       ok: false,
       problems: [{ key: "caFile", message: expect.stringContaining(says) }],

@@ -43,7 +43,7 @@ describeWith(["openssl"], "over TLS", () => {
   afterAll(async () => await directory[Symbol.asyncDispose]());
 
   it.each(["Vault", "Prometheus", "probe", "issuer"] as const)(
-    "the client of %s trusts a renewed authority at its next connection, and the old one no longer",
+    "the client of %s trusts a renewed CA at its next connection, and the old one no longer",
     async (name) => {
       await using server = await startTlsServer(pair(old));
       const caFile = file(`${name}.pem`);
@@ -100,7 +100,7 @@ describeWith(["openssl"], "over TLS", () => {
     );
   });
 
-  it("every client trusts the system's authorities", async () => {
+  it("every client trusts the system's CAs", async () => {
     await using server = await startTlsServer(pair(old));
     const env = { SSL_CERT_FILE: old.caFile };
     await promisify(execFile)(process.execPath, [join(import.meta.dirname, "clients.ts"), server.address], { env });

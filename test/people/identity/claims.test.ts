@@ -1,12 +1,15 @@
 import { describe, expect, it } from "@jest/globals";
-import { isComplete, personIn } from "../../../src/people/identity/claims.ts";
+import { isComplete, identifyFromClaims } from "../../../src/people/identity/claims.ts";
 
 const WANTED = { subjectClaim: "email", groupsClaim: "groups", groups: [] };
 const bob = "bob@example.com";
 const eve = "eve@example.com";
 
 const personOf = (token: object, userinfo: object, wanted: object = {}) =>
-  personIn({ token: { sub: "u1", ...token }, userinfo: { sub: "u1", ...userinfo } }, { ...WANTED, ...wanted });
+  identifyFromClaims(
+    { token: { sub: "u1", ...token }, userinfo: { sub: "u1", ...userinfo } },
+    { ...WANTED, ...wanted },
+  );
 
 describe("an e-mail address", () => {
   it.each([

@@ -362,7 +362,7 @@ describe("the issuer's keys", () => {
     expect(issuer.asked.filter((path) => path === KEYS_PATH)).toHaveLength(2);
   });
 
-  it("are believed for ten minutes, and no longer, when the issuer takes one back or goes away", async () => {
+  it("are trusted for at most ten minutes after the issuer withdraws one or becomes unavailable", async () => {
     await using issuer = await startIssuer();
     let now = NOW;
     const check = verifierOf(issuer, { now: () => now, maxAge: 3_600_000 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { steadyClock, systemClock } from "../../../src/app/system.ts";
+import { monotonicClock, systemClock } from "../../../src/app/system.ts";
 import { Access } from "../../../src/config/sections/access.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { readOnCall } from "../../../src/people/identity/schedules.ts";
@@ -46,7 +46,7 @@ describe("a PagerDuty schedule", () => {
     const sources = {
       access: () => access,
       slack: undefined,
-      onCall: createOnCall({ env, clock: systemClock, steady: steadyClock, logger: silentLogger }),
+      onCall: createOnCall({ env, clock: systemClock, steady: monotonicClock, logger: silentLogger }),
       keepsUnreadGroups: true,
     };
     const bob = await identify(sources, { id: "bob", name: "bob" }, { account: "cli:bob", groups: ["on-call"] });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { Identity } from "../../../src/people/access/identity.ts";
-import { createSessions, endAllSessions } from "../../../src/people/identity/sessions.ts";
+import { createSessions, revokeAllSessions } from "../../../src/people/identity/sessions.ts";
 
 const HOUR = 3_600_000;
 const BOB: Identity = { via: "oidc", sub: "1", subject: "bob", claims: [] };
@@ -115,7 +115,7 @@ describe("the end of a session", () => {
     const ofVersionOne = { ...session, beganAt: undefined };
     expect(await use(ofVersionOne)).toEqual(ofVersionOne);
 
-    await endAllSessions({ put: async (key, text) => void texts.set(key, text) }, (fixture.now += 1));
+    await revokeAllSessions({ put: async (key, text) => void texts.set(key, text) }, (fixture.now += 1));
 
     for (const earlier of [session, ofVersionOne]) await expect(use(earlier)).rejects.toThrow("restored");
     expect((await use(sessions.begin(BOB))).identity).toEqual(BOB);

@@ -158,7 +158,7 @@ function checkActor(actor: Actor, member: Member, now: number, truth: Truth): nu
   return actor.groups.length;
 }
 
-describe("nobody holds what no source of at most a minute gives", () => {
+describe("a role needs a source that is at most a minute old", () => {
   it(`whatever happens in Slack and to the clocks (${RUNS} histories)`, async () => {
     let held = 0;
     await fc.assert(

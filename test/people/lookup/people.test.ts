@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
-import { whyNot, type Actor } from "../../../src/people/access/person.ts";
+import { explainDenial, type Actor } from "../../../src/people/access/person.ts";
 import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
 const listed = {
@@ -54,7 +54,7 @@ describe("createPeople with a list", () => {
     expect(await people.slackIds({ role: "approver" })).toEqual(["U0BOB"]);
   });
 
-  it("goes by the list of this moment: a role that was taken away is gone at the next click", async () => {
+  it("uses the current list: a revoked role is gone at the next click", async () => {
     const fixture = openPeopleFixture(listed);
     expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
     fixture.configure({ people: listed.people.filter(({ name }) => name !== "bob") });
@@ -129,7 +129,7 @@ describe("one human, one id", () => {
   });
 
   it("tells people who are not listed why their groups give them nothing", async () => {
-    const refusal = whyNot(await people.bySlack("U0STRANGER"), { verb: "approve", role: "approver" });
+    const refusal = explainDenial(await people.bySlack("U0STRANGER"), { verb: "approve", role: "approver" });
     expect(refusal).toContain("stranger (U0STRANGER) has no role; groups get members both from");
     expect(refusal).toContain("one human, one vote");
   });
@@ -165,7 +165,7 @@ describe("one human, one id", () => {
 });
 
 describe("createPeople with Slack user groups", () => {
-  it("takes a role away within a minute of the removal, and never later, while Slack answers", async () => {
+  it("revokes a role within a minute of the removal, and never later, while Slack responds", async () => {
     const fixture = openPeopleFixture({ groups: [dba] });
     inDba(fixture, "U0BOB");
     expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
@@ -180,7 +180,7 @@ describe("createPeople with Slack user groups", () => {
     expect(lastHeld - removedAt).toBe(30_000);
   });
 
-  it("takes it away after a minute at most when Slack falls silent, and says since when", async () => {
+  it("revokes it after a minute at most when Slack becomes unreachable, and says since when", async () => {
     const fixture = openPeopleFixture({ groups: [dba] });
     inDba(fixture, "U0BOB");
     await fixture.people.bySlack("U0BOB");
@@ -190,7 +190,7 @@ describe("createPeople with Slack user groups", () => {
     fixture.pass(1);
     const bob = await fixture.people.bySlack("U0BOB");
     expect(bob).toMatchObject({ role: undefined, groups: [] });
-    expect(whyNot(bob, { verb: "approve", role: "approver" })).toBe(
+    expect(explainDenial(bob, { verb: "approve", role: "approver" })).toBe(
       "U0BOB may not approve; the role approver is needed; U0BOB has no role; whether they are in group dba could not be read from Slack since 2026-11-22 12:01:00 UTC (unreachable)",
     );
   });

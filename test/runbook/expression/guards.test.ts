@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { compileExpression, type Expected } from "../../../src/runbook/expression/compile-expression.ts";
+import { compileExpression, type ExpectedType } from "../../../src/runbook/expression/compile-expression.ts";
 import { scope } from "./scope.ts";
 
-function verdict(text: string, expected: Expected = "any"): string {
+function verdict(text: string, expected: ExpectedType = "any"): string {
   const compiled = compileExpression(text, scope, expected);
   return compiled.ok ? "accepted" : compiled.message;
 }
@@ -38,7 +38,7 @@ describe("what could run for long", () => {
 });
 
 describe("the type of the whole expression", () => {
-  it.each<[string, Expected, string]>([
+  it.each<[string, ExpectedType, string]>([
     ["result.?type", "any", "gives a value that may be absent (optional<string>); end it with .orValue(…)"],
     ["result.names", "bool", "gives list<string>, but true or false is wanted here"],
     ["inputs.node", "list", "gives string, but a list is wanted here"],

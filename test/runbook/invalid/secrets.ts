@@ -1,6 +1,6 @@
 import type { InvalidRunbook } from "../invalid-runbooks.ts";
 
-/** Mistakes in secrets, in files and asked for. */
+/** Runbooks that contain a secret or ask for one. */
 export const secrets: readonly InvalidRunbook[] = [
   {
     name: "invalid-ask-secret",

@@ -2,7 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import { describeWith } from "../../support/real.ts";
 import { startApplication } from "../../incidents/application.ts";
 import { blockAudit } from "./audit-faults.ts";
-import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -17,7 +17,7 @@ describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
     using _application = await startApplication(cluster);
     await using fault = await blockAudit(cluster, active);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultAuditBlocked" },
       { take_away: answeredBy("alice", "disable it"), unblock: approvedBy("bob", "carol"), grows: doneBy("alice") },

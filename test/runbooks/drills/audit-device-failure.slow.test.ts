@@ -4,20 +4,20 @@ import { describeOnBoth } from "../../support/real.ts";
 import { blockAudit, fillAuditDisk } from "./audit-faults.ts";
 import {
   answeredBy,
-  carryOut,
+  runDrill,
   doneBy,
-  mended,
-  seeRun,
+  fixedBy,
+  waitForRun,
   skippedBy,
-  triedAgainBy,
+  retriedBy,
   type StepHandler,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { seeProgress } from "./see-progress.ts";
-import { stepsOf } from "./seen.ts";
+import { waitForProgress } from "./wait-for-progress.ts";
+import { stepsOf } from "./inspect.ts";
 
 jest.setTimeout(240_000);
 
@@ -32,10 +32,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     await using fault = await blockAudit(cluster, active);
     const shippedBefore = await fault.shipped();
 
-    const carried = await carryOut(fixture, COMMAND, {
+    const carried = await runDrill(fixture, COMMAND, {
       take_away: answeredBy("alice", "repair it"),
       which: answeredBy("alice", "none"),
-      blocked: mended(async () => await fault.mend()),
+      blocked: fixedBy(async () => await fault.mend()),
       grows: doneBy("alice"),
     });
 
@@ -68,22 +68,22 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     const shell = await openShell(fixture);
     await using _fault = await blockAudit(cluster, active);
 
-    const { ended } = await carryOut(fixture, COMMAND, {
+    const { ended } = await runDrill(fixture, COMMAND, {
       take_away: answeredBy("alice", "repair it"),
       blocked: async (moment) => {
         await skippedBy("alice", "the reader is gone")(moment);
-        await seeProgress(moment, "Skip this wait for the last resort.");
+        await waitForProgress(moment, "Skip this wait for the last resort.");
         await skippedBy(
           "alice",
           "it will not recover",
-        )({ fixture, loaded: await seeRun(fixture, moment.loaded.run.id, "waits", () => true) });
+        )({ fixture, loaded: await waitForRun(fixture, moment.loaded.run.id, "waits", () => true) });
       },
       kill: async (moment) => {
         const [kill = ""] = commandsOf(moment);
         expect(await shell(kill.replace("SERVER_PID", `${active.pid}`))).toMatchObject({ code: 0 });
         await doneBy("alice")(moment);
       },
-      start_again: mended(async () => await active.start()),
+      start_again: fixedBy(async () => await active.start()),
     });
 
     expect(ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("runbook sealed-node") });
@@ -109,14 +109,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     };
     const madeRoom: StepHandler = async (moment) => {
       await fault.mend();
-      await triedAgainBy("alice")(moment);
+      await retriedBy("alice")(moment);
     };
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultAuditBlocked" },
       {
-        failing: mended(async () => await fault.mend()),
+        failing: fixedBy(async () => await fault.mend()),
         grows: itFillsAgain,
         which: answeredBy("alice", "none"),
         flat: madeRoom,

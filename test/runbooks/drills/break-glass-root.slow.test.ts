@@ -7,7 +7,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { editConfig, reload, rollOut, write } from "../../incidents/operator.ts";
-import { answeredBy, carryOut, doneBy, seeRun, type Moment, type Script } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, waitForRun, type StepContext, type Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -28,9 +28,9 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
     const people = await gather(fixture, { hasLogin: product === "openbao", wrongShare: true });
     await write(fixture.cluster, `${PATHS[product]}/attempt`);
 
-    const refused = await carryOut(fixture, COMMAND, { ...people.script, ours: answeredBy("alice", "no") });
+    const refused = await runDrill(fixture, COMMAND, { ...people.script, ours: answeredBy("alice", "no") });
     await people.run(blockIn(textOf(refused.ended, "foreign")));
-    const carried = await carryOut(fixture, COMMAND, people.script);
+    const carried = await runDrill(fixture, COMMAND, people.script);
 
     expect(refused.ended.run).toMatchObject({ result: "stopped" });
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
@@ -53,14 +53,14 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
       await using fixture = await startDrill({ product, nodes: 3 });
       const people = await gather(fixture, { hasLogin: product === "openbao", otp: true });
 
-      const cancelled = await carryOut(fixture, COMMAND, {
+      const cancelled = await runDrill(fixture, COMMAND, {
         ...people.script,
         shares: async () => {
           await fixture.cluster.call(await fixture.cluster.activeNode(), "DELETE", `${PATHS[product]}/attempt`);
         },
         got: answeredBy("alice", "no"),
       });
-      const carried = await carryOut(fixture, COMMAND, people.script);
+      const carried = await runDrill(fixture, COMMAND, people.script);
 
       expect(cancelled.ended.run).toMatchObject({ result: "stopped" });
       expect(textOf(cancelled.ended, "unproven")).toContain("This run has no root token");
@@ -83,7 +83,7 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
       const editAll = async (edit: (text: string) => string) =>
         await rollOut(cluster, async (node) => await editConfig(node, edit));
 
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         ...people.script,
         open: async () => await editAll((text) => text.replace(`listener "tcp" {\n`, `$&${setting}`)),
         close: async () => await editAll((text) => text.replace(setting, "")),
@@ -111,7 +111,7 @@ describe("break-glass-root", () => {
       await using fixture = await startDrill({ binary: requireBinary("vault-2"), nodes: 1 });
       const people = await gather(fixture, { hasLogin: true });
 
-      const carried = await carryOut(fixture, COMMAND, people.script);
+      const carried = await runDrill(fixture, COMMAND, people.script);
 
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       expect(pathOf(carried.ended)).toContain("login");
@@ -128,7 +128,7 @@ describe("break-glass-root", () => {
         reload(leader);
       };
 
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         ...people.script,
         open: change((text) => setting + text),
         close: change((text) => text.replace(setting, "")),
@@ -240,8 +240,8 @@ function blockIn(text: string): string {
   return z.string(`no block of code in: ${text}`).parse(/```\n(.+)\n```/u.exec(text)?.[1]);
 }
 
-async function seeProgress({ fixture, loaded }: Moment, text: string): Promise<void> {
-  await seeRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
+async function seeProgress({ fixture, loaded }: StepContext, text: string): Promise<void> {
+  await waitForRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
     JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

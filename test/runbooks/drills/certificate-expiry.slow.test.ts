@@ -9,13 +9,13 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { showOldCertificate } from "../../incidents/old-certificate.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
-import { carryOut, doneBy, inTurn, type Moment, type StepHandler } from "./carry-out.ts";
+import { runDrill, doneBy, inSequence, type StepContext, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf } from "./seen.ts";
-import { seeProgress } from "./see-progress.ts";
+import { standbysOf } from "./inspect.ts";
+import { waitForProgress } from "./wait-for-progress.ts";
 
 jest.setTimeout(300_000);
 
@@ -33,11 +33,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
     )();
     const shell = await openShell(fixture);
     const reloads = cluster.nodes.map((node): StepHandler => async (moment) => {
-      await seeProgress(moment, `\`${node.name}\` still serves the old certificate.`);
+      await waitForProgress(moment, `\`${node.name}\` still serves the old certificate.`);
       await sighup(shell, moment, node);
     });
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultCertificateEnded", labels: { vault_node: "vault-0" } },
       {
@@ -47,7 +47,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
           expect(printed).toMatch(/DNS:vault-0.*: OK.*the key fits/su);
           await doneBy("alice")(moment);
         },
-        "each.reload": inTurn(...reloads),
+        "each.reload": inSequence(...reloads),
       },
     );
 
@@ -75,7 +75,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
       for (const node of [leader, standby]) await showOldCertificate(cluster, node, 2);
       const { good, wrong } = await issueFor(fixture, standby);
       const shell = await openShell(fixture);
-      const install = async (moment: Moment, { certFile, keyFile }: Certificate): Promise<void> => {
+      const install = async (moment: StepContext, { certFile, keyFile }: Certificate): Promise<void> => {
         await copyFile(certFile, filesOf(cluster, standby).certFile);
         await copyFile(keyFile, filesOf(cluster, standby).keyFile);
         await sighup(shell, moment, standby);
@@ -87,19 +87,19 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
           "the refusal",
           async () => (await standby.log()).includes("does not match public key") || undefined,
         );
-        await seeProgress(moment, "still serves the old certificate");
+        await waitForProgress(moment, "still serves the old certificate");
         await install(moment, wrong.name);
-        await seeProgress(moment, "not for the name by which sealwatch knows the node");
+        await waitForProgress(moment, "not for the name by which sealwatch knows the node");
         await install(moment, wrong.authority);
-        await seeProgress(moment, "signed by dated CA foreign");
+        await waitForProgress(moment, "signed by dated CA foreign");
         await install(moment, wrong.chain);
-        await seeProgress(moment, "signed by intermediate");
+        await waitForProgress(moment, "signed by intermediate");
         await install(moment, wrong.fewer);
-        await seeProgress(moment, "The new certificate lacks localhost.");
+        await waitForProgress(moment, "The new certificate lacks localhost.");
         await install(moment, good);
       };
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { alert: "VaultCertificateEndsInDays", labels: { vault_node: leader.name } },
         {
@@ -110,7 +110,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
               expect(await checkFiles(shell, moment, files)).toContain("verification failed");
             await doneBy("alice")(moment);
           },
-          "each.reload": inTurn(wrongTurns, async (moment) => await sighup(shell, moment, leader)),
+          "each.reload": inSequence(wrongTurns, async (moment) => await sighup(shell, moment, leader)),
         },
       );
 
@@ -152,7 +152,11 @@ async function issueFor({ cluster, directory }: DrillFixture, { name }: OpenBaoN
 }
 
 /** Runs the commands of the step `prepare` on these files, and gives what they printed. */
-async function checkFiles(shell: OperatorShell, moment: Moment, { certFile, keyFile }: Certificate): Promise<string> {
+async function checkFiles(
+  shell: OperatorShell,
+  moment: StepContext,
+  { certFile, keyFile }: Certificate,
+): Promise<string> {
   const { caFile } = moment.fixture.cluster;
   let printed = "";
   for (const command of commandsOf(moment)) {
@@ -163,7 +167,7 @@ async function checkFiles(shell: OperatorShell, moment: Moment, { certFile, keyF
 }
 
 /** The run must stand at this very node. */
-async function sighup(shell: OperatorShell, moment: Moment, { pid, address }: OpenBaoNode): Promise<void> {
+async function sighup(shell: OperatorShell, moment: StepContext, { pid, address }: OpenBaoNode): Promise<void> {
   const [kill = "", show = ""] = commandsOf(moment);
   expect(show).toContain(new URL(address).host);
   expect((await shell(show)).printed).toContain("notAfter=");

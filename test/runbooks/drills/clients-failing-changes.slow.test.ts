@@ -9,7 +9,7 @@ import { every } from "../../incidents/application.ts";
 import { startChangedClients } from "../../incidents/changed-clients.ts";
 import { startClients } from "../../incidents/clients.ts";
 import { write } from "../../incidents/operator.ts";
-import { carryOut, doneBy } from "./carry-out.ts";
+import { runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
@@ -92,7 +92,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       await doneBy("alice")(moment);
     };
     const script = product === "openbao" && fault === "roleLockedOut" ? { fix_unwatched: fixAtStandbys } : { fix };
-    const carried = await carryOut(fixture, { command: "runbook clients-failing prod" }, script);
+    const carried = await runDrill(fixture, { command: "runbook clients-failing prod" }, script);
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     const story = { cluster: "3 nodes", begun: "/vault runbook", verified: "the client's request succeeds" };
     await endDrill(fixture, carried, { ...story, name: `clients-failing-${fault}`, fault });

@@ -6,7 +6,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { every } from "../../incidents/application.ts";
 import { startClients } from "../../incidents/clients.ts";
 import { write } from "../../incidents/operator.ts";
-import { carryOut } from "./carry-out.ts";
+import { runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
@@ -35,7 +35,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
       read = [run.phase.text, ...run.phase.commands].join("\n");
       await cure();
     };
-    const carried = await carryOut(fixture, beginning, { fix });
+    const carried = await runDrill(fixture, beginning, { fix });
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     expect(await request(node)).toBe(200);
     const usual = { cluster: "1 node; PostgreSQL", begun: "alert", verified: "the client's request succeeds" };

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut, doneBy } from "./carry-out.ts";
+import { runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { loseQuorum } from "./lose-quorum.ts";
 import { endDrill } from "./record.ts";
@@ -8,12 +8,12 @@ import { endDrill } from "./record.ts";
 jest.setTimeout(240_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (product) => {
-  it("says that no node leads, and ends by itself when the lost nodes are back", async () => {
+  it("says that there is no leader, and ends by itself when the lost nodes are back", async () => {
     await using fixture = await startDrill({ product, nodes: 3 });
     const { cluster } = fixture;
     const lost = await loseQuorum(fixture);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: "runbook diagnose prod" },
       {
@@ -42,7 +42,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
     const { cluster } = fixture;
     const active = await cluster.activeNode();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultKeyringOld", labels: { runbook: "diagnose", severity: "warning" } },
       {

@@ -10,13 +10,13 @@ import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { reload, write } from "../../incidents/operator.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type StepHandler } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, type StepContext, type StepHandler } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { seeProgress } from "./see-progress.ts";
-import { standbysOf } from "./seen.ts";
+import { waitForProgress } from "./wait-for-progress.ts";
+import { standbysOf } from "./inspect.ts";
 import { mountSmallDisk, type SmallDisk } from "./small-disk.ts";
 
 jest.setTimeout(400_000);
@@ -40,7 +40,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
       await writeUntil(cluster, async () => (await standby.log()).includes("no space left on device"));
       const shell = await openShell(fixture);
 
-      const carried = await carryOut(fixture, alertFor("VaultDiskFull", standby, disk), {
+      const carried = await runDrill(fixture, alertFor("VaultDiskFull", standby, disk), {
         find: async (moment) => {
           const [df = "", du = ""] = commandsOf(moment);
           expect((await shell(df)).printed).toContain("100%");
@@ -49,7 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         },
         room_unseen: async (moment) => {
           await doneBy("alice")(moment);
-          await seeProgress(moment, "the Raft disk is still full");
+          await waitForProgress(moment, "the Raft disk is still full");
           await shell(`mv ${snapshot} ${directory}`);
         },
         records: doneBy("alice"),
@@ -88,20 +88,20 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         const { size } = await stat(first);
         let [listDeleted, descriptor] = ["", ""];
 
-        const carried = await carryOut(fixture, alertFor("VaultDiskFull", leader, disk), {
+        const carried = await runDrill(fixture, alertFor("VaultDiskFull", leader, disk), {
           find: async (moment) => {
             listDeleted = commandsOf(moment)[2] ?? "";
             await doneBy("alice")(moment);
           },
           room: async (moment) => {
             expect(await shell(filled(commandsOf(moment)[0] ?? "", second))).toMatchObject({ code: 0 });
-            await seeProgress(moment, "% of");
+            await waitForProgress(moment, "% of");
             // The server opens a file anew after a failed write, so a deleted one stays open only while there is room.
             await rm(first);
             const { printed } = await shell(listDeleted);
             descriptor = /(\d+)[uw] +REG.*audit-file-a[.]log \(deleted\)/u.exec(printed)?.[1] ?? "";
             expect(await usedPercent(disk)).toBeGreaterThan(85);
-            await seeProgress(moment, "frees nothing while it is open");
+            await waitForProgress(moment, "frees nothing while it is open");
             const rescue = /`(cp .*?)`/u.exec(briefingOf(moment.loaded.run, "room").text ?? "")?.[1] ?? "";
             expect(await shell(filled(rescue, "").replace("/FD", `/${descriptor}`))).toMatchObject({ code: 0 });
             reload(leader);
@@ -142,7 +142,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         const log = join(disk.path, "server.log.1");
         await disk.fill(log, 0.97);
 
-        const carried = await carryOut(fixture, alertFor("VaultDiskLow", node, disk), {
+        const carried = await runDrill(fixture, alertFor("VaultDiskLow", node, disk), {
           hurry: answeredBy("alice", "hand over"),
           step_down: approvedBy("bob"),
           find: doneBy("alice"),
@@ -179,12 +179,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         await writeUntil(cluster, async () => await Promise.resolve(node.pid === undefined));
         expect(await node.log()).toContain("vault.db: no space left on device");
         const shell = await openShell(fixture);
-        const startAndUnseal = async (moment: Moment): Promise<void> => {
+        const startAndUnseal = async (moment: StepContext): Promise<void> => {
           await node.start();
           for (const share of cluster.unsealKeys.slice(0, 2)) await shell(commandsOf(moment)[1] ?? "", share);
         };
 
-        const carried = await carryOut(
+        const carried = await runDrill(
           fixture,
           { command: `runbook disk-full mountpoint=${disk.path}` },
           {

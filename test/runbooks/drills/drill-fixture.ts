@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { createCleanup, startWholeApp, type WholeApp } from "../../../src/app/app.ts";
+import { createCleanup, startReadyApp, type ReadyApp } from "../../../src/app/app.ts";
 import { createLogger } from "../../../src/app/logger.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
@@ -36,7 +36,7 @@ type Settings = Awaited<ReturnType<typeof settingsOf>>;
 
 /** sealwatch in this process, a real cluster, and the stand-in for Slack. */
 export type DrillFixture = AsyncDisposable & {
-  readonly app: WholeApp;
+  readonly app: ReadyApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
   readonly directory: string;
@@ -125,12 +125,12 @@ async function startProgram(
 ): Promise<Pick<DrillFixture, "app" | "log" | "stopApp">> {
   const lines: string[] = [];
   const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
-  const start = async () => await startWholeApp({ settings: await settingsOf(file, env), env, logger });
+  const start = async () => await startReadyApp({ settings: await settingsOf(file, env), env, logger });
   let running = await start();
-  const app: WholeApp = {
+  const app: ReadyApp = {
     address: running.address,
     parts: () => running.parts(),
-    whole: async () => await running.whole(),
+    ready: async () => await running.ready(),
     reload: async () => await running.reload(),
     stop: async () => await running.stop(),
     get core() {
@@ -150,7 +150,7 @@ async function startProgram(
 }
 
 /** A command that is typed before Slack is connected reaches nobody. */
-async function waitForReadiness({ address }: WholeApp): Promise<void> {
+async function waitForReadiness({ address }: ReadyApp): Promise<void> {
   await waitFor("readiness", async () => ((await fetch(`${address}/-/ready`)).ok ? true : undefined));
 }
 

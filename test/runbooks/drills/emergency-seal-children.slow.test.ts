@@ -1,18 +1,18 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import { INVESTIGATION_POLICY } from "../../../src/audit-log/living-tokens.ts";
+import { INVESTIGATION_POLICY } from "../../../src/audit-log/live-tokens.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { repeat, write } from "../../incidents/operator.ts";
-import { answeredBy, approvedBy, carryOut } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { LISTS } from "./revocation-list.ts";
-import { saidIn } from "./upgrade-hands.ts";
+import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(1_200_000);
 
@@ -34,7 +34,7 @@ describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that ha
     for (const { link } of cluster.nodes) link?.delay(2);
     const refused = { afterMs: 0, tokensLeft: 0 };
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: "runbook emergency-seal prod" },
       {

@@ -3,8 +3,8 @@ import { expect, it, jest } from "@jest/globals";
 import { runLine } from "../../acceptance/quick-start-shell.ts";
 import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy } from "./carry-out.ts";
-import type { Moment, StepHandler, Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, inSequence, skippedBy } from "./run-drill.ts";
+import type { StepContext, StepHandler, Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { reconfigureFromInit } from "./from-init.ts";
 import { ADMIN_ADDRESSES, startIsolatedHosts, type Shell } from "./isolated-hosts.ts";
@@ -81,12 +81,12 @@ async function startAdmin(fixture: DrillFixture) {
   };
 }
 
-function shown({ run }: Moment["loaded"], part: string): string | undefined {
+function shown({ run }: StepContext["loaded"], part: string): string | undefined {
   return commandsIn(run).find((line) => line.includes(part) && !line.includes("${"));
 }
 
 async function contain({ fixture }: Admin, measure: string, script: Script, result = "resolved") {
-  const { ended } = await carryOut(
+  const { ended } = await runDrill(
     fixture,
     { command: "runbook emergency-seal prod reason=leak" },
     { measure: answeredBy("alice", measure), enough: answeredBy("alice", "it is over"), ...script },
@@ -191,7 +191,7 @@ async function sealAndReopen(admin: Admin): Promise<void> {
     await byTwo(moment);
   };
   await contain(admin, "seal everything", {
-    seal_all: inTurn(atGate, sealedByTwo),
+    seal_all: inSequence(atGate, sealedByTwo),
     stop_open: closedByHand,
     silent: doneBy("alice"),
     "rounds.guard": skippedBy("alice", "we know enough"),
@@ -199,7 +199,7 @@ async function sealAndReopen(admin: Admin): Promise<void> {
 
   const unseal = await sharesEntered(admin);
   let test = "";
-  const { ended } = await carryOut(
+  const { ended } = await runDrill(
     fixture,
     { command: "runbook reopen-after-seal prod" },
     {

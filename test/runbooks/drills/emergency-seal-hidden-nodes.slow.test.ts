@@ -3,7 +3,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { reconfigure } from "../../deployments/real.ts";
 import { startHaproxy } from "../../support/haproxy.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, skippedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { sealedByTwo } from "./sealed-by-two.ts";
 
@@ -18,7 +18,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "emergency-seal behin
     await reconfigure(fixture, { nodes: [{ name: "lb", address: balancer.address }], expectedNodes: 1 });
     await waitFor("the leader", async () => (await fixture.scrape()).includes("sealwatch_raft_margin{") || undefined);
 
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { command: "runbook emergency-seal prod reason=leak" },
       {

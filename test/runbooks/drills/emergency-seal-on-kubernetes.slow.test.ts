@@ -4,10 +4,10 @@ import type { SelfHealer } from "../../../src/lib/kubernetes-role.ts";
 import { pathOf as apiPathOf } from "../../support/kubernetes/objects.ts";
 import { selfHealerPath } from "../../support/kubernetes/self-healers.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { holds, reject } from "../../support/slack-hands.ts";
+import { holds, reject } from "../../support/slack-actions.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, inTurn, mended, skippedBy } from "./carry-out.ts";
-import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, inSequence, fixedBy, skippedBy } from "./run-drill.ts";
+import type { DrillResult, StepContext, StepHandler, Script } from "./run-drill.ts";
 import { startIntruder } from "./intruder.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
@@ -43,7 +43,7 @@ const OPENING: Script = {
 };
 
 /** The new pod unseals itself, and the step sees that. */
-const nothingToDo = mended(async () => {});
+const nothingToDo = fixedBy(async () => {});
 
 describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
   it("with auto-unseal, a liveness probe and Argo CD: is scaled to 0, and reopened by a restarted sealwatch", async () => {
@@ -52,10 +52,10 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
       { product, nodes: 3, seal: autoUnsealOf(kms) },
       { ...LISTS, pods: { livenessAfterSeconds: 30, selfHealers: [ARGO_CD] } },
     );
-    await using thief = await startIntruder(fixture.cluster);
+    await using attacker = await startIntruder(fixture.cluster);
     await using bystander = await startIntruder(fixture.cluster);
-    await thief.getsFrom();
-    await listTokensOf(fixture, thief);
+    await attacker.getsFrom();
+    await listTokensOf(fixture, attacker);
     const healing = await specOfArgoCd(fixture);
     const cluster = "3 pods, auto-unseal, a liveness probe, a played Argo CD";
 
@@ -75,7 +75,7 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
 
     const startAgain = await fixture.stopApp();
     await startAgain();
-    const opened = await carryOut(fixture, REOPEN, {
+    const opened = await runDrill(fixture, REOPEN, {
       ...OPENING,
       scale_up: byTwo,
       "first.start": nothingToDo,
@@ -89,8 +89,8 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
     expect(callsOf(opened)).toEqual(["kubernetes.scale-up", "vault.revoke-list", "kubernetes.restore-self-healing"]);
     const since = Date.now();
     await bystander.getsFrom();
-    await thief.getsNothing();
-    expect(thief.gotFrom(since)).toEqual([]);
+    await attacker.getsNothing();
+    expect(attacker.gotFrom(since)).toEqual([]);
     expect(await specOfArgoCd(fixture)).toEqual(healing);
     await endDrill(fixture, opened, {
       name: "reopen-after-seal-kubernetes",
@@ -134,10 +134,10 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     await waitFor("the pods gone", async () => (await fixture.pods.read()).pods.length === 0 || undefined);
     const watched = await close(fixture, {
       ...CLOSING,
-      "rounds[0].guard": mended(async () => await patchSet(fixture, { replicas: 3 })),
+      "rounds[0].guard": fixedBy(async () => await patchSet(fixture, { replicas: 3 })),
       "rounds[0].scale_again": byTwo,
-      "rounds[1].guard": mended(async () => await patchSet(fixture, { replicas: 3 })),
-      "rounds[1].scale_again": inTurn(
+      "rounds[1].guard": fixedBy(async () => await patchSet(fixture, { replicas: 3 })),
+      "rounds[1].scale_again": inSequence(
         async ({ loaded }) => void (await reject(fixture, loaded, "bob", "we do it by hand")),
         skippedBy("alice", "we do it by hand"),
       ),
@@ -158,7 +158,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       verified: "the channel was told, and no pod and no server's process is left",
     });
 
-    const opened = await carryOut(fixture, REOPEN, {
+    const opened = await runDrill(fixture, REOPEN, {
       ...OPENING,
       scale_up: byTwo,
       "first.shares": sharesEntered,
@@ -217,7 +217,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     });
 
     await Promise.all(kms.nodes.map(async (node) => await node.unseal()));
-    const opened = await carryOut(fixture, REOPEN, {
+    const opened = await runDrill(fixture, REOPEN, {
       ...OPENING,
       "first.restart": byTwo,
       "first.start": async (moment) => {
@@ -242,16 +242,16 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 });
 
 /** As under Prometheus, sealwatch has its connections to the nodes before the emergency begins. */
-async function close(fixture: KubernetesDrillFixture, script: Script): Promise<CarriedOut> {
+async function close(fixture: KubernetesDrillFixture, script: Script): Promise<DrillResult> {
   await fixture.scrape();
-  return await carryOut(fixture, SEAL, script);
+  return await runDrill(fixture, SEAL, script);
 }
 
-function callsOf({ ended }: CarriedOut): readonly string[] {
+function callsOf({ ended }: DrillResult): readonly string[] {
   return ended.run.gates.filter(({ outcome }) => outcome === "agreed").map(({ gate }) => gate.plan.call.name);
 }
 
-function commandsOf({ loaded: { run } }: Moment): readonly string[] {
+function commandsOf({ loaded: { run } }: StepContext): readonly string[] {
   return run.status === "open" && run.phase.name === "manual" ? run.phase.commands : [];
 }
 
@@ -262,7 +262,7 @@ function asPrinted(fixture: KubernetesDrillFixture, beginning: string): StepHand
 }
 
 /** The test's kubelet serves no `kubectl exec`, so the shares go to the node whose pod the step names. */
-async function sharesEntered(moment: Moment): Promise<void> {
+async function sharesEntered(moment: StepContext): Promise<void> {
   const commands = commandsOf(moment).join();
   const node = moment.fixture.cluster.nodes.find(({ name }) => commands.includes(`exec -it -n vault ${name} -- `));
   if (node === undefined) throw new Error(`no pod is named: ${commands}`);

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeWith } from "../../support/real.ts";
 import { blockAudit } from "./audit-faults.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, skippedBy, type Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, skippedBy, type Script } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
@@ -32,7 +32,7 @@ function withBlockedAudit(): void {
     await intruder.getsFrom();
     await using fault = await blockAudit(cluster, await cluster.activeNode());
 
-    const carried = await carryOut(fixture, COMMAND, {
+    const carried = await runDrill(fixture, COMMAND, {
       ...UNTIL_SEALED,
       stop_open: closedByHand,
       "rounds[0].guard": skippedBy("alice", "we open it"),
@@ -60,7 +60,7 @@ function withBlockedAudit(): void {
     const leader = await cluster.activeNode();
     await using fault = await blockAudit(cluster, leader);
 
-    const carried = await carryOut(fixture, COMMAND, {
+    const carried = await runDrill(fixture, COMMAND, {
       measure: answeredBy("alice", "one token"),
       which_list: answeredBy("alice", "leaked-ci"),
       revoke_tokens: approvedBy("bob", "carol"),

@@ -3,16 +3,16 @@ import { describeOnBoth } from "../../support/real.ts";
 import {
   answeredBy,
   approvedBy,
-  carryOut,
+  runDrill,
   doneBy,
-  inTurn,
-  type Moment,
+  inSequence,
+  type StepContext,
   type StepHandler,
   skippedBy,
-  triedAgainBy,
-} from "./carry-out.ts";
+  retriedBy,
+} from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { approve, reject } from "../../support/slack-hands.ts";
+import { approve, reject } from "../../support/slack-actions.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
@@ -24,7 +24,7 @@ const PATIENCE_MS = 240_000;
 const COMMAND = { command: "runbook emergency-seal prod" } as const;
 
 /** Whoever began it, a wrong name, and then a no: nothing is called. */
-const wrongTurns: StepHandler = async ({ fixture, loaded }: Moment) => {
+const wrongTurns: StepHandler = async ({ fixture, loaded }: StepContext) => {
   expect(await approve(fixture, loaded, "alice")).toContain("alice");
   expect(await approve(fixture, loaded, "bob", "staging")).toContain("type the cluster's name exactly: prod");
   expect(await approve(fixture, loaded, "bob")).toBe("approved");
@@ -42,15 +42,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       await intruder.getsFrom();
       await listTokensOf(fixture, intruder);
 
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         measure: answeredBy("alice", "one token"),
         which_list: answeredBy("alice", "leaked-ci"),
-        revoke_tokens: inTurn(
+        revoke_tokens: inSequence(
           async (moment) => {
             await wrongTurns(moment);
             await intruder.getsFrom();
           },
-          triedAgainBy("alice"),
+          retriedBy("alice"),
           approvedBy("bob", "carol"),
         ),
         enough: async (moment) => {
@@ -86,10 +86,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       const frozen = cluster.nodes.find((node) => node !== leader) ?? leader;
       frozen.suspend();
 
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         measure: answeredBy("alice", "seal everything"),
         reason: answeredBy("alice", "a token leaked"),
-        seal_all: inTurn(wrongTurns, triedAgainBy("alice"), sealedByTwo, sealedByTwo),
+        seal_all: inSequence(wrongTurns, retriedBy("alice"), sealedByTwo, sealedByTwo),
         stop_open: closedByHand,
         silent: async (moment) => {
           await frozen.kill();
@@ -133,7 +133,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
         enough: answeredBy("alice", "it is over"),
       };
 
-      const blocked = await carryOut(fixture, COMMAND, {
+      const blocked = await runDrill(fixture, COMMAND, {
         ...questions,
         how: answeredBy("alice", "block"),
         block: approvedBy("erin"),
@@ -141,11 +141,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       expect(blocked.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       const statuses = [await logIn(), await logIn()].map(({ status }) => status);
       expect(statuses).toContain(429);
-      // A quota takes nobody's token away, as the run says.
+      // A quota revokes no token, as the run says.
       await intruder.getsFrom();
 
       const active = await cluster.activeNode();
-      const disabled = await carryOut(fixture, COMMAND, {
+      const disabled = await runDrill(fixture, COMMAND, {
         ...questions,
         how: answeredBy("alice", "disable"),
         disable: async () => void (await cluster.call(active, "DELETE", "sys/auth/userpass")),

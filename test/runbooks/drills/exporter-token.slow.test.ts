@@ -7,7 +7,15 @@ import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { write } from "../../incidents/operator.ts";
-import { answeredBy, carryOut, doneBy, seeRun, type CarriedOut, type Moment, type StepHandler } from "./carry-out.ts";
+import {
+  answeredBy,
+  runDrill,
+  doneBy,
+  waitForRun,
+  type DrillResult,
+  type StepContext,
+  type StepHandler,
+} from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -26,7 +34,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
     const { fixture, file, run, keep } = drill;
     const old = await drill.endingToken();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "SealwatchTokenEndsSoon" },
       {
@@ -59,26 +67,26 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       await using drill = await startWithFile(product);
       const { fixture, file } = drill;
       const script = { ...FOR_METRICS, ...NEW_TOKEN, replace: drill.runsAll, rewrite: drill.runsAll };
-      const mendedAfter = async (fault: () => Promise<unknown>): Promise<string> => {
+      const fixedAfter = async (fault: () => Promise<unknown>): Promise<string> => {
         await fault();
-        const { ended } = await carryOut(fixture, COMMAND, script);
+        const { ended } = await runDrill(fixture, COMMAND, script);
         expect(ended.run).toMatchObject({ result: "resolved" });
         await drill.keep(file);
         return textOf(ended, "own");
       };
 
-      expect(await mendedAfter(async () => await rm(file))).toContain("there is no such file");
+      expect(await fixedAfter(async () => await rm(file))).toContain("there is no such file");
       expect((await stat(file)).mode & 0o777).toBe(0o600);
-      expect(
-        await mendedAfter(async () => await drill.give({ policies: ["none"], no_default_policy: true })),
-      ).toContain("its policy lacks auth/token/lookup-self");
+      expect(await fixedAfter(async () => await drill.give({ policies: ["none"], no_default_policy: true }))).toContain(
+        "its policy lacks auth/token/lookup-self",
+      );
       const policy = `path "sys/audit" { capabilities = ["read"] }`;
       expect(
-        await mendedAfter(async () => await write(fixture.cluster, "sys/policies/acl/sealwatch-exporter", { policy })),
+        await fixedAfter(async () => await write(fixture.cluster, "sys/policies/acl/sealwatch-exporter", { policy })),
       ).toContain("sys/metrics");
       const expiring = await drill.give({ policies: ["sealwatch-exporter"], ttl: "1s" });
       await waitFor("its end", async () => (await drill.lookUp(expiring)).statusCode === 403 || undefined);
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { alert: "SealwatchCollectorFailing", labels: { collector: "raft" } },
         script,
@@ -91,9 +99,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         fault: "the token has expired",
         begun: "alert SealwatchCollectorFailing",
       });
-      expect(pathOf((await carryOut(fixture, COMMAND, {})).ended).at(-1)).toBe("fine");
+      expect(pathOf((await runDrill(fixture, COMMAND, {})).ended).at(-1)).toBe("fine");
       await (await fixture.cluster.activeNode()).seal();
-      expect(pathOf((await carryOut(fixture, COMMAND, {})).ended).at(-1)).toBe("leaderless");
+      expect(pathOf((await runDrill(fixture, COMMAND, {})).ended).at(-1)).toBe("leaderless");
     });
 
     it("renews a token in a variable, and replaces it across a restart when it was revoked", async () => {
@@ -102,7 +110,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       const old = await drill.endingToken();
       await drill.restartWith({ token: { env: "VAULT" } }, old);
 
-      const renewed = await carryOut(fixture, COMMAND, {
+      const renewed = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         ...NEW_TOKEN,
         replace: async ({ loaded: { run } }) =>
@@ -112,7 +120,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
           )),
       });
       await write(fixture.cluster, "auth/token/revoke", { token: old });
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         ...NEW_TOKEN,
         replace: async (moment) => {
@@ -133,7 +141,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       const secretId = drill.atHome("sealwatch-secret-id");
       let roleId = "";
 
-      const moved = await carryOut(fixture, COMMAND, {
+      const moved = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         how: answeredBy("alice", "AppRole"),
         approle: async (moment) => {
@@ -152,7 +160,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
 
       await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "default" });
       await drill.restartWith({});
-      const widened = await carryOut(fixture, COMMAND, {
+      const widened = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         role: async (moment) => {
           await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "sealwatch-exporter" });
@@ -177,7 +185,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         );
         return response.statusCode === 403 || undefined;
       });
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         login: async (moment) =>
           void (await run(commandsOf(moment).join(" && ").replace("ROLE_ID", roleId).replaceAll("ROLE", "sealwatch"))),
       });
@@ -232,7 +240,7 @@ async function startWithFile(product: ServerProduct) {
       return token;
     },
     restartWith: async (access: object, variable?: string) => await restartWith(fixture, access, variable),
-    end: async (carried: CarriedOut, story: { name: string; fault: string; begun?: string }): Promise<void> => {
+    end: async (carried: DrillResult, story: { name: string; fault: string; begun?: string }): Promise<void> => {
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       const reads = /^sealwatch_collector_success\S+"raft"\S* 1$/mu;
       await waitFor("a scrape that reads raft", async () => reads.test(await fixture.scrape()) || undefined);
@@ -264,8 +272,8 @@ async function restartWith(
   await start();
 }
 
-async function waitForText({ fixture, loaded }: Moment, text: string): Promise<void> {
-  await seeRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
+async function waitForText({ fixture, loaded }: StepContext, text: string): Promise<void> {
+  await waitForRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
     JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut } from "./carry-out.ts";
+import { runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { loseQuorum } from "./lose-quorum.ts";
 import { textOf } from "./path-of.ts";
@@ -13,7 +13,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "first-look on a real cluster", 
     await using fixture = await startDrill({ product, nodes: 3 });
     await loseQuorum(fixture);
 
-    const result = await carryOut(fixture, { command: "runbook first-look prod" }, {});
+    const result = await runDrill(fixture, { command: "runbook first-look prod" }, {});
     expect(textOf(result.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
     expect(textOf(result.ended, "leader")).toBe("No leader.");
     await endDrill(fixture, result, {

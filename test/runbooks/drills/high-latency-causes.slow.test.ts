@@ -4,7 +4,7 @@ import { startAuditCollector } from "../../support/audit-collector.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
-import { answeredBy, approvedBy, carryOut, skippedBy } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, skippedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { respondsInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
@@ -38,7 +38,7 @@ describeOnBoth(
       collector.stall();
       await waitFor("the hang", async () => ((await respondsInTime(active, token)) ? undefined : true));
 
-      const carried = await carryOut(fixture, COMMAND, {});
+      const carried = await runDrill(fixture, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(carried.ended).at(-1)).toBe("audit");
@@ -83,7 +83,7 @@ describeOnBoth(
         timeoutMs: 60_000,
       });
 
-      const carried = await carryOut(fixture, COMMAND, {});
+      const carried = await runDrill(fixture, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(carried.ended).at(-1)).toBe("leases");
@@ -114,7 +114,7 @@ describeOnBoth(["vault", "openbao", "strace"], "high-latency on a real cluster w
     await using disk = slowDownDisk(active.pid ?? 0, 150);
     await waitFor("the slow disk", async () => ((await writeMs(cluster)) > 150 ? true : undefined));
 
-    const carried = await carryOut(fixture, COMMAND, {
+    const carried = await runDrill(fixture, COMMAND, {
       repair: skippedBy("alice", "the volume cannot be changed before the morning"),
       hand_over: answeredBy("alice", "yes"),
       step_down: approvedBy("bob"),

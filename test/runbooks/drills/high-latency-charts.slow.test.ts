@@ -3,7 +3,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startPrometheus, type RunningPrometheus } from "../../support/prometheus.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { carryOut, mended } from "./carry-out.ts";
+import { runDrill, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { saidBy, startWriter, writeMs } from "./slowness.ts";
@@ -53,10 +53,10 @@ describeOnBoth(
         everyMs: 500,
       });
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { command: "runbook high-latency prod" },
-        { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
+        { repair: fixedBy(async () => others.forEach(({ link }) => link?.reconnect())) },
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });

@@ -3,9 +3,9 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
-import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
+import { approvedBy, runDrill, type StepHandler } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { confirmWork } from "../../support/slack-hands.ts";
+import { confirmWork } from "../../support/slack-actions.ts";
 import { endDrill } from "./record.ts";
 import { inFlight, saidBy } from "./slowness.ts";
 
@@ -20,7 +20,7 @@ const AT_ONCE = 16 * availableParallelism();
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
-  it("with one noisy client: it is named, limited on its mount, repaired, and the quota is taken away again", async () => {
+  it("with one noisy client: it is named, limited on its mount, repaired, and the quota is removed again", async () => {
     await using fixture = await startDrill({ product, ...THREE });
     const { cluster } = fixture;
     const active = await cluster.activeNode();
@@ -45,7 +45,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       await confirmWork(at, loaded, "alice");
     };
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "RequestsAreSlow", labels: { runbook: "high-latency" } },
       { limit: approvedBy("alice"), repair_client: repaired, unlimit: approvedBy("alice") },

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut, mended } from "./carry-out.ts";
+import { runDrill, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
@@ -14,7 +14,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
   it("with nothing wrong: it measures, says healthy and ends", async () => {
     await using fixture = await startDrill({ product, ...THREE });
 
-    const carried = await carryOut(fixture, { command: "runbook high-latency prod" }, {});
+    const carried = await runDrill(fixture, { command: "runbook high-latency prod" }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     // The drill has no backups, and that is reported too.
@@ -39,10 +39,10 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     const others = cluster.nodes.filter((node) => node !== active);
     for (const { link } of others) link?.delay(60);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: "runbook high-latency prod" },
-      { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
+      { repair: fixedBy(async () => others.forEach(({ link }) => link?.reconnect())) },
     );
 
     expect(await saidBy(fixture, carried.ended)).toMatch(

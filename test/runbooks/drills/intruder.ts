@@ -12,11 +12,11 @@ export type Intruder = AsyncDisposable & {
   readonly token: string;
   /** Names the token in the audit log and in lists; no secret, and still to be seen by nobody in full. */
   readonly accessor: string;
-  /** Names of the nodes that gave the secret away since a moment (`Date.now()`). */
+  /** Names of the nodes that returned the secret since a moment (`Date.now()`). */
   readonly gotFrom: (since: number) => readonly string[];
   /** How many requests it has sent since a moment, whatever their result. */
   readonly askedSince: (since: number) => number;
-  /** Waits until these nodes (default: all) gave the secret away once more. */
+  /** Waits until these nodes (default: all) have returned the secret once more. */
   readonly getsFrom: (...nodes: readonly OpenBaoNode[]) => Promise<void>;
   /** Waits until it got nothing anywhere for so many of its rounds over all nodes. */
   readonly getsNothing: (rounds?: number) => Promise<void>;

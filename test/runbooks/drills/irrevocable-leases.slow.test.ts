@@ -7,13 +7,13 @@ import { describeOnBoth } from "../../support/real.ts";
 import {
   answeredBy,
   approvedBy,
-  carryOut,
+  runDrill,
   doneBy,
-  inTurn,
+  inSequence,
   skippedBy,
-  triedAgainBy,
+  retriedBy,
   type StepHandler,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
@@ -44,13 +44,13 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
         expect(moment.loaded.run).toMatchObject({ phase: { name: "stuck", failure: { message } } });
         expect([await logsIn(database, first), await logsIn(database, second)]).toEqual([false, true]);
         await handOver(database, second);
-        await triedAgainBy("alice")(moment);
+        await retriedBy("alice")(moment);
       };
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { alert: "VaultLeasesIrrevocable", labels: { mount: "database/", mount_accessor: accessor } },
-        { repair: repairsOne, revoke: inTurn(approvedBy("bob"), repairsTheOther, approvedBy("bob")) },
+        { repair: repairsOne, revoke: inSequence(approvedBy("bob"), repairsTheOther, approvedBy("bob")) },
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
@@ -98,17 +98,17 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
           expect((await shell(force.replace("LEASE_ID", id))).code).toBe(0);
         };
         const beyondRepair = { repair: doneBy("alice") };
-        const refused = () => inTurn(approvedBy("bob"), skippedBy("alice", "the database still refuses"));
+        const refused = () => inSequence(approvedBy("bob"), skippedBy("alice", "the database still refuses"));
         const command = { command: "runbook irrevocable-leases" };
 
-        const early = await carryOut(fixture, command, {
+        const early = await runDrill(fixture, command, {
           ...beyondRepair,
           revoke: refused(),
           removed: answeredBy("alice", "not yet"),
         });
         expect(early.ended.run).toMatchObject({ status: "finished", result: "stopped" });
         expect(await logsIn(database, stuck)).toBe(true);
-        const carried = await carryOut(fixture, command, {
+        const carried = await runDrill(fixture, command, {
           ...beyondRepair,
           revoke: refused(),
           removed: dropsTheUser,

@@ -10,11 +10,11 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
 import { restart } from "../../incidents/operator.ts";
 import { AUTO_UNSEALED, isSealed, restartSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, carryOut, doneBy, mended, seeRun, type StepHandler } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, waitForRun, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
 
 /** A backup without the key gets a successful response. OpenBao's holds nothing; Vault's has the data and lacks its end. */
 async function expectBrokenBackup({ cluster, directory }: DrillFixture): Promise<void> {
@@ -44,7 +44,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     await disableTransitKey(kms, "prod");
     await restartSealed(fixture, first);
     const enabled: StepHandler = async ({ fixture: drill, loaded }) => {
-      await seeRun(
+      await waitForRun(
         drill,
         loaded.run.id,
         "shows that the second node is lost",
@@ -56,7 +56,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
       await enableTransitKey(kms, "prod");
     };
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultKmsUnavailable" },
       {
@@ -98,7 +98,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     const processes = cluster.nodes.map(({ pid }) => pid);
     let exported: unknown;
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: "runbook kms-unavailable prod" },
       {
@@ -151,7 +151,7 @@ describe("with the key in sealwatch's configuration", () => {
       const login = `${product === "vault" ? "vault" : "bao"} login -no-print -address=${address}`;
       expect((await asOwner(login, kms.rootToken)).code).toBe(0);
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { alert: "VaultKmsKeyDisabled" },
         {
@@ -187,7 +187,7 @@ describe("with the key in sealwatch's configuration", () => {
 /* A new leader of HashiCorp's tries its seal at once. OpenBao's waits ten minutes. */
 describe("with every node unsealed", () => {
   describeWith(["vault", "openssl"], "kms-unavailable on HashiCorp Vault", () => {
-    it("ends by itself when the leader can use the key service again", async () => {
+    it("ends by itself when the leader can use the KMS again", async () => {
       await using kms = await startKms("vault");
       await using fixture = await startDrill({
         product: "vault",
@@ -209,13 +209,13 @@ describe("with every node unsealed", () => {
       );
       expect(await isHealthy()).toBe(false);
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { alert: "VaultKmsUnavailable" },
         {
           state: answeredBy("alice", "unreachable"),
           freeze: doneBy("alice"),
-          heals: mended(async () => await restart(kms.node("kms-0"))),
+          heals: fixedBy(async () => await restart(kms.node("kms-0"))),
         },
       );
 

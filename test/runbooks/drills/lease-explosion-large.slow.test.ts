@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 
@@ -47,7 +47,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the lease search on a large clu
     );
     expect(page).toMatch(/mount="auth\/token\/"\} 1200\d$/mu);
     expect(page).toMatch(/^sealwatch_lease_walk_requests.* \d$/mu);
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { command: "runbook lease-explosion" },
       {

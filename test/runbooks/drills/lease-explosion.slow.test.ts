@@ -2,10 +2,10 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, type StepHandler } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, type StepHandler } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { answer } from "../../support/slack-hands.ts";
-import { BATCH, makeLeasesAt, mountLenders, startNoisyClient, WEB } from "./lease-storm.ts";
+import { answer } from "../../support/slack-actions.ts";
+import { BATCH, makeLeasesAt, mountLeaseSources, startNoisyClient, WEB } from "./lease-storm.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -21,7 +21,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
     async () => {
       await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
       const { cluster } = fixture;
-      await mountLenders(cluster);
+      await mountLeaseSources(cluster);
       await makeLeasesAt(cluster, WEB, USED_WELL);
       await makeLeasesAt(cluster, BATCH, STORM);
       await using client = await startNoisyClient(cluster, BATCH);
@@ -41,7 +41,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
         await doneBy("alice")(moment);
       };
 
-      const carried = await carryOut(fixture, COMMAND, {
+      const carried = await runDrill(fixture, COMMAND, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "limit it"),
@@ -88,8 +88,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
         await answeredBy("alice", "auth/token/")({ fixture: there, loaded });
       };
 
-      const refused = await carryOut(fixture, COMMAND, { which: answeredBy("alice", "another"), typed: slips });
-      const logins = await carryOut(fixture, COMMAND, {
+      const refused = await runDrill(fixture, COMMAND, { which: answeredBy("alice", "another"), typed: slips });
+      const logins = await runDrill(fixture, COMMAND, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "it is stopped"),

@@ -25,7 +25,7 @@ export type NoisyClient = AsyncDisposable & {
  * Mounts the SSH engine with two roles of one-time passwords: each that is requested is a real lease, in storage and
  * with a timer.
  */
-export async function mountLenders(cluster: OpenBaoCluster): Promise<void> {
+export async function mountLeaseSources(cluster: OpenBaoCluster): Promise<void> {
   const active = await cluster.activeNode();
   const call = async (path: string, body: unknown): Promise<void> => {
     const { statusCode } = await cluster.call(active, "POST", path, body);

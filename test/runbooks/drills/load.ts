@@ -19,7 +19,7 @@ export type LoadResult = {
 export type Load = AsyncDisposable & { readonly end: () => Promise<LoadResult> };
 
 /** More than a node that is alive takes; a client tries the next one then. */
-const PATIENCE_MS = 3000;
+const TIMEOUT_MS = 3000;
 
 /** Between two reads, and between two writes: the machine has other work. */
 const INTERVAL_MS = 40;
@@ -77,7 +77,7 @@ async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster)
   return async (method, number) => {
     for (let tried = 0; tried < nodes.length; tried++) {
       const { address } = nodes[turns[method] % nodes.length] ?? { address: "" };
-      const request = { address, method, path: pathOf(number), token, timeoutMs: PATIENCE_MS };
+      const request = { address, method, path: pathOf(number), token, timeoutMs: TIMEOUT_MS };
       const body = method === "POST" ? { data: { number } } : undefined;
       const response = await api({ ...request, body }).catch(() => undefined);
       if (response?.statusCode === 200) return true;

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { approvedBy, carryOut, doneBy } from "./carry-out.ts";
+import { approvedBy, runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { readPeers } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
@@ -20,13 +20,13 @@ describeOnBoth(["vault", "openbao"], "lost-member on a real cluster", (product) 
       },
     );
     const { cluster } = fixture;
-    const alive = await carryOut(fixture, { command: "runbook lost-member prod" }, {});
+    const alive = await runDrill(fixture, { command: "runbook lost-member prod" }, {});
     await cluster.node(OLD).kill();
     await waitFor("the leader give it up", async () =>
       (await readPeers(cluster)).find(({ id, healthy }) => id === OLD && !healthy),
     );
 
-    const carried = await carryOut(fixture, ALERT, { gone: doneBy("alice"), remove: approvedBy("bob", "carol") });
+    const carried = await runDrill(fixture, ALERT, { gone: doneBy("alice"), remove: approvedBy("bob", "carol") });
 
     expect(alive.ended.run).toMatchObject({ result: "stopped", gates: [] });
     expect(carried.ended.run).toMatchObject({ result: "resolved" });

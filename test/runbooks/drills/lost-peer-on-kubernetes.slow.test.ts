@@ -2,14 +2,14 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy } from "./run-drill.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { readPeers } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf } from "./seen.ts";
+import { standbysOf, stepsOf } from "./inspect.ts";
 
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3, as pods";
@@ -30,7 +30,7 @@ describeOnBoth(NEEDS, "lost-peer on Kubernetes", (product) => {
     const lost = await breakVolume(fixture);
     const before = await readClaimUids(fixture);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeUnreachable", labels: { vault_node: lost.name } },
       {
@@ -67,7 +67,7 @@ describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
     await pods.setHostConditions(lost.name, { Ready: "Unknown" });
     await runKubectl(fixture, `kubectl delete pod ${lost.name} -n vault --wait=false`);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeUnreachable", labels: { vault_node: lost.name } },
       {

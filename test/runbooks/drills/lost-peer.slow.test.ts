@@ -1,8 +1,8 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { abortedBy, answeredBy, approvedBy, carryOut, doneBy, mended } from "./carry-out.ts";
+import { abortedBy, answeredBy, approvedBy, runDrill, doneBy, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { approve } from "../../support/slack-hands.ts";
+import { approve } from "../../support/slack-actions.ts";
 import { FIRST_LOOK, pathOf, textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
@@ -19,7 +19,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
     await gone.kill();
     await gone.removeData();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultQuorumAtRisk", labels: { vault_node: gone.name } },
       {
@@ -29,7 +29,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
           await approvedBy("bob", "carol")(moment);
         },
         replace: answeredBy("alice", "replace"),
-        joined: mended(async () => {
+        joined: fixedBy(async () => {
           expect((await readPeers(cluster)).map(({ id }) => id)).not.toContain(gone.name);
           await gone.start();
           await gone.unseal();
@@ -74,7 +74,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
     expect((await cluster.activeNode()).name).not.toBe("vault-2");
     await cluster.node("vault-2").kill();
 
-    const carried = await carryOut(fixture, { command: "runbook lost-peer prod vault-2" }, {});
+    const carried = await runDrill(fixture, { command: "runbook lost-peer prod vault-2" }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped", gates: [] });
     expect(textOf(carried.ended, "safe")).toContain("2 voters would remain: 1 healthy, 2 needed.");
@@ -95,7 +95,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
     const [gone = leader, next = leader] = othersThan(cluster, leader);
     await gone.kill();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeUnreachable", labels: { vault_node: gone.name } },
       {

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { approvedBy, carryOut } from "./carry-out.ts";
+import { approvedBy, runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
@@ -12,9 +12,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "move-leader on a real cluster",
     const { name: before } = await fixture.cluster.activeNode();
     const command = { command: `runbook move-leader prod ${before}` };
 
-    const moved = await carryOut(fixture, command, { step_down: approvedBy("bob") });
+    const moved = await runDrill(fixture, command, { step_down: approvedBy("bob") });
     const { name: after } = await fixture.cluster.activeNode();
-    const again = await carryOut(fixture, command, {});
+    const again = await runDrill(fixture, command, {});
 
     expect(after).not.toBe(before);
     expect(moved.ended.run).toMatchObject({

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut } from "./carry-out.ts";
+import { runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -18,7 +18,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     await old.kill();
     const next = await cluster.activeNode();
 
-    const carried = await carryOut(fixture, ALERT, {});
+    const carried = await runDrill(fixture, ALERT, {});
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, carryOut, mended } from "./carry-out.ts";
+import { answeredBy, runDrill, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { startFlapping } from "./flapping.ts";
 import { pathOf } from "./path-of.ts";
@@ -18,9 +18,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     await using flapping = startFlapping(cluster);
     await flapping.turned(2);
 
-    const stopped = mended(async () => await flapping.stop());
+    const stopped = fixedBy(async () => await flapping.stop());
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNoActiveNode" },
       { hand_over: answeredBy("alice", "no"), cause: stopped, repair: stopped },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { answeredBy, carryOut, doneBy, mended } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
@@ -24,7 +24,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     for (const node of lost) await node.kill();
     await waitForNoLeader(cluster, [survivor]);
 
-    const carried = await carryOut(fixture, ALERT, {
+    const carried = await runDrill(fixture, ALERT, {
       way: answeredBy("alice", "yes"),
       bring_back: async (moment) => {
         const shell = await openShell(fixture);
@@ -73,10 +73,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     }
     await waitForNoLeader(cluster, [survivor]);
 
-    const carried = await carryOut(fixture, ALERT, {
+    const carried = await runDrill(fixture, ALERT, {
       way: answeredBy("alice", "no"),
       copies: doneBy("alice"),
-      stop: mended(async () => await survivor.kill()),
+      stop: fixedBy(async () => await survivor.kill()),
       peers: async ({ loaded }) => {
         const { phase } = loaded.run as { phase: { text?: string } };
         // Exactly what the step shows is what is written: nothing of it is known to the test.

@@ -4,7 +4,7 @@ import { expect, it } from "@jest/globals";
 import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { answeredBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
@@ -31,7 +31,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
     for (const node of lost) await node.kill();
     await waitForNoLeader(cluster, [survivor]);
 
-    const { ended } = await carryOut(
+    const { ended } = await runDrill(
       fixture,
       { alert: "VaultNoActiveNode" },
       {
@@ -41,7 +41,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
           await runPrinted(commandsOf(moment).at(-1) ?? "false");
           await doneBy("alice")(moment);
         },
-        stop: mended(async () => await survivor.kill()),
+        stop: fixedBy(async () => await survivor.kill()),
         peers: async ({ loaded }) => {
           await writeFile(join(data, "raft", "peers.json"), codeBlockOf(briefingOf(loaded.run, "peers").text));
           await survivor.start();

@@ -1,9 +1,9 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, playOut } from "./carry-out.ts";
+import { answeredBy, approvedBy, playOut } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { begin } from "../../support/slack-hands.ts";
+import { begin } from "../../support/slack-actions.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { readActiveTime } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
@@ -43,7 +43,7 @@ describeOnBoth(
         },
         { timeoutMs: 100_000, everyMs: 2000 },
       );
-      third?.link?.mend();
+      third?.link?.reconnect();
       const carried = await played;
 
       expect(carried.ended.run).toMatchObject({

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut } from "./carry-out.ts";
+import { runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -17,7 +17,7 @@ describeOnBoth(
       const { cluster } = fixture;
       for (const node of cluster.nodes) await node.seal();
 
-      const sealed = await carryOut(fixture, { alert: "VaultNoActiveNode" }, {});
+      const sealed = await runDrill(fixture, { alert: "VaultNoActiveNode" }, {});
 
       const first = sealed.ended.run;
       expect(first).toMatchObject({ status: "finished", result: "stopped" });
@@ -37,7 +37,7 @@ describeOnBoth(
       for (const node of cluster.nodes) await node.removeData();
       await Promise.all(cluster.nodes.map(async (node) => await node.start()));
 
-      const empty = await carryOut(fixture, { command: "runbook no-leader prod" }, {});
+      const empty = await runDrill(fixture, { command: "runbook no-leader prod" }, {});
 
       const second = empty.ended.run;
       expect(second).toMatchObject({ status: "finished", result: "stopped" });

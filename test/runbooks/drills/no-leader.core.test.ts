@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut, mended } from "./carry-out.ts";
+import { runDrill, fixedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
@@ -11,15 +11,15 @@ const ALERT = { alert: "VaultNoActiveNode" } as const;
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
-  it("with the network between all nodes cut: finds the clocks together and the ports open from here, and sees a leader when it is mended", async () => {
+  it("with the network between all nodes cut: finds the clocks in sync and the ports open from here, and sees a leader when it is fixed", async () => {
     await using fixture = await startDrill({ product, nodes: 3, links: true });
     const { cluster } = fixture;
     for (const node of cluster.nodes) node.link?.cut();
     await waitForNoLeader(cluster, cluster.nodes);
 
-    const carried = await carryOut(fixture, ALERT, {
-      repair: mended(async () => {
-        for (const node of cluster.nodes) node.link?.mend();
+    const carried = await runDrill(fixture, ALERT, {
+      repair: fixedBy(async () => {
+        for (const node of cluster.nodes) node.link?.reconnect();
       }),
     });
 

@@ -4,7 +4,7 @@ import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { requireBinary } from "../../support/binaries.ts";
-import type { Moment } from "./carry-out.ts";
+import type { StepContext } from "./run-drill.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
 
 /** What a command printed MAY HOLD KEYS, so a test compares only parts of it. */
@@ -45,7 +45,7 @@ export async function openShell({ cluster, directory, configFile }: DrillFixture
 }
 
 /** The commands of the manual step at which the run stands. */
-export function commandsOf({ loaded: { run } }: Moment): readonly string[] {
+export function commandsOf({ loaded: { run } }: StepContext): readonly string[] {
   if (run.status !== "open" || run.phase.name !== "manual") throw new Error("the run stands at no manual step");
   return run.phase.commands;
 }

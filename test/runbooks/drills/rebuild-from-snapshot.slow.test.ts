@@ -8,11 +8,11 @@ import { damaged } from "../../backup/dated-snapshot.ts";
 import { call } from "../../cli/captured-io.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, type StepContext, type Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { saidIn } from "./upgrade-hands.ts";
+import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
 
@@ -35,7 +35,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rebuild-from-snapshot on a real
 async function rebuildWithShares(product: ServerProduct): Promise<void> {
   await using fixture = await startDrill(
     { product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } },
-    // The first look must not speak of a listing from before the snapshots were taken.
+    // `first-look` must not report a listing from before the snapshots were taken.
     {
       entry: ({ directory }) => ({
         backups: [{ name: "local", directory: join(directory, "backups"), refresh: "1s" }],
@@ -58,7 +58,7 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
 
   await destroy(cluster.nodes.slice(0, 2));
   await waitFor("no leader", async () => ((await healthOf(cluster, "vault-2")).standby ? true : undefined));
-  const refused = await carryOut(fixture, { command }, {});
+  const refused = await runDrill(fixture, { command }, {});
   expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
   expect(await saidIn(fixture, refused)).toMatch(/The data on vault-2 is probably newer.*Start the runbook no-leader/u);
   await endDrill(fixture, refused, {
@@ -71,7 +71,7 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
 
   await destroy(cluster.nodes.slice(2));
   const hands = createHands(fixture, shell);
-  const carried = await carryOut(fixture, { command }, { ...hands.script, ...wrongSharesFirst(fixture, shell, hands) });
+  const carried = await runDrill(fixture, { command }, { ...hands.script, ...wrongSharesFirst(fixture, shell, hands) });
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   const said = await saidIn(fixture, carried);
@@ -100,7 +100,7 @@ async function rebuildWithKey(product: ServerProduct): Promise<void> {
   await cluster.node("vault-2").start();
   const hands = createHands(fixture, await openShell(fixture));
 
-  const carried = await carryOut(fixture, { command }, { ...hands.script, pin: pinId });
+  const carried = await runDrill(fixture, { command }, { ...hands.script, pin: pinId });
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   const said = await saidIn(fixture, carried);
@@ -192,7 +192,7 @@ function wrongSharesFirst({ cluster }: DrillFixture, shell: OperatorShell, hands
   };
 }
 
-async function pinId(moment: Moment): Promise<void> {
+async function pinId(moment: StepContext): Promise<void> {
   const { configFile, app } = moment.fixture;
   const config = parse(await readFile(configFile, "utf8"));
   config.clusters[0].clusterId = /`clusterId: (\S+)`/u.exec(textOf(moment))?.[1];
@@ -285,7 +285,7 @@ async function sealOf(cluster: OpenBaoCluster, node: OpenBaoNode) {
   return (await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body as { readonly initialized: boolean };
 }
 
-function textOf({ loaded: { run } }: Moment): string {
+function textOf({ loaded: { run } }: StepContext): string {
   return run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
 }
 

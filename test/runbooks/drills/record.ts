@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "@jest/globals";
 import { readExport } from "../../../src/app/read-export.ts";
 import { CACHE } from "../../support/binaries.ts";
-import type { CarriedOut } from "./carry-out.ts";
+import type { DrillResult } from "./run-drill.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
 
 const TIMELINES = join(CACHE, "timelines");
@@ -20,10 +20,10 @@ export type DrillStory = {
 };
 
 /**
- * Ends a drill: nothing that Slack refuses was sent, no secret is anywhere, the chain is whole. Leaves
- * the story and the timeline in `.cache/timelines`, for whoever wants to read what the run said.
+ * Ends a drill: nothing that Slack refuses was sent, no secret is anywhere, the chain is intact. Leaves the story and
+ * the timeline in `.cache/timelines`, for whoever wants to read what the run said.
  */
-export async function endDrill(fixture: DrillFixture, { ended }: CarriedOut, story: DrillStory): Promise<void> {
+export async function endDrill(fixture: DrillFixture, { ended }: DrillResult, story: DrillStory): Promise<void> {
   const { run } = ended;
   const { app, slack } = fixture;
   await app.slack?.idle();

@@ -5,13 +5,13 @@ import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
 import {
   answeredBy,
   approvedBy,
-  carryOut,
+  runDrill,
   doneBy,
-  type Moment,
+  type StepContext,
   type StepHandler,
   type Script,
   skippedBy,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
@@ -22,7 +22,7 @@ import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 const PATIENCE_MS = 240_000;
 
 /** What people do when the run asks for a node: somebody restarts it, or the holders enter their shares there. */
-const unsealRequestedNode: StepHandler = async ({ fixture: { cluster }, loaded: { run } }: Moment) => {
+const unsealRequestedNode: StepHandler = async ({ fixture: { cluster }, loaded: { run } }: StepContext) => {
   const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   const node = cluster.nodes.find(({ name }) => instruction.includes(`\`${name}\``));
   if (node === undefined) throw new Error(`no node is named: ${instruction}`);
@@ -52,16 +52,16 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
       await using fixture = await startDrill({ product, nodes: 3 }, LISTS);
       const { cluster } = fixture;
       const logIn = await prepareLogin(cluster);
-      await using thief = await startIntruder(cluster);
+      await using attacker = await startIntruder(cluster);
       await using contractor = await startIntruder(cluster, (await logIn()).token);
       await using bystander = await startIntruder(cluster);
-      await thief.getsFrom();
-      await listTokensOf(fixture, thief);
+      await attacker.getsFrom();
+      await listTokensOf(fixture, attacker);
       const before = await termOf(cluster);
       await sealAll(fixture);
       await bystander.getsNothing();
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { command: "runbook reopen-after-seal prod" },
         {
@@ -69,14 +69,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
           storage: answeredBy("alice", "yes"),
           which_list: async (moment) => {
             // Why it hurries: a seal revokes nothing.
-            await thief.getsFrom(await cluster.activeNode());
+            await attacker.getsFrom(await cluster.activeNode());
             await answeredBy("alice", "leaked-ci")(moment);
           },
           prefix: answeredBy("alice", "auth/userpass/login/contractor"),
           revoke_list: approvedBy("bob", "carol"),
           revoke_prefix: approvedBy("bob", "carol"),
           by_hand: async (moment) => {
-            await thief.getsNothing();
+            await attacker.getsNothing();
             await contractor.getsNothing();
             await doneBy("alice")(moment);
           },
@@ -85,7 +85,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await thief.getsNothing();
+      await attacker.getsNothing();
       await contractor.getsNothing();
       await bystander.getsFrom();
       expect(await termOf(cluster)).toBe(before + 1);
@@ -113,11 +113,11 @@ describeOnBoth(
         await using kms = await startKms(product);
         await using fixture = await startDrill({ product, nodes: 3, seal: autoUnsealOf(kms) });
         const { cluster } = fixture;
-        await using thief = await startIntruder(cluster);
-        await thief.getsFrom();
+        await using attacker = await startIntruder(cluster);
+        await attacker.getsFrom();
         await sealAll(fixture);
 
-        const carried = await carryOut(
+        const carried = await runDrill(
           fixture,
           { command: "runbook reopen-after-seal prod" },
           {
@@ -126,9 +126,9 @@ describeOnBoth(
             which_list: answeredBy("alice", "none"),
             prefix: answeredBy("alice", "none"),
             by_hand: async (moment) => {
-              const { accessor } = thief;
+              const { accessor } = attacker;
               await cluster.call(await cluster.activeNode(), "POST", "auth/token/revoke-accessor", { accessor });
-              await thief.getsNothing();
+              await attacker.getsNothing();
               await doneBy("alice")(moment);
             },
           },
@@ -136,7 +136,7 @@ describeOnBoth(
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(carried.ended.run.gates).toEqual([]);
-        await thief.getsNothing();
+        await attacker.getsNothing();
         for (const node of cluster.nodes)
           expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
         await endDrill(fixture, carried, {
@@ -154,7 +154,7 @@ describeOnBoth(
 
 /** Carries emergency-seal out before: what is opened again was closed by people, and their run gave the cluster back. */
 async function sealAll(fixture: DrillFixture): Promise<void> {
-  const { ended } = await carryOut(
+  const { ended } = await runDrill(
     fixture,
     { command: "runbook emergency-seal prod" },
     {

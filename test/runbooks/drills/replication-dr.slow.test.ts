@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
-import { answeredBy, carryOut, doneBy, mended, type Moment, type StepHandler } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, type StepContext, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { ACTIVATION, startEnterpriseProxy, type EnterpriseProxy } from "./enterprise-proxy.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
@@ -27,7 +27,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "replication-dr on a real cluste
     async () => {
       await using fixture = await startDrill({ product, nodes: 1 });
 
-      const carried = await carryOut(fixture, { command: "runbook replication-dr" }, {});
+      const carried = await runDrill(fixture, { command: "runbook replication-dr" }, {});
 
       expect(carried.ended.run).toMatchObject({
         result: "stopped",
@@ -60,9 +60,9 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
         await logIn(fixture);
         let ceremony: readonly string[] = [];
         const made: string[] = [];
-        const withToken = async (moment: Moment) => await run("DR_TOKEN=$(cat token)", ...commandsOf(moment));
+        const withToken = async (moment: StepContext) => await run("DR_TOKEN=$(cat token)", ...commandsOf(moment));
 
-        const carried = await carryOut(fixture, BROKEN, {
+        const carried = await runDrill(fixture, BROKEN, {
           ...UP_TO_THE_FENCE,
           operation: confirmed(async (moment) => {
             ceremony = commandsOf(moment);
@@ -106,7 +106,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
         await using fixture = await startBehind(proxy);
         const comesBack = confirmed(async () => (proxy.role = "secondary"));
 
-        const carried = await carryOut(fixture, BROKEN, { ...UP_TO_THE_FENCE, operation: comesBack });
+        const carried = await runDrill(fixture, BROKEN, { ...UP_TO_THE_FENCE, operation: comesBack });
 
         expect(carried.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not promote") });
         expect(pathOf(carried.ended)).not.toContain("promote");
@@ -127,7 +127,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
         await using fixture = await startBehind(proxy);
         const lagging = { ...BROKEN, alert: "VaultReplicationLagging" };
 
-        const carried = await carryOut(fixture, lagging, { catch_up: mended(async () => (proxy.role = "secondary")) });
+        const carried = await runDrill(fixture, lagging, { catch_up: fixedBy(async () => (proxy.role = "secondary")) });
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(textOf(carried.ended, "status")).toBe(
@@ -154,7 +154,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
           proxy.role = "secondary";
         };
 
-        const carried = await carryOut(fixture, BROKEN, {
+        const carried = await runDrill(fixture, BROKEN, {
           primary: answeredBy("alice", "it serves or can be repaired"),
           link: repairs,
         });
@@ -188,7 +188,7 @@ async function logIn({ directory, cluster }: DrillFixture): Promise<void> {
   await writeFile(join(directory, "operator", ".vault-token"), cluster.rootToken);
 }
 
-function confirmed(work: (moment: Moment) => Promise<unknown>): StepHandler {
+function confirmed(work: (moment: StepContext) => Promise<unknown>): StepHandler {
   return async (moment) => {
     await work(moment);
     await doneBy("alice")(moment);

@@ -1,10 +1,10 @@
 import { expect } from "@jest/globals";
-import { carryOut, doneBy, inTurn, mended, type CarriedOut, type StepHandler } from "./carry-out.ts";
+import { runDrill, doneBy, inSequence, fixedBy, type DrillResult, type StepHandler } from "./run-drill.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
-import { standbysOf } from "./seen.ts";
+import { standbysOf } from "./inspect.ts";
 
 /** Carries out `restart-standbys` on three nodes. A restart that is withdrawn is waited for. */
-export async function restartStandbys(fixture: DrillFixture): Promise<CarriedOut> {
+export async function restartStandbys(fixture: DrillFixture): Promise<DrillResult> {
   const standbys = await standbysOf(fixture.cluster);
   const restarts = standbys.map((node): StepHandler => async (moment) => {
     expect(moment.loaded.run).toMatchObject({ phase: { text: expect.stringContaining(node.name) } });
@@ -12,13 +12,13 @@ export async function restartStandbys(fixture: DrillFixture): Promise<CarriedOut
     await node.start();
     await doneBy("alice")(moment);
   });
-  return await carryOut(
+  return await runDrill(
     fixture,
     { command: "runbook restart-standbys prod" },
     {
-      "each.restart": inTurn(...restarts),
+      "each.restart": inSequence(...restarts),
       "each.restart withdrawn": async () => undefined,
-      "each.key_shares": inTurn(...standbys.map((node) => mended(async () => await node.unseal()))),
+      "each.key_shares": inSequence(...standbys.map((node) => fixedBy(async () => await node.unseal()))),
     },
   );
 }

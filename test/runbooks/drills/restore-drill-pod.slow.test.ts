@@ -7,10 +7,10 @@ import { CONFIDENTIAL, prepareRestoreDrill } from "../../backup/drill/drill-sour
 import { kubectlCommandIn, startPodSite, type PodSite } from "../../backup/drill/pod/drill-namespace.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { approvedBy, carryOut } from "./carry-out.ts";
+import { approvedBy, runDrill } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { saidIn } from "./upgrade-hands.ts";
+import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
 
@@ -42,7 +42,7 @@ describeOnBoth(
         });
         const watched = await prepare(fixture, site);
 
-        const carried = await carryOut(fixture, OVERDUE, {
+        const carried = await runDrill(fixture, OVERDUE, {
           drill: async (moment) => {
             expect(await site.objects()).toEqual([]);
             await approvedBy("alice")(moment);
@@ -82,7 +82,7 @@ describeOnBoth(
         const watched = await prepare(fixture, site, kms);
 
         site.kubelet.plugin = "ignores policies";
-        const refused = await carryOut(fixture, OVERDUE, { drill: approvedBy("alice") });
+        const refused = await runDrill(fixture, OVERDUE, { drill: approvedBy("alice") });
 
         expect(refused.ended.run).toMatchObject({ result: "failed" });
         expect(await saidIn(fixture, refused)).toContain("reached a port that its NetworkPolicy forbids");
@@ -96,7 +96,7 @@ describeOnBoth(
         });
 
         site.kubelet.plugin = "drops";
-        const passed = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
+        const passed = await runDrill(fixture, COMMAND, { drill: approvedBy("alice") });
 
         expect(passed.ended.run).toMatchObject({ result: "resolved" });
         expect(await saidIn(fixture, passed)).toContain("The KMS unsealed the copy.");

@@ -7,13 +7,13 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { CONFIDENTIAL, prepareRestoreDrill, typeShare, unsealCommandIn } from "../../backup/drill/drill-source.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { giveUp } from "../../support/slack-hands.ts";
+import { giveUp } from "../../support/slack-actions.ts";
 import { startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { approvedBy, carryOut, playOut, seeRun, type Moment } from "./carry-out.ts";
+import { approvedBy, runDrill, playOut, waitForRun, type StepContext } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { saidIn } from "./upgrade-hands.ts";
+import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(300_000);
 
@@ -34,7 +34,7 @@ async function prepare(fixture: DrillFixture, { kms, more }: { kms?: OpenBaoClus
 }
 
 /** Approves, and reads the command for the key holders in Slack. */
-async function approveAndReadCommand(moment: Moment): Promise<string> {
+async function approveAndReadCommand(moment: StepContext): Promise<string> {
   await approvedBy("alice")(moment);
   return await waitFor(
     "the command for the key holders in Slack",
@@ -48,7 +48,7 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
     await using fixture = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
     const { scratch, watched } = await prepare(fixture);
 
-    const aborted = await carryOut(fixture, COMMAND, {
+    const aborted = await runDrill(fixture, COMMAND, {
       drill: async (moment) => {
         await approveAndReadCommand(moment);
         expect(await readdir(scratch)).toHaveLength(1);
@@ -59,10 +59,10 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
     expect(aborted.ended.run).toMatchObject({ result: "aborted" });
     expect(await readdir(scratch)).toEqual([]);
 
-    const carried = await carryOut(fixture, COMMAND, {
+    const carried = await runDrill(fixture, COMMAND, {
       drill: async (moment) => {
         await approvedBy("alice")(moment);
-        const { run } = await seeRun(fixture, moment.loaded.run.id, "asks for shares", ({ run: now }) =>
+        const { run } = await waitForRun(fixture, moment.loaded.run.id, "asks for shares", ({ run: now }) =>
           Boolean(now.status === "open" && "progress" in now.phase && unsealCommandIn(now.phase.progress ?? "")),
         );
         const command = unsealCommandIn(JSON.stringify(run)) ?? "";
@@ -92,18 +92,18 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
       const { takeSnapshot, watched } = await prepare(fixture, { kms });
       const overdue = { alert: "VaultRestoreDrillOverdue", labels: { destination: "local", runbook: "restore-drill" } };
 
-      const passed = await carryOut(fixture, overdue, { drill: approvedBy("alice") });
+      const passed = await runDrill(fixture, overdue, { drill: approvedBy("alice") });
       expect(passed.ended.run).toMatchObject({ result: "resolved" });
 
       await truncate(await takeSnapshot("second.snap"), 4096);
-      const cut = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
+      const cut = await runDrill(fixture, COMMAND, { drill: approvedBy("alice") });
       expect(cut.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not count on") });
       expect(await saidIn(fixture, cut)).toMatch(/fetch FAILED.*second\.snap/u);
 
       await takeSnapshot("third.snap");
       const node = await kms.activeNode();
       await kms.call(node, "DELETE", "sys/mounts/transit");
-      const keyless = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
+      const keyless = await runDrill(fixture, COMMAND, { drill: approvedBy("alice") });
 
       expect(keyless.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not count on") });
       expect(textOf(keyless.ended, "before")).toContain("The last restore drill failed");

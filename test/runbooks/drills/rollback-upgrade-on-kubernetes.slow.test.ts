@@ -6,19 +6,19 @@ import {
   abortedBy,
   answeredBy,
   approvedBy,
-  carryOut,
+  runDrill,
   doneBy,
-  mended,
+  fixedBy,
   skippedBy,
   type StepHandler,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { runKubectl } from "./kubectl.ts";
 import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
-import { standbysOf } from "./seen.ts";
-import { VERSIONS } from "./upgrade-hands.ts";
+import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-steps.ts";
+import { standbysOf } from "./inspect.ts";
+import { VERSIONS } from "./upgrade-steps.ts";
 import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
@@ -41,16 +41,16 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
     await write(cluster, "after", 2);
     const before = await claimsOf(fixture);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
       {
-        image: mended(async () => await pods.setImage(pods.firstImage)),
+        image: fixedBy(async () => await pods.setImage(pods.firstImage)),
         "standbys.remove": approvedBy("bob", "carol"),
         "standbys.delete": approvedBy("bob", "carol"),
         "standbys.restart": approvedBy("bob"),
         "standbys.rejoin": seenByTheRun,
-        "standbys.unseal": mended(async () => await standby.unseal()),
+        "standbys.unseal": fixedBy(async () => await standby.unseal()),
       },
     );
 
@@ -86,12 +86,12 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
     const first = cluster.node("vault-0");
     let root = "";
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
       {
         loss: answeredBy("alice", "everything since the snapshot is lost"),
-        image_for_all: mended(async () => await pods.setImage(pods.firstImage)),
+        image_for_all: fixedBy(async () => await pods.setImage(pods.firstImage)),
         scale_down: approvedBy("bob", "carol"),
         aside: async (moment) => {
           for (const node of cluster.nodes) await node.removeData();
@@ -100,20 +100,20 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
         emptied: answeredBy("alice", "yes"),
         scale_to_one: approvedBy("bob"),
         first: seenByTheRun,
-        throw_away: mended(async () => (root = await initialise(cluster, isShamir))),
-        restore: mended(async () => {
+        throw_away: fixedBy(async () => (root = await initialise(cluster, isShamir))),
+        restore: fixedBy(async () => {
           await led(cluster, first);
           await bao(fixture, first, ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)], root);
         }),
         halt_pod: approvedBy("bob", "carol"),
         start_pod: approvedBy("bob"),
-        reopen: mended(async () => {
+        reopen: fixedBy(async () => {
           await joined(cluster, first);
           if (isShamir) await first.unseal();
         }),
         data: doneBy("alice"),
         scale_to_all: approvedBy("bob"),
-        join: mended(async () => {
+        join: fixedBy(async () => {
           for (const node of isShamir ? cluster.nodes.slice(1) : []) {
             await joined(cluster, node);
             await node.unseal();
@@ -143,7 +143,7 @@ describeWith([...NEEDS, "kubectl"], "Vault: rollback-upgrade on Kubernetes", () 
     await saveSnapshot(fixture);
     const claims = await claimsOf(fixture);
 
-    await carryOut(
+    await runDrill(
       fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=1.18.5 snapshot=${NAME}` },
       {

@@ -4,11 +4,11 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, carryOut, doneBy, mended, seeRun, type Script } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, waitForRun, type Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { backup, bao, identityOf, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
-import { OFFERED, saidIn, startedNew, VERSIONS } from "./upgrade-hands.ts";
+import { backup, bao, identityOf, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-steps.ts";
+import { OFFERED, saidIn, startedNew, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(300_000);
 
@@ -28,18 +28,18 @@ describeOnBoth(
       await upgrade(product, standby);
       await write(cluster, "after", 2);
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { command },
         {
-          "standbys.replace": mended(async () => {
+          "standbys.replace": fixedBy(async () => {
             await standby.kill("SIGTERM");
             await standby.removeData();
             standby.useBinary(requireBinary(`${product}-previous`));
             await standby.start();
             await joined(cluster, standby);
           }),
-          "standbys.unseal": mended(async () => await standby.unseal()),
+          "standbys.unseal": fixedBy(async () => await standby.unseal()),
         },
       );
 
@@ -81,12 +81,12 @@ describeOnBoth(
       const first = cluster.node("vault-0");
       let throwAway = { root: "", share: "" };
 
-      const carried = await carryOut(
+      const carried = await runDrill(
         fixture,
         { command },
         {
           ...untilOneIsEmpty(cluster),
-          throw_away: mended(async () => {
+          throw_away: fixedBy(async () => {
             const { body } = await cluster.call(
               first,
               "PUT",
@@ -98,7 +98,7 @@ describeOnBoth(
             throwAway = { root: made.root_token, share: made.keys_base64[0] ?? "" };
             await first.unsealWith(throwAway.share);
           }),
-          restore: mended(async () => {
+          restore: fixedBy(async () => {
             await led(cluster, first);
             await bao(
               fixture,
@@ -107,7 +107,7 @@ describeOnBoth(
               throwAway.root,
             );
           }),
-          reopen: mended(async () => {
+          reopen: fixedBy(async () => {
             // What the runbook warns of: before the restart the right share is refused.
             const { statusCode } = await cluster.call(first, "PUT", "sys/unseal", { key: cluster.unsealKeys[0] }, "");
             expect(statusCode).toBe(400);
@@ -119,7 +119,7 @@ describeOnBoth(
             expect(await read(cluster, first, "before")).toBe(1);
             await doneBy("alice")(moment);
           },
-          join: mended(async () => {
+          join: fixedBy(async () => {
             for (const node of cluster.nodes.slice(1)) {
               await node.start();
               await joined(cluster, node);
@@ -169,23 +169,23 @@ describe("with auto-unseal", () => {
         let root = "";
         let restoredProcess: number | undefined;
 
-        const carried = await carryOut(
+        const carried = await runDrill(
           fixture,
           { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
           {
             ...untilOneIsEmpty(cluster),
-            throw_away: mended(async () => {
+            throw_away: fixedBy(async () => {
               const shares = { recovery_shares: 1, recovery_threshold: 1 };
               const { body } = await cluster.call(first, "PUT", "sys/init", shares, "");
               root = (body as { readonly root_token: string }).root_token;
             }),
-            restore: mended(async () => {
+            restore: fixedBy(async () => {
               await led(cluster, first);
               restoredProcess = first.pid;
               await bao(fixture, first, ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)], root);
             }),
             halt: async ({ loaded }) => {
-              await seeRun(
+              await waitForRun(
                 fixture,
                 loaded.run.id,
                 "waits for the stop",
@@ -197,12 +197,12 @@ describe("with auto-unseal", () => {
               expect(await read(cluster, first, "before")).toBe(1);
               await first.kill("SIGTERM");
             },
-            reopen: mended(async () => await first.start()),
+            reopen: fixedBy(async () => await first.start()),
             data: async (moment) => {
               expect(first.pid).not.toBe(restoredProcess);
               await doneBy("alice")(moment);
             },
-            join: mended(async () => {
+            join: fixedBy(async () => {
               for (const node of cluster.nodes.slice(1)) {
                 await node.start();
                 await unsealedItself(fixture, node);
@@ -232,7 +232,7 @@ describe("with auto-unseal", () => {
 function untilOneIsEmpty(cluster: OpenBaoCluster): Script {
   return {
     loss: answeredBy("alice", "everything since the snapshot is lost"),
-    stop_all: mended(async () => await Promise.all(cluster.nodes.map(async (node) => await node.kill("SIGTERM")))),
+    stop_all: fixedBy(async () => await Promise.all(cluster.nodes.map(async (node) => await node.kill("SIGTERM")))),
     aside: async (moment) => {
       for (const node of cluster.nodes) {
         await node.removeData();
@@ -240,7 +240,7 @@ function untilOneIsEmpty(cluster: OpenBaoCluster): Script {
       }
       await doneBy("alice")(moment);
     },
-    first: mended(async () => await cluster.node("vault-0").start()),
+    first: fixedBy(async () => await cluster.node("vault-0").start()),
   };
 }
 

@@ -9,8 +9,8 @@ import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { settingsOf } from "../../acceptance/night-fixture.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { giveUp } from "../../support/slack-hands.ts";
-import { answeredBy, approvedBy, carryOut, inTurn, type CarriedOut, type StepHandler } from "./carry-out.ts";
+import { giveUp } from "../../support/slack-actions.ts";
+import { answeredBy, approvedBy, runDrill, inSequence, type DrillResult, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
     await using site = await startSite(product);
     const earlier = await site.credentials();
 
-    const carried = await carryOut(site.fixture, COMMAND, PEOPLE_AGREE);
+    const carried = await runDrill(site.fixture, COMMAND, PEOPLE_AGREE);
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("wrong password");
@@ -55,16 +55,16 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
   });
 
   describe("wrong turns", () => {
-    it("rotates nothing while the user is shared, the URL holds the password, or, with the URL mended, the database is down", async () => {
+    it("rotates nothing while the user is shared, the URL holds the password, or, with the URL fixed, the database is down", async () => {
       await using site = await startSite(product);
       const { fixture, admin, url, database } = site;
 
       await site.connect("reports", {});
-      const shared = await carryOut(fixture, COMMAND, {});
+      const shared = await runDrill(fixture, COMMAND, {});
       await admin("DELETE", "database/config/reports");
       const inUrl = `host=127.0.0.1 port=${database.port} dbname=postgres user=${USER} password=${OLD_PASSWORD}`;
       await site.connect("orders", { connection_url: inUrl });
-      const literal = await carryOut(fixture, COMMAND, {});
+      const literal = await runDrill(fixture, COMMAND, {});
 
       expect(endOf(shared)).toContain(`\`${USER}\` is shared with config/reports`);
       expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("accepted");
@@ -80,10 +80,10 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
         fault: "the URL holds the password instead of a template",
       });
 
-      const [mend = ""] = commandsIn(endOf(literal));
-      await site.type(mend.replace("'URL'", `'${url}'`).replace("=USER", `=${USER}`), OLD_PASSWORD);
+      const [fixCommand = ""] = commandsIn(endOf(literal));
+      await site.type(fixCommand.replace("'URL'", `'${url}'`).replace("=USER", `=${USER}`), OLD_PASSWORD);
       await database.stop();
-      const carried = await carryOut(site.fixture, COMMAND, PEOPLE_AGREE);
+      const carried = await runDrill(site.fixture, COMMAND, PEOPLE_AGREE);
 
       expect(pathOf(carried.ended).at(-1)).toBe("no_login");
       expect(textOf(carried.ended, "before")).toContain("cannot log in to the database of orders");
@@ -110,8 +110,8 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
         await giveUp(moment.fixture, moment.loaded, "bob", { what: "retry", reason: "the old password works" });
       };
 
-      const rotate = inTurn(stops, decided, PEOPLE_AGREE.rotate);
-      const carried = await carryOut(site.fixture, COMMAND, { ...PEOPLE_AGREE, rotate });
+      const rotate = inSequence(stops, decided, PEOPLE_AGREE.rotate);
+      const carried = await runDrill(site.fixture, COMMAND, { ...PEOPLE_AGREE, rotate });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("wrong password");
@@ -130,7 +130,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
         await PEOPLE_AGREE.after(moment);
       };
 
-      const carried = await carryOut(site.fixture, COMMAND, { ...PEOPLE_AGREE, after: overwritten });
+      const carried = await runDrill(site.fixture, COMMAND, { ...PEOPLE_AGREE, after: overwritten });
 
       expect(endOf(carried)).toContain("Vault was not seen to log in afterwards.");
       const [reset = "", write = ""] = commandsIn(endOf(carried));
@@ -148,7 +148,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
 });
 
 /** What a run that stopped said last. */
-function endOf({ ended: { run } }: CarriedOut): string {
+function endOf({ ended: { run } }: DrillResult): string {
   if (run.status !== "finished" || run.result !== "stopped") throw new Error("the run has not stopped");
   return run.text;
 }

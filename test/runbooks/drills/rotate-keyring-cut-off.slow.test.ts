@@ -5,10 +5,10 @@ import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/op
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../incidents/cut-rotation.ts";
-import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
+import { approvedBy, runDrill, skippedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { restartStandbys } from "./restart-standbys.ts";
-import { termAt, allTextOf } from "./seen.ts";
+import { termAt, allTextOf } from "./inspect.ts";
 
 jest.setTimeout(400_000);
 
@@ -26,7 +26,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
     const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
     await cluster.call(leader, "PUT", "sys/rotate");
 
     expect(ended.run).toMatchObject({ result: "stopped" });
@@ -39,7 +39,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
     const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
     const restarted = await restartStandbys(fixture);
 
     expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
@@ -53,7 +53,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, 1);
     const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
 
     expect(ended.run).toMatchObject({ result: "resolved" });
     expect(ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
@@ -97,7 +97,7 @@ function cutFirstRotation(cluster: OpenBaoCluster, afterMs: number): (caller: So
       for (const link of links) link.delay(DELAY_MS);
       setTimeout(() => {
         hangUp();
-        for (const link of links) link.mend();
+        for (const link of links) link.reconnect();
       }, afterMs);
     });
     caller.pipe(server).pipe(caller);

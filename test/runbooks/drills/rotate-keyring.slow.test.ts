@@ -3,14 +3,14 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/open
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { approve } from "../../support/slack-hands.ts";
+import { approve } from "../../support/slack-actions.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
+import { approvedBy, runDrill, type StepHandler } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { termAt } from "./seen.ts";
+import { termAt } from "./inspect.ts";
 
 jest.setTimeout(400_000);
 
@@ -24,7 +24,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
     await cluster.call(await cluster.activeNode(), "POST", "cubbyhole/before", { written: "with the old key" });
 
     const alert = { alert: "VaultKeyringOld", labels: { runbook: "rotate-keyring", severity: "warning" } };
-    const carried = await carryOut(fixture, alert, { rotate: approvedBy("bob") });
+    const carried = await runDrill(fixture, alert, { rotate: approvedBy("bob") });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     for (const node of cluster.nodes) expect(await termAt(cluster, node)).toBe(2);
@@ -58,12 +58,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       const standby = await standbyOf(cluster);
 
       await standby.seal();
-      const sealed = await carryOut(fixture, COMMAND, {});
+      const sealed = await runDrill(fixture, COMMAND, {});
       await standby.unseal();
       await waitUntilSettled(cluster);
       standby.link?.cut();
       await waitUntilUnhealthy(cluster);
-      const lagging = await carryOut(fixture, COMMAND, {});
+      const lagging = await runDrill(fixture, COMMAND, {});
 
       expect(sealed.ended.run).toMatchObject({
         text: expect.stringContaining(`Sealed: ${standby.name}. Start the runbook sealed-node.`),
@@ -89,7 +89,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
         await approve(moment.fixture, moment.loaded, "bob");
       };
 
-      const carried = await carryOut(fixture, COMMAND, { rotate: overtaken });
+      const carried = await runDrill(fixture, COMMAND, { rotate: overtaken });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(textOf(carried.ended, "done")).toContain("One rotation is enough.");
@@ -113,7 +113,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
         await approvedBy("bob")(moment);
       };
 
-      const carried = await carryOut(fixture, COMMAND, { rotate: withoutKeyService });
+      const carried = await runDrill(fixture, COMMAND, { rotate: withoutKeyService });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await keyService.unseal();

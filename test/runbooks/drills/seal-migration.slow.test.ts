@@ -9,27 +9,27 @@ import {
   abortedBy,
   answeredBy,
   approvedBy,
-  carryOut,
-  inTurn,
+  runDrill,
+  inSequence,
   markedDoneBy,
   type StepHandler,
   type Script,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import {
   backupsOf,
   expectMigrated,
-  handsFor,
+  operatorFor,
   nodeOf,
   restartWith,
-  seeProgress,
+  waitForProgress,
   writeSecret,
   type Target,
-} from "./seal-migration-hands.ts";
-import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
-import { saidIn } from "./upgrade-hands.ts";
+} from "./seal-migration-steps.ts";
+import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
+import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(600_000);
 
@@ -45,7 +45,7 @@ async function startBefore(to: Target, kms: OpenBaoCluster, nodes: 1 | 3 = 3): P
 }
 
 async function migrate(fixture: DrillFixture, to: Target, script: Script) {
-  return await carryOut(fixture, { command: `runbook seal-migration prod to=${to}` }, script);
+  return await runDrill(fixture, { command: `runbook seal-migration prod to=${to}` }, script);
 }
 
 /** The step before keeps its button until Slack has taken the edit. */
@@ -85,7 +85,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
     it("migrates, and every node then unseals itself after a restart", async () => {
       await using kms = await startKms(product);
       await using fixture = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(fixture, kms);
+      const hands = await operatorFor(fixture, kms);
 
       const carried = await migrate(fixture, "auto-unseal", hands.script("auto-unseal"));
 
@@ -113,7 +113,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
     it("migrates, and the recovery key then unseals every node while the KMS is stopped", async () => {
       await using kms = await startKms(product);
       await using fixture = await startBefore("shamir", kms);
-      const script = (await handsFor(fixture, kms)).script("shamir");
+      const script = (await operatorFor(fixture, kms)).script("shamir");
       const withoutKeyService: StepHandler = async (moment) => {
         await kms.stop();
         await script["restarts.stop"]?.(moment);
@@ -137,7 +137,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
     it("names an old configuration and a missing KMS, refuses a share without -migrate, and goes on after an abort", async () => {
       await using kms = await startKms(product);
       await using fixture = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(fixture, kms);
+      const hands = await operatorFor(fixture, kms);
       const { old, migrating, final } = hands.stanzas("auto-unseal");
       const script = hands.script("auto-unseal");
 
@@ -145,10 +145,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         ...script,
         "prepare[0].configure": async (moment) => {
           await restartWith(nodeOf(moment), old);
-          await seeProgress(moment, "It started with the old configuration");
+          await waitForProgress(moment, "It started with the old configuration");
           await kms.stop();
           await expect(restartWith(nodeOf(moment), migrating)).rejects.toThrow("the process ended");
-          await seeProgress(moment, "It does not answer");
+          await waitForProgress(moment, "It does not answer");
           await bringBack(kms);
           await nodeOf(moment).start();
         },
@@ -156,7 +156,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
           const [command = ""] = commandsOf(moment);
           const { printed } = await hands.shell(command.replace(" -migrate", ""), fixture.cluster.unsealKeys[0]);
           expect(printed.includes("migrate option not provided")).toBe(true);
-          await seeProgress(moment, "Unseal progress 0/2");
+          await waitForProgress(moment, "Unseal progress 0/2");
           await hands.enterShares(moment);
         },
         "prepare[1].migrate": aborted("the second key holder has left"),
@@ -188,7 +188,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       await using kms = await startKms(product);
       await using fixture = await startBefore("shamir", kms);
       const { cluster } = fixture;
-      const hands = await handsFor(fixture, kms);
+      const hands = await operatorFor(fixture, kms);
       const { old, migrating, final } = hands.stanzas("shamir");
       const script = hands.script("shamir");
       const leader = await cluster.activeNode();
@@ -203,7 +203,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         finished: answeredBy("alice", "no"),
         "restarts[0].start_again": async (moment) => {
           await restartWith(nodeOf(moment), old);
-          await seeProgress(moment, "with `-migrate` it would migrate the seal back");
+          await waitForProgress(moment, "with `-migrate` it would migrate the seal back");
           await restartWith(nodeOf(moment), final);
         },
       };
@@ -211,7 +211,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       // A node whose migration failed can still win raft's election, and then no node is active until it restarts.
       let carried = await migrate(fixture, "shamir", {
         ...finishing,
-        step_down: inTurn(stepDownWithoutKms, markedDoneBy("bob", "it is no longer active")),
+        step_down: inSequence(stepDownWithoutKms, markedDoneBy("bob", "it is no longer active")),
         failed: async (moment) => {
           const logs = await Promise.all(standbys.map(async (node) => await node.log()));
           expect(logs.join("")).toContain("seal migration error");
@@ -255,7 +255,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
     it("goes back as its rollback says before the step-down, and refuses while a node is stopped", async () => {
       await using kms = await startKms(product);
       await using fixture = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(fixture, kms);
+      const hands = await operatorFor(fixture, kms);
       const [standby] = await standbysOf(fixture.cluster);
       const script = hands.script("auto-unseal");
       await migrate(fixture, "auto-unseal", { ...script, "prepare[1].configure": aborted("not today") });
@@ -281,7 +281,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
     it("takes a single node to transit and back, and goes on while no node leads", async () => {
       await using kms = await startKms(product);
       await using fixture = await startBefore("auto-unseal", kms, 1);
-      const hands = await handsFor(fixture, kms);
+      const hands = await operatorFor(fixture, kms);
 
       await migrate(fixture, "auto-unseal", hands.script("auto-unseal"));
       await expectMigrated(fixture, "auto-unseal");

@@ -3,16 +3,16 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/open
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import {
   answeredBy,
-  carryOut,
+  runDrill,
   doneBy,
-  mended,
-  type Moment,
+  fixedBy,
+  type StepContext,
   type StepHandler,
   type Script,
   skippedBy,
-} from "./carry-out.ts";
+} from "./run-drill.ts";
 import { type DrillFixture } from "./drill-fixture.ts";
-import { holds } from "../../support/slack-hands.ts";
+import { holds } from "../../support/slack-actions.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { startIntruder, type Intruder } from "./intruder.ts";
 import { pathOf } from "./path-of.ts";
@@ -34,7 +34,7 @@ export async function sealUnderAttack(fixture: DrillFixture, { name, words, itse
   await intruder.getsFrom();
   const quiet = async (): Promise<void> => await expectQuiet(cluster, intruder);
 
-  const carried = await carryOut(
+  const carried = await runDrill(
     fixture,
     { command: "runbook emergency-seal prod" },
     {
@@ -44,7 +44,7 @@ export async function sealUnderAttack(fixture: DrillFixture, { name, words, itse
       "rounds[0].guard": itself ? unsealedAgain(intruder, quiet) : afterwards(quiet, skippedBy("alice", "we open it")),
       ...(itself && {
         "rounds[0].stop_again": async ({ fixture: { cluster: server } }) => await stopOpenNode(server, intruder),
-        "rounds[1].guard": mended(async ({ cluster: server }) => await restartRest(server)),
+        "rounds[1].guard": fixedBy(async ({ cluster: server }) => await restartRest(server)),
         "rounds[1].seal_again": sealedByTwo,
         "rounds[1].stop_again": closedByHand,
         "rounds[2].guard": skippedBy("alice", "the investigation is done"),
@@ -97,7 +97,7 @@ const unsealedAt = new Map<string, number>();
 
 /** Somebody's automation restarts a node, and it unseals itself; the run has to see it. */
 function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): StepHandler {
-  return async ({ fixture: { cluster }, loaded }: Moment) => {
+  return async ({ fixture: { cluster }, loaded }: StepContext) => {
     await quiet();
     const [node] = cluster.nodes;
     if (node === undefined) throw new Error("there is no node");
@@ -106,7 +106,7 @@ function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): StepHand
     await waitFor("the node unseal itself", async () => ((await isOpen(cluster, node)) ? true : undefined));
     unsealedAt.set(loaded.run.id, Date.now());
     await started;
-    // Alone, sealed off from the others and without a leader, a node of OpenBao gives every secret away.
+    // Alone, sealed off from the others and without a leader, a node of OpenBao still serves every secret.
     await (cluster.product === "vault" ? intruder.getsNothing() : intruder.getsFrom(node));
   };
 }

@@ -1,4 +1,4 @@
-import { approvedBy, markedDoneBy, type StepHandler } from "./carry-out.ts";
+import { approvedBy, markedDoneBy, type StepHandler } from "./run-drill.ts";
 
 /** Two people approve the seal; if a node does not respond afterwards, one of them checks its machine and confirms. */
 export const sealedByTwo: StepHandler = async (moment) => {

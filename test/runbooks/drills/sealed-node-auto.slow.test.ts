@@ -3,9 +3,9 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/open
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "./run-drill.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", (product) => {
   it("with the key service stopped: the node does not even start, nobody takes it for lost, and it is seen when both are back", async () => {
@@ -17,14 +17,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     await node.kill();
     await expect(node.start()).rejects.toMatchObject({ reason: "refused" });
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook sealed-node prod ${node.name}` },
       {
         "kms.state": answeredBy("alice", "unreachable"),
         "kms.freeze": doneBy("alice"),
         // What a supervisor does: it starts the process again and again.
-        "kms.returns": mended(async () => {
+        "kms.returns": fixedBy(async () => {
           await kms.nodes[0]?.start();
           await kms.nodes[0]?.unseal();
           await node.start();
@@ -56,12 +56,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     const [node, other] = await sealOne(fixture.cluster);
     const untouched = other.pid;
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
       {
         "kms.state": answeredBy("alice", "works"),
-        "kms.restart.again": mended(async () => {
+        "kms.restart.again": fixedBy(async () => {
           await node.kill();
           await node.start();
         }),
@@ -94,7 +94,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     const process = hanging.pid;
     hanging.suspend();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook sealed-node prod ${sealed.name}` },
       {

@@ -4,13 +4,13 @@ import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended, type StepHandler } from "./carry-out.ts";
+import { answeredBy, approvedBy, runDrill, doneBy, fixedBy, type StepHandler } from "./run-drill.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf } from "./seen.ts";
+import { standbysOf, stepsOf } from "./inspect.ts";
 
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
 const CLUSTER = `${AUTO_UNSEALED}, as pods`;
@@ -24,7 +24,7 @@ describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
     const sealed = await sealLeader(fixture);
     const before = await readUids(fixture);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed.name } },
       { "kms.state": answeredBy("alice", "works"), "kms.restart.evict": approvedBy("bob") },
@@ -53,7 +53,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     await crash(fixture, node);
     const program = product === "vault" ? "vault" : "bao";
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
       {
@@ -86,7 +86,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     const before = await readUids(fixture);
     const deletedByHand: StepHandler = async (moment) => await runKubectl(fixture, commandsOf(moment).join());
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed[0] ?? "" } },
       {
@@ -119,13 +119,13 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     await disableTransitKey(kms, "prod");
     await crash(fixture, node);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultKmsUnavailable" },
       {
         state: answeredBy("alice", "disabled"),
         freeze: doneBy("alice"),
-        returns: mended(async () => await enableTransitKey(kms, "prod")),
+        returns: fixedBy(async () => await enableTransitKey(kms, "prod")),
       },
     );
 

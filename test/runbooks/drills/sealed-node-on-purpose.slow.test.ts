@@ -2,13 +2,13 @@ import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { holds } from "../../support/slack-hands.ts";
+import { holds } from "../../support/slack-actions.ts";
 import { PEOPLE } from "../../support/slack-people.ts";
-import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, skippedBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
-import { stepsOf, allTextOf } from "./seen.ts";
+import { stepsOf, allTextOf } from "./inspect.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster during an emergency", (product) => {
   it("sealed on purpose: it stops at once and names who did it, while the emergency is open and after it ended", async () => {
@@ -16,7 +16,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     const { cluster } = fixture;
     const stopped: string[] = [];
 
-    const emergency = await carryOut(
+    const emergency = await runDrill(
       fixture,
       { command: "runbook emergency-seal prod", by: "erin" },
       {
@@ -26,13 +26,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         seal_all: sealedByTwo,
         stop_open: closedByHand,
         "rounds[0].guard": async (moment) => {
-          const { ended } = await carryOut(fixture, { command: "runbook sealed-node prod vault-1" }, {});
+          const { ended } = await runDrill(fixture, { command: "runbook sealed-node prod vault-1" }, {});
           stopped.push(allTextOf(ended));
           await skippedBy("erin", "the watch goes on elsewhere")(moment);
         },
       },
     );
-    const carried = await carryOut(fixture, { command: "runbook sealed-node prod vault-1" }, {});
+    const carried = await runDrill(fixture, { command: "runbook sealed-node prod vault-1" }, {});
 
     expect(emergency.ended.run).toMatchObject({ result: "resolved" });
     expect(stopped.join()).toContain("Sealed on purpose by erin at");

@@ -4,10 +4,10 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { carryOut } from "./carry-out.ts";
+import { runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3";
@@ -29,7 +29,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     await forgetPeers(node);
     await node.start();
 
-    const carried = await carryOut(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
+    const carried = await runDrill(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` is empty, not sealed`);
@@ -56,7 +56,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     await node.kill();
     await node.start();
 
-    const carried = await carryOut(fixture, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
+    const carried = await runDrill(fixture, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
@@ -82,7 +82,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
       const [node] = await standbysOf(cluster);
       await cluster.call(await cluster.activeNode(), "POST", "sys/storage/raft/remove-peer", { server_id: node.name });
 
-      const carried = await carryOut(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
+      const carried = await runDrill(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(allTextOf(carried.ended)).toContain("serves old secrets. Stop it now.");
@@ -102,10 +102,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     const { cluster } = fixture;
     const [hanging, killed] = await standbysOf(cluster);
     hanging.suspend();
-    const first = await carryOut(fixture, { command: `runbook sealed-node prod ${hanging.name}` }, {});
+    const first = await runDrill(fixture, { command: `runbook sealed-node prod ${hanging.name}` }, {});
     hanging.resume();
     await killed.kill();
-    const second = await carryOut(fixture, { command: `runbook sealed-node prod ${killed.name}` }, {});
+    const second = await runDrill(fixture, { command: `runbook sealed-node prod ${killed.name}` }, {});
 
     for (const { ended } of [first, second]) {
       expect(ended.run).toMatchObject({ status: "finished", result: "stopped" });

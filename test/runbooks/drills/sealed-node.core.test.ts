@@ -2,11 +2,11 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { begin } from "../../support/slack-hands.ts";
-import { carryOut, mended, playOut, seeRun, type StepHandler } from "./carry-out.ts";
+import { begin } from "../../support/slack-actions.ts";
+import { runDrill, fixedBy, playOut, waitForRun, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf } from "./seen.ts";
+import { standbysOf, stepsOf } from "./inspect.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 
@@ -30,9 +30,9 @@ const somebodyStartsOver: StepHandler = async ({ fixture, loaded }) => {
     seen.run.status === "open" && seen.run.phase.name === "manual" && seen.run.phase.progress?.includes(text) === true;
   const [first = ""] = fixture.cluster.unsealKeys;
   await node.unsealWith(first);
-  await seeRun(fixture, runId, "shows one share and its attempt", shows("Unseal progress 1/2, attempt "));
+  await waitForRun(fixture, runId, "shows one share and its attempt", shows("Unseal progress 1/2, attempt "));
   await fixture.cluster.call(node, "PUT", "sys/unseal", { reset: true }, "");
-  await seeRun(fixture, runId, "shows that the share is gone", shows("Unseal progress 0/2"));
+  await waitForRun(fixture, runId, "shows that the share is gone", shows("Unseal progress 0/2"));
   await node.unseal();
 };
 
@@ -44,10 +44,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     const labels = { vault_node: sealed.name };
     await sealed.seal();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels },
-      { "each.key_shares": mended(async () => await sealed.unseal()) },
+      { "each.key_shares": fixedBy(async () => await sealed.unseal()) },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
@@ -65,7 +65,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     await fixture.alert("resolved", { alertname: "VaultNodeSealed", ...labels });
     await sealed.seal();
     const again = await begin(fixture, { alert: "VaultNodeSealed", labels });
-    const second = await playOut(fixture, again, { "each.key_shares": mended(async () => await sealed.unseal()) });
+    const second = await playOut(fixture, again, { "each.key_shares": fixedBy(async () => await sealed.unseal()) });
 
     expect(again).not.toBe(carried.ended.run.id);
     expect(second.ended.run).toMatchObject({ status: "finished", result: "resolved" });
@@ -88,7 +88,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     const [first, second] = await standbysOf(cluster);
     for (const node of [first, second, await cluster.activeNode()]) await node.seal();
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook sealed-node prod ${first.name}` },
       {

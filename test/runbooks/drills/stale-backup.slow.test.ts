@@ -6,8 +6,8 @@ import { expect, it, jest } from "@jest/globals";
 import { systemClock } from "../../../src/app/system.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { confirmWork } from "../../support/slack-hands.ts";
-import { carryOut, doneBy } from "./carry-out.ts";
+import { confirmWork } from "../../support/slack-actions.ts";
+import { runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
@@ -25,7 +25,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "stale-backup on a real cluster"
     const then = systemClock.now() / 1000 + TWO_DAYS_AGO;
     await utimes(old, then, then);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { alert: "VaultBackupStale", labels: { destination: "local", severity: "warning" } },
       {

@@ -5,12 +5,12 @@ import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, carryOut, doneBy, type Moment } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy, type StepContext } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { reconfigureFromInit } from "./from-init.ts";
 import { commandsOf } from "./operator-shell.ts";
-import { joined, versionsOf } from "./rollback-hands.ts";
-import { OFFERED, startedNew, turnOf, unsealed, VERSIONS } from "./upgrade-hands.ts";
+import { joined, versionsOf } from "./rollback-steps.ts";
+import { OFFERED, startedNew, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(500_000);
 
@@ -32,7 +32,7 @@ describeOnBoth(
       );
       const { cluster } = fixture;
       const account = await reconfigureFromInit(fixture);
-      const paste = async (moment: Moment, node: OpenBaoNode, right: string, wrong?: string): Promise<void> => {
+      const paste = async (moment: StepContext, node: OpenBaoNode, right: string, wrong?: string): Promise<void> => {
         for (const binary of wrong === undefined ? [] : [undefined, wrong])
           expect((await effectsOf(moment, account, binary)).filter((effect) => effect !== "start")).toEqual([]);
         for (const effect of await effectsOf(moment, account, right)) {
@@ -48,7 +48,7 @@ describeOnBoth(
       await standby.kill("SIGTERM");
       await startedNew(product, standby, []);
       await standby.unseal();
-      const rollback = await carryOut(
+      const rollback = await runDrill(
         fixture,
         { command: `runbook rollback-upgrade prod ${leader.name} version=${OLD} snapshot=unused.snap` },
         {
@@ -61,7 +61,7 @@ describeOnBoth(
       );
       expect([rollback.ended.run, await versionsOf(cluster)]).toMatchObject([{ result: "resolved" }, [OLD, OLD, OLD]]);
 
-      const upgrade = await carryOut(
+      const upgrade = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} stable=1s` },
         {
@@ -71,9 +71,9 @@ describeOnBoth(
             await runLine(commandsOf(moment).join("\n"), account);
             await doneBy("alice")(moment);
           },
-          "rolling.swap": async (moment) => await paste(moment, turnOf(moment), next, previous),
-          "rolling.stop_leader": async (moment) => await paste(moment, turnOf(moment), next, previous),
-          "rolling.swap_leader": async (moment) => await paste(moment, turnOf(moment), next),
+          "rolling.swap": async (moment) => await paste(moment, currentNode(moment), next, previous),
+          "rolling.stop_leader": async (moment) => await paste(moment, currentNode(moment), next, previous),
+          "rolling.swap_leader": async (moment) => await paste(moment, currentNode(moment), next),
           "rolling.unseal": unsealed,
         },
       );
@@ -84,7 +84,11 @@ describeOnBoth(
 );
 
 /** Pastes all of a task's commands into a shell whose directory has this binary, or none. */
-async function effectsOf(moment: Moment, account: Account, binary: string | undefined): Promise<readonly string[]> {
+async function effectsOf(
+  moment: StepContext,
+  account: Account,
+  binary: string | undefined,
+): Promise<readonly string[]> {
   const { directory, cluster } = moment.fixture;
   const cwd = join(directory, "host");
   await rm(cwd, { recursive: true, force: true });

@@ -4,9 +4,9 @@ import { expect, it, jest } from "@jest/globals";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { answeredBy, carryOut, doneBy } from "./carry-out.ts";
+import { answeredBy, runDrill, doneBy } from "./run-drill.ts";
 import { startDrill, type DrillOptions } from "./drill-fixture.ts";
-import { preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
+import { preparedBy, saidIn, startedNew, currentNode, unsealed, upgraded, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
 
@@ -57,7 +57,7 @@ describeOnBoth(
       };
       const standby = cluster.nodes.find(({ name }) => name !== leader.name);
 
-      const stopped = await carryOut(fixture, start("one"), {
+      const stopped = await runDrill(fixture, start("one"), {
         ...prepared,
         "rolling.acme_drain": async () => await standby?.seal(),
       });
@@ -65,13 +65,13 @@ describeOnBoth(
       await standby?.unseal();
       await waitUntilSettled(cluster);
 
-      const carried = await carryOut(fixture, start("two"), {
+      const carried = await runDrill(fixture, start("two"), {
         ...prepared,
         "rolling.acme_drain": doneBy("alice"),
         "rolling.swap": upgraded([]),
         "rolling.unseal": unsealed,
-        "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
-        "rolling.swap_leader": async (moment) => await startedNew(product, turnOf(moment), []),
+        "rolling.stop_leader": async (moment) => await currentNode(moment).kill("SIGTERM"),
+        "rolling.swap_leader": async (moment) => await startedNew(product, currentNode(moment), []),
       });
 
       const said = await saidIn(fixture, carried);

@@ -7,12 +7,12 @@ import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
-import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
+import { approvedBy, runDrill, inSequence, fixedBy, waitForRun, skippedBy, retriedBy } from "./run-drill.ts";
+import type { DrillResult, StepContext, StepHandler, Script } from "./run-drill.ts";
 import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
-import { versionsOf } from "./rollback-hands.ts";
-import { preparedBy, saidIn, turnOf, unsealed, VERSIONS } from "./upgrade-hands.ts";
+import { versionsOf } from "./rollback-steps.ts";
+import { preparedBy, saidIn, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
 import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
@@ -49,12 +49,12 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
   it("stops, and evicts nothing, when somebody else makes the pod anew while its gate is open", async () => {
     await using fixture = await startOldPods("vault");
     const overtaken: StepHandler = async (moment) => {
-      await recreatePod(fixture, turnOf(moment));
+      await recreatePod(fixture, currentNode(moment));
       await approvedBy("bob")(moment);
     };
 
     const carried = await upgrade(fixture, {
-      "rolling.restart": inTurn(overtaken, skippedBy("alice", "it is refused")),
+      "rolling.restart": inSequence(overtaken, skippedBy("alice", "it is refused")),
     });
 
     expect(carried.ended.run).toMatchObject({
@@ -72,7 +72,7 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
     });
   });
 
-  it("outlasts an API server that crashes during one eviction, and is away for a minute before the next", async () => {
+  it("outlasts an API server that crashes during one eviction, and is unavailable for a minute before the next", async () => {
     await using fixture = await startOldPods("vault");
     const { api, cluster } = fixture;
     const seen = { evictions: 0, killedAt: 0 };
@@ -89,7 +89,7 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
       for (const node of cluster.nodes)
         expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
       await api.start();
-      await triedAgainBy("alice")(moment);
+      await retriedBy("alice")(moment);
     };
 
     const carried = await upgrade(fixture, {
@@ -98,7 +98,7 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
         await crash();
         await api.start();
       },
-      "rolling[1].restart": inTurn(
+      "rolling[1].restart": inSequence(
         async (moment) => await crash().then(async () => await approvedBy("bob")(moment)),
         comeBack,
         approvedBy("bob"),
@@ -141,7 +141,7 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
       },
       "rolling[1].restart": async (moment) => {
         await approveEviction(fixture, moment);
-        const { run } = await seeRun(fixture, moment.loaded.run.id, "is there", () => true);
+        const { run } = await waitForRun(fixture, moment.loaded.run.id, "is there", () => true);
         await doomed.kill("SIGKILL");
         expect(run).toMatchObject({ driver: expect.stringContaining(`:${doomed.pid}:`) });
       },
@@ -164,15 +164,15 @@ function needsOf(product: ServerProduct): readonly (typeof NEEDS)[number][] {
   return NEEDS.filter((tool) => !tool.startsWith(product === "vault" ? "openbao" : "vault"));
 }
 
-async function upgrade(fixture: KubernetesDrillFixture, handlers: Script): Promise<CarriedOut> {
+async function upgrade(fixture: KubernetesDrillFixture, handlers: Script): Promise<DrillResult> {
   const { product } = fixture.cluster;
   const { NEW } = VERSIONS[product];
-  return await carryOut(
+  return await runDrill(
     fixture,
     { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=1s` },
     {
       ...preparedBy("alice"),
-      image: mended(async () => await fixture.pods.setImage(newImageOf(product))),
+      image: fixedBy(async () => await fixture.pods.setImage(newImageOf(product))),
       "rolling.restart": approvedBy("bob"),
       "rolling.unseal": unsealed,
       ...handlers,
@@ -181,14 +181,14 @@ async function upgrade(fixture: KubernetesDrillFixture, handlers: Script): Promi
 }
 
 /** Approves the gate, and returns as soon as the API server has taken the eviction. */
-async function approveEviction({ pods }: KubernetesDrillFixture, moment: Moment): Promise<void> {
-  const { name } = turnOf(moment);
+async function approveEviction({ pods }: KubernetesDrillFixture, moment: StepContext): Promise<void> {
+  const { name } = currentNode(moment);
   const { uid } = (await pods.waitForPod(name)).metadata;
   await approvedBy("bob")(moment);
   await pods.waitForPod(name, ({ metadata }) => metadata.deletionTimestamp !== undefined || metadata.uid !== uid);
 }
 
-async function expectUpgraded(fixture: KubernetesDrillFixture, carried: CarriedOut): Promise<void> {
+async function expectUpgraded(fixture: KubernetesDrillFixture, carried: DrillResult): Promise<void> {
   const { NEW } = VERSIONS[fixture.cluster.product];
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   expect(await versionsOf(fixture.cluster)).toEqual([NEW, NEW, NEW]);
@@ -196,7 +196,7 @@ async function expectUpgraded(fixture: KubernetesDrillFixture, carried: CarriedO
 }
 
 /** The nodes whose pods the run tried to evict, in order. */
-async function evictedIn(fixture: KubernetesDrillFixture, { ended }: CarriedOut): Promise<string[]> {
+async function evictedIn(fixture: KubernetesDrillFixture, { ended }: DrillResult): Promise<string[]> {
   const stored = await fixture.app.core.store.runs.read(ended.run.id);
   const calls = stored.flatMap(({ event }) => (event.type === "StepAttempted" ? [event.plan.call] : []));
   return calls.filter(({ name }) => name === "kubernetes.restart-pod").map((call) => call.with["node"] as string);

@@ -5,12 +5,12 @@ import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { joinAnew, restart, write } from "../../incidents/operator.ts";
-import { answeredBy, carryOut, skippedBy, type StepHandler, type Script } from "./carry-out.ts";
+import { answeredBy, runDrill, skippedBy, type StepHandler, type Script } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
-import { standbysOf } from "./seen.ts";
-import { OFFERED, preparedBy, saidIn, turnOf, unsealed } from "./upgrade-hands.ts";
+import { standbysOf } from "./inspect.ts";
+import { OFFERED, preparedBy, saidIn, currentNode, unsealed } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
 
@@ -31,7 +31,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
     const command = `runbook upgrade prod version=${version} snapshot=before.snap stable=2s`;
     await makeExecutable(cluster, "file-b/");
 
-    const refused = await carryOut(fixture, { command }, {});
+    const refused = await runDrill(fixture, { command }, {});
 
     expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(await saidIn(fixture, refused)).toContain("the audit device file-b/ has an execute bit");
@@ -41,7 +41,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       options: { file_path: "audit-file-c.log", mode: "0600" },
     });
     await cluster.call(await cluster.activeNode(), "DELETE", "sys/audit/file-b");
-    const carried = await carryOut(fixture, { command }, rollingTo("vault"));
+    const carried = await runDrill(fixture, { command }, rollingTo("vault"));
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     for (const node of cluster.nodes)
@@ -71,7 +71,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
     await write(cluster, "cubbyhole/kept", { word: "still here" });
     await storeExecutable(cluster, ["file-a/", "file-b/"]);
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook upgrade prod version=${await readVersion("vault")} snapshot=before.snap stable=2s` },
       {
@@ -124,13 +124,13 @@ describeWith(["vault", "vault-2"], "upgrade from Vault 1 to Vault 2", () => {
     const { cluster } = fixture;
     const version = await readVersion("vault-2");
 
-    const carried = await carryOut(
+    const carried = await runDrill(
       fixture,
       { command: `runbook upgrade prod version=${version} snapshot=before.snap stable=2s` },
       rollingTo("vault-2"),
     );
     await write(cluster, "sys/generate-root/attempt");
-    const next = await carryOut(fixture, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
+    const next = await runDrill(fixture, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
 
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
     expect(next.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("root token") });
@@ -148,7 +148,7 @@ describeWith(["vault", "vault-2"], "upgrade from Vault 1 to Vault 2", () => {
 
 function rollingTo(program: Tool): Script {
   const swapped: StepHandler = async (moment) => {
-    const node = turnOf(moment);
+    const node = currentNode(moment);
     await node.kill("SIGTERM");
     node.useBinary(requireBinary(program));
     await node.start();
@@ -157,7 +157,7 @@ function rollingTo(program: Tool): Script {
     ...preparedBy("alice"),
     "rolling.swap": swapped,
     "rolling.unseal": unsealed,
-    "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
+    "rolling.stop_leader": async (moment) => await currentNode(moment).kill("SIGTERM"),
     "rolling.swap_leader": swapped,
   };
 }

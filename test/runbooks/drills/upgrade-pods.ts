@@ -2,7 +2,7 @@ import type { OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/demo/
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startKubernetesDrill, type KubernetesDrillOptions, type KubernetesDrillFixture } from "./on-kubernetes.ts";
-import { OFFERED, VERSIONS } from "./upgrade-hands.ts";
+import { OFFERED, VERSIONS } from "./upgrade-steps.ts";
 
 const SHAMIR = { type: "shamir", shares: 3, threshold: 2 } as const;
 

@@ -5,10 +5,10 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { seeRun, type Moment, abortedBy, carryOut, doneBy, inTurn } from "./carry-out.ts";
+import { waitForRun, type StepContext, abortedBy, runDrill, doneBy, inSequence } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
+import { OFFERED, preparedBy, saidIn, startedNew, currentNode, unsealed, upgraded, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(300_000);
 
@@ -30,7 +30,7 @@ describeOnBoth(
       );
       const { cluster, directory } = fixture;
 
-      const older = await carryOut(
+      const older = await runDrill(
         fixture,
         { command: "runbook upgrade prod version=1.18.5 snapshot=a.snap stable=1s" },
         {},
@@ -39,12 +39,12 @@ describeOnBoth(
       expect(await saidIn(fixture, older)).toContain(`Do not install 1.18.5. A node runs ${OLD}, which is newer`);
 
       await writeFile(join(directory, "backups", "taken.snap"), "not a snapshot");
-      const taken = await carryOut(
+      const taken = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=taken.snap stable=1s` },
         {
           ...preparedBy("alice"),
-          snapshot: inTurn(
+          snapshot: inSequence(
             preparedBy("alice")["snapshot"] ?? doneBy("alice"),
             abortedBy("alice", "another name is wanted"),
           ),
@@ -55,13 +55,13 @@ describeOnBoth(
 
       const leader = await cluster.activeNode();
       const worked: string[] = [];
-      const stopped = await carryOut(
+      const stopped = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before.snap stable=1s` },
         {
           ...preparedBy("alice"),
           "rolling.swap": async (moment) => {
-            const node = turnOf(moment);
+            const node = currentNode(moment);
             worked.push(node.name);
             await node.kill("SIGTERM");
             await cluster.nodes.find((other) => other !== node && other !== leader)?.kill();
@@ -82,7 +82,7 @@ describeOnBoth(
       await lost.unseal();
       await waitUntilSettled(cluster);
       const touched: string[] = [];
-      const finished = await carryOut(
+      const finished = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=again.snap stable=1s` },
         {
@@ -91,9 +91,9 @@ describeOnBoth(
           "rolling.unseal": unsealed,
           "rolling.stop_leader": async (moment) => {
             await loseStandbyForAWhile(moment);
-            await turnOf(moment).kill("SIGTERM");
+            await currentNode(moment).kill("SIGTERM");
           },
-          "rolling.swap_leader": async (moment) => await startedNew(product, turnOf(moment), touched),
+          "rolling.swap_leader": async (moment) => await startedNew(product, currentNode(moment), touched),
         },
       );
 
@@ -115,13 +115,19 @@ describeOnBoth(
 );
 
 /** The order to stop the leader must go with the standby, and come back with it. */
-async function loseStandbyForAWhile(moment: Moment): Promise<void> {
+async function loseStandbyForAWhile(moment: StepContext): Promise<void> {
   const { fixture, loaded } = moment;
-  const leader = turnOf(moment);
+  const leader = currentNode(moment);
   const standby = fixture.cluster.nodes.find((node) => node !== leader) ?? leader;
   const see = async (state: string): Promise<unknown> =>
-    (await seeRun(fixture, loaded.run.id, `has its order ${state}`, ({ run }) => viewRun(run).guard?.state === state))
-      .run;
+    (
+      await waitForRun(
+        fixture,
+        loaded.run.id,
+        `has its order ${state}`,
+        ({ run }) => viewRun(run).guard?.state === state,
+      )
+    ).run;
 
   await standby.kill();
   expect(await see("withdrawn")).toMatchObject({

@@ -3,11 +3,11 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { abortedBy, carryOut, inTurn, type CarriedOut } from "./carry-out.ts";
+import { abortedBy, runDrill, inSequence, type DrillResult } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { startLoad } from "./load.ts";
 import { endDrill } from "./record.ts";
-import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
+import { OFFERED, preparedBy, saidIn, startedNew, currentNode, unsealed, upgraded, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(300_000);
 
@@ -33,12 +33,12 @@ describeOnBoth(
       await using load = await startLoad(cluster);
       const touched: string[] = [];
 
-      const begun = await carryOut(
+      const begun = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=2s`, by: "alice" },
         {
           ...preparedBy("alice"),
-          "rolling.swap": inTurn(upgraded(touched), abortedBy("alice", "my shift is over")),
+          "rolling.swap": inSequence(upgraded(touched), abortedBy("alice", "my shift is over")),
           "rolling.unseal": unsealed,
         },
       );
@@ -48,7 +48,7 @@ describeOnBoth(
       expect(await saidIn(fixture, begun)).toContain("Versions are mixed");
 
       const window = { from: 0, to: 0 };
-      const finished = await carryOut(
+      const finished = await runDrill(
         fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}-again.snap stable=2s`, by: "erin" },
         {
@@ -57,12 +57,12 @@ describeOnBoth(
           "rolling.unseal": unsealed,
           "rolling.stop_leader": async (moment) => {
             window.from = Date.now();
-            await turnOf(moment).kill("SIGTERM");
+            await currentNode(moment).kill("SIGTERM");
             const next = await cluster.activeNode();
             expect((await cluster.call(next, "GET", "load/data/0")).statusCode).toBe(200);
             window.to = Date.now();
           },
-          "rolling.swap_leader": async (moment) => await startedNew(product, turnOf(moment), touched),
+          "rolling.swap_leader": async (moment) => await startedNew(product, currentNode(moment), touched),
         },
       );
       const result = await load.end();
@@ -114,7 +114,7 @@ async function healthyVoters(cluster: OpenBaoCluster): Promise<number> {
 type Turn = { readonly node: unknown; whole: boolean };
 
 /** Whose turn it was, in order, as the run's journal has it, and whether the cluster was whole again at its end. */
-async function turnsOf(fixture: DrillFixture, { ended }: CarriedOut): Promise<Turn[]> {
+async function turnsOf(fixture: DrillFixture, { ended }: DrillResult): Promise<Turn[]> {
   const events = (await fixture.app.core.store.runs.read(ended.run.id)).map(({ event }): RunEvent => event);
   const turns: Turn[] = [];
   for (const event of events) {

@@ -1,4 +1,4 @@
-import type { Performance } from "../../../src/runbook-test/play.ts";
+import type { TestExecution } from "../../../src/runbook-test/execute.ts";
 import { stepOf } from "../../../src/runbook-test/run-suite.ts";
 import type { CrashPoint } from "../../../src/runbook-test/environment/test-environment.ts";
 import { definitionPath } from "../../../src/runbook/steps.ts";
@@ -7,7 +7,7 @@ import { definitionPath } from "../../../src/runbook/steps.ts";
  * Chooses the crash points of one runbook's tests. It takes an append only if one of its events is the first of that
  * type at its step. It takes every call, because the recovery from a call depends on the state of the cluster.
  */
-export function createStepFilter(): (points: readonly CrashPoint[], result: Performance) => readonly CrashPoint[] {
+export function createStepFilter(): (points: readonly CrashPoint[], result: TestExecution) => readonly CrashPoint[] {
   const seen = new Set<string>();
   return (points, { appends }) =>
     points.filter(({ kind, number }) => {

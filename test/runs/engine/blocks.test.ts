@@ -169,7 +169,7 @@ describe("ask", () => {
     expect(play.run()).toMatchObject({ steps: [{ by: { id: "bob" }, text: "bob answered: 4" }, { text: "5" }] });
   });
 
-  it("takes no answer that does not fit, and says why", () => {
+  it("refuses an invalid answer, and says why", () => {
     const play = playBook(bookOf([ask]));
     expect(() => play.send({ type: "answer", at: T0 + 1, step: "count", by: actor("bob"), value: "9" })).toThrow(
       /^\[answer\] ./u,

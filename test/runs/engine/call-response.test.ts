@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderRun } from "../../../src/cli/run/render-run.ts";
 import type { Command, RunCommand } from "../../../src/runs/engine/commands.ts";
-import { viewPrinted } from "../../../src/runs/engine/printed.ts";
-import type { OpenRun, Plan, Printed } from "../../../src/runs/engine/run.ts";
+import { viewProgramOutput } from "../../../src/runs/engine/program-output.ts";
+import type { OpenRun, Plan, ProgramOutput } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
@@ -119,7 +119,7 @@ describe("the caption of a program's output", () => {
     { lines: 30, cut: false, caption: "The program wrote (the last 5 lines of 30):" },
     { lines: 30, cut: true, caption: "The program wrote (the last 5 lines of 30; the beginning was not kept):" },
   ])("is $caption", ({ lines, cut, caption }) => {
-    const view = viewPrinted({ text: numbered(lines), cut }, { lines: 5, characters: 1000 });
+    const view = viewProgramOutput({ text: numbered(lines), cut }, { lines: 5, characters: 1000 });
     expect(view.caption).toBe(caption);
     expect(view.text.split("\n").at(-1)).toBe(`line ${lines}`);
   });
@@ -127,7 +127,7 @@ describe("the caption of a program's output", () => {
 
 describe("a program's output in the views", () => {
   const HOSTILE = "```\n<!here> <b>*bold*</b> [a](https://evil.example)";
-  const proven = (printed: Printed) => play([...toAttempted, response({ printed }), probe("done")]).events;
+  const proven = (printed: ProgramOutput) => play([...toAttempted, response({ printed }), probe("done")]).events;
   const events = proven({ text: `${HOSTILE}\n`, cut: false });
   const STEP = "run:R1/step:remove:1";
 

@@ -75,7 +75,7 @@ describe("an abort", () => {
       verdict: "unknown" as const,
       text: "whether vault.raft-remove-peer took effect is not known: vault-2 is in the list",
     },
-  ])("in the middle of a call ends only when it is found out: $verdict", ({ verdict, text }) => {
+  ])("in the middle of a call ends only when the outcome is known: $verdict", ({ verdict, text }) => {
     const begun = [...toAttempted, noResponse, abort(T0 + 8)];
     expect((play(begun).run as OpenRun).phase.name).toBe("probing");
     const { run } = given(...begun).when(probe(verdict, T0 + 20_000));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Answer } from "../../../src/runbook/schema.ts";
+import type { AnswerSpec } from "../../../src/runbook/schema.ts";
 import { describeValidAnswers } from "../../../src/runs/engine/view.ts";
 
-const cases: readonly { answer: Answer; words: string }[] = [
+const cases: readonly { answer: AnswerSpec; words: string }[] = [
   { answer: { type: "enum", options: ["dark", "lit"] }, words: "one of dark, lit" },
   { answer: { type: "bool" }, words: "yes or no" },
   { answer: { type: "node" }, words: "the name of a node" },

@@ -52,7 +52,7 @@ describe("a dry run", () => {
     });
   });
 
-  it("only says what forbids a call now when a human's work before it may mend that", () => {
+  it("only says what forbids a call now when a human's work before it may fix that", () => {
     const play = dry(WORK, REMOVE);
     play.send(facts(reading(1, false)));
     expect(play.run()).toMatchObject({

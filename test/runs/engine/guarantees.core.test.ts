@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
-import { play } from "../../../src/runbook-test/play.ts";
+import { executeTest } from "../../../src/runbook-test/execute.ts";
 import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
@@ -26,7 +26,7 @@ async function played(book: object, test: object) {
   await rm(folder, { recursive: true });
   expect(findings).toEqual([]);
   const prepared = suites[0]?.tests[0] as PreparedTest;
-  const { events, run, problems } = await play(prepared);
+  const { events, run, problems } = await executeTest(prepared);
   expect(problems).toEqual([]);
   return { events, run, prepared };
 }

@@ -76,7 +76,7 @@ describe("a run whose alert is resolved", () => {
       .thenEvents("AlertNoted", "PlanRequested");
   });
 
-  it("waits for the cluster's lock again when it was taken away meanwhile", () => {
+  it("waits for the cluster's lock again when it was broken meanwhile", () => {
     const broken: RunCommand = {
       type: "break-lock",
       at: T0 + 12,

@@ -24,7 +24,7 @@ const another = (at: number, since = T0 - 60_000): RunCommand => ({
   step: "remove",
   outcome: { ok: true, value: { runId: "R0", since } },
 });
-const takeAway: RunCommand = { type: "break-lock", at: T0 + 10, by: actor("erin", "admin"), reason: "R1 hangs" };
+const breakLock: RunCommand = { type: "break-lock", at: T0 + 10, by: actor("erin", "admin"), reason: "R1 hangs" };
 
 describe("the cluster's lock", () => {
   it("is requested before the first call of a run that may disturb the cluster, and no fact is read without it", () => {
@@ -63,15 +63,15 @@ describe("the cluster's lock", () => {
     expect(play.open().phase.name).toBe("checking");
   });
 
-  it("is taken away by an admin alone, with a reason, into the timeline, and the open gate falls with it", () => {
+  it("is broken only by an admin, with a reason in the timeline, which voids the open gate", () => {
     given(...toGate)
-      .when({ ...takeAway, by: actor("bob") })
+      .when({ ...breakLock, by: actor("bob") })
       .thenRefused("role", "admin");
     given(...toGate)
-      .when({ ...takeAway, reason: " " })
+      .when({ ...breakLock, reason: " " })
       .thenRefused("reason-missing");
     const run = given(...toGate)
-      .when(takeAway)
+      .when(breakLock)
       .thenEvents("LockLost", "GateVoided", "StepStuck");
     expect(run.locked).toBe(false);
     expect(run.gates[0]).toMatchObject({
@@ -81,14 +81,14 @@ describe("the cluster's lock", () => {
   });
 
   it("is requested again before the call is", () => {
-    given(...toGate, takeAway)
+    given(...toGate, breakLock)
       .when({ type: "retry", at: T0 + 20, step: "remove", by: actor("bob") })
       .thenEvents("StepStarted", "LockRequested");
   });
 
-  it("is never taken away in the middle of a call", () => {
+  it("is never broken in the middle of a call", () => {
     given(...toAttempted)
-      .when(takeAway)
+      .when(breakLock)
       .thenRefused("not-now");
   });
 
@@ -110,8 +110,8 @@ describe("the cluster's lock", () => {
 
   it("cannot be taken from a run that has none", () => {
     given(...toLocking)
-      .when(takeAway)
+      .when(breakLock)
       .thenRefused("not-now");
-    expect(given(...toPlanning).when(takeAway).run).toMatchObject({ locked: false, phase: { name: "stuck" } });
+    expect(given(...toPlanning).when(breakLock).run).toMatchObject({ locked: false, phase: { name: "stuck" } });
   });
 });

@@ -6,7 +6,7 @@ import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { Program, StepProgram } from "../../../src/runs/engine/program.ts";
 import type { OpenRun, Run, StepRecord } from "../../../src/runs/engine/run.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
-import { goodOutside, registriesOf } from "../runner/runner-fixture.ts";
+import { healthySystem, registriesOf } from "../runner/runner-fixture.ts";
 import { actor, T0 } from "./run-specification.ts";
 
 const header = { meaning: "m", impact: "i", verify: "v", escalate: "e" };
@@ -43,7 +43,7 @@ export type Play = {
   readonly events: () => readonly RunEvent[];
 };
 
-const registries = registriesOf(goodOutside());
+const registries = registriesOf(healthySystem());
 
 /** Starts a run of a runbook with those that it includes. */
 export function playBook(

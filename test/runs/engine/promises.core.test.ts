@@ -8,20 +8,20 @@ import { planDifferences } from "../../../src/runs/engine/plan.ts";
 import type { Gate } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
-import { life, live, PEOPLE, type Decide, type Life, type Moment } from "./random-life.ts";
+import { life, runScenario, PEOPLE, type Decide, type Scenario, type Moment } from "./random-scenario.ts";
 
-/* P1 and P2 on the pure engine: 10 000 random lives each (random-life.ts), a fifth of them outside a full run. The runner's own are in test/runs/runner/promises.core.test.ts. */
+/* P1 and P2 on the pure engine: 10 000 random lives each (random-scenario.ts), a fifth of them outside a full run. The runner's own are in test/runs/runner/promises.core.test.ts. */
 const LIVES = FULL_RUN ? 10_000 : 2000;
 /** The rarest fault needs some thousand lives; the search stops at the first. */
 const LIVES_TO_FIND_A_FAULT = 100_000;
 
 /** An approval: who gave it, and what they were shown at the time. */
-type Yes = { readonly by: string; readonly at: number; readonly gate: string };
+type Approval = { readonly by: string; readonly at: number; readonly gate: string };
 
 /** Keeps what was said and opened in one life, and finds the first call that nobody had agreed to. */
 function createWitness() {
   const gates = new Map<string, Gate>();
-  const yes: Yes[] = [];
+  const yes: Approval[] = [];
   const broken = new Map<string, string>();
   const attempted: string[] = [];
   let attempts = 0;
@@ -82,10 +82,10 @@ function wrongBreak(command: Moment["command"]): string | undefined {
 }
 
 /** Runs a scenario up to the first broken promise, and describes that. */
-function firstWrong(given: Life, decideBy: Decide, count: (attempts: number) => void): string | undefined {
+function firstViolation(given: Scenario, decideBy: Decide, count: (attempts: number) => void): string | undefined {
   const witness = createWitness();
   let wrong: string | undefined;
-  live(given, (moment) => void (wrong ??= witness.see(moment)), decideBy);
+  runScenario(given, (moment) => void (wrong ??= witness.see(moment)), decideBy);
   count(witness.attempts());
   return wrong;
 }
@@ -95,7 +95,7 @@ describe("whatever people, time and external systems do", () => {
     let attempts = 0;
     fc.assert(
       fc.property(life, (given) => {
-        expect(firstWrong(given, decide, (made) => void (attempts += made))).toBeUndefined();
+        expect(firstViolation(given, decide, (made) => void (attempts += made))).toBeUndefined();
       }),
       { numRuns: LIVES },
     );
@@ -107,7 +107,7 @@ describe("whatever people, time and external systems do", () => {
     let takenOver = 0;
     fc.assert(
       fc.property(life, (given) => {
-        live(given, ({ before, command, events, after }) => {
+        runScenario(given, ({ before, command, events, after }) => {
           if (command.type === "take-over" && after.status === "open") {
             const wanted = effects(after).map(({ type }) => type);
             if (before.status === "open" && before.phase.name === "attempted") takenOver++;
@@ -125,7 +125,7 @@ describe("whatever people, time and external systems do", () => {
   it("an open run is always in a phase that can be described, and its state matches its events", () => {
     fc.assert(
       fc.property(life, (given) => {
-        live(given, ({ before, events, after }) => {
+        runScenario(given, ({ before, events, after }) => {
           if (after.status === "none") throw new Error("the run is gone");
           expect(after.status === "open" ? after.phase.name : "finished").not.toBe("between");
           expect(viewRun(after).stateText.length).toBeGreaterThan(0);
@@ -223,7 +223,7 @@ const FAULTS: readonly { readonly name: string; readonly decideBy: Decide }[] = 
 describe("the witness", () => {
   it.each(FAULTS)("would see it when $name", ({ decideBy }) => {
     const result = fc.check(
-      fc.property(life, (given) => firstWrong(given, decideBy, () => {}) === undefined),
+      fc.property(life, (given) => firstViolation(given, decideBy, () => {}) === undefined),
       { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
     );
     expect(result.failed).toBe(true);

@@ -4,12 +4,12 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { evolve, initialRun, replay } from "../../../src/runs/engine/evolve.ts";
 import type { Run } from "../../../src/runs/engine/run.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
-import { life, live } from "./random-life.ts";
+import { life, runScenario } from "./random-scenario.ts";
 
 /** The events of a random life, in order. */
 const anyTimeline = life.map((given) => {
   const events: RunEvent[] = [];
-  live(given, (moment) => void events.push(...moment.events));
+  runScenario(given, (moment) => void events.push(...moment.events));
   return events;
 });
 

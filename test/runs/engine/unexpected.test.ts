@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderRun } from "../../../src/cli/run/render-run.ts";
-import { timelineText } from "../../../src/runbook-test/run-suite.ts";
+import { formatTimeline } from "../../../src/runbook-test/run-suite.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
@@ -95,7 +95,7 @@ describe("a check whose expectation does not hold", () => {
     expect(JSON.stringify(pageOfRun({ run, version: 1, head: "0" }, T0).body)).toMatch(/unexpected\W+data-mark=\W+⚠/u);
     expect(markdown).toContain("| ≠ | Is it listed? (check look) | unexpected |");
     expect(markdown).toContain("look: not as expected: Not listed.");
-    expect(timelineText(play.events()).join("\n")).toContain("NotAsExpected  look  Not listed.");
+    expect(formatTimeline(play.events()).join("\n")).toContain("NotAsExpected  look  Not listed.");
   });
 
   it("stays as it was recorded in a run of an earlier version, so that its export still verifies", () => {

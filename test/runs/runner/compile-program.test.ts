@@ -6,9 +6,9 @@ import type { Declarations } from "../../../src/runbook/scope.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import type { StepProgram } from "../../../src/runs/engine/program.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
-import { goodOutside, registriesOf, runbookOf } from "./runner-fixture.ts";
+import { healthySystem, registriesOf, runbookOf } from "./runner-fixture.ts";
 
-const { actions } = registriesOf(goodOutside());
+const { actions } = registriesOf(healthySystem());
 const declarations: Declarations = {
   actions,
   checks: new Map([

@@ -13,7 +13,7 @@ import {
   openRun,
   REMOVE,
   runbookOf,
-  standOf,
+  phaseOrResult,
   started,
   voters,
 } from "./runner-fixture.ts";
@@ -27,13 +27,13 @@ const WATCHED = {
 };
 
 describe("an instance that carries runs", () => {
-  it("carries a run to its end: plans, asks, calls once, sees the effect", async () => {
+  it("drives a run to its end: plans, asks, calls once, sees the effect", async () => {
     const fixture = createRunnerFixture();
     const first = await fixture.begun();
     const runId = await started(first);
-    expect(await standOf(first, runId)).toBe("gate");
+    expect(await phaseOrResult(first, runId)).toBe("gate");
     await approved(first, runId);
-    expect(await standOf(first, runId)).toBe("resolved");
+    expect(await phaseOrResult(first, runId)).toBe("resolved");
     expect(fixture.asked).toEqual(["preconditions", "preconditions", "perform", "probe", "read"]);
   });
 
@@ -62,7 +62,7 @@ describe("an instance that carries runs", () => {
     fixture.outside.probe = async () => ({ verdict: "done", evidence: "it is gone" });
     fixture.outside.read = async () => ({ known: false });
     await fixture.time.advance(SECOND);
-    expect(await standOf(first, runId)).toBe("resolved");
+    expect(await phaseOrResult(first, runId)).toBe("resolved");
     expect(fixture.asked.filter((what) => what === "perform")).toHaveLength(1);
   });
 
@@ -89,7 +89,7 @@ describe("an instance that carries runs", () => {
     const runId = await started(first);
     await approved(first, runId);
     await fixture.time.advance(29_999);
-    expect(await standOf(first, runId)).toBe("attempted");
+    expect(await phaseOrResult(first, runId)).toBe("attempted");
     await fixture.time.advance(1);
     expect((await openRun(first, runId)).phase).toMatchObject({ name: "probing", cause: "no-answer" });
     await fixture.time.advance(MINUTE);
@@ -136,9 +136,9 @@ describe("an instance that carries runs", () => {
     const first = await fixture.begun();
     const runId = await started(first);
     await fixture.time.advance(15 * MINUTE - 1);
-    expect(await standOf(first, runId)).toBe("gate");
+    expect(await phaseOrResult(first, runId)).toBe("gate");
     await fixture.time.advance(1);
-    expect(await standOf(first, runId)).toBe("stuck");
+    expect(await phaseOrResult(first, runId)).toBe("stuck");
     expect(await eventTypes(fixture, runId)).toContain("GateExpired");
   });
 
@@ -203,7 +203,7 @@ describe("a cluster that leaves the configuration and comes back", () => {
     await fixture.time.advance(10 * SECOND);
 
     expect(fixture.asked.length).toBeGreaterThan(requestCount);
-    expect(await standOf(first, runId)).toBe("waiting");
+    expect(await phaseOrResult(first, runId)).toBe("waiting");
     expect(fixture.logged.filter((line) => line.includes("not configured any more"))).toHaveLength(1);
   });
 });
@@ -292,9 +292,9 @@ describe("a store that fails", () => {
     fixture.outside.probe = async () => ({ verdict: "done", evidence: "gone" });
     fixture.outside.read = async () => ({ known: false });
     await approved(first, runId);
-    expect(await standOf(first, runId)).toBe("attempted");
+    expect(await phaseOrResult(first, runId)).toBe("attempted");
     await fixture.time.advance(3 * SECOND);
-    expect(await standOf(first, runId)).toBe("resolved");
+    expect(await phaseOrResult(first, runId)).toBe("resolved");
     expect(fixture.asked.filter((what) => what === "perform")).toHaveLength(1);
     expect(fixture.logged.filter((line) => line.startsWith("cannot record an answer"))).toHaveLength(3);
   });
@@ -352,7 +352,7 @@ describe("instances side by side", () => {
     expect(await openRun(second, runId)).toMatchObject({ driver: "host:2:x", phase: { name: "gate" } });
     await approved(second, runId);
     await fixture.time.advance(2 * SECOND);
-    expect(await standOf(second, runId)).toBe("resolved");
+    expect(await phaseOrResult(second, runId)).toBe("resolved");
   });
 
   it("never take a run of a living one", async () => {
@@ -392,7 +392,7 @@ describe("instances side by side", () => {
     await approved(terminal, runId);
     expect(fixture.asked).not.toContain("perform");
     await fixture.time.advance(2 * SECOND);
-    expect(await standOf(first, runId)).toBe("resolved");
+    expect(await phaseOrResult(first, runId)).toBe("resolved");
   });
 
   it("notify their subscribers of a change that another made", async () => {
@@ -421,9 +421,9 @@ describe("an instance that never began", () => {
     await fixture.time.advance(MINUTE);
     expect(fixture.asked).toEqual([]);
     expect(fixture.time.pending()).toBe(0);
-    expect(await standOf(terminal, runId)).toBe("locking");
+    expect(await phaseOrResult(terminal, runId)).toBe("locking");
     await expectAccepted(terminal, { type: "abort", runId, by: alice, reason: "enough" });
-    expect(await standOf(terminal, runId)).toBe("aborted");
+    expect(await phaseOrResult(terminal, runId)).toBe("aborted");
     await terminal.service.stop();
   });
 });

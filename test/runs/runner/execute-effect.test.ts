@@ -6,7 +6,7 @@ import { executeEffect } from "../../../src/runs/runner/execute-effect.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { T0 } from "./manual-time.ts";
-import { cluster, goodOutside, registriesOf, voters, type Outside } from "./runner-fixture.ts";
+import { cluster, healthySystem, registriesOf, voters, type ExternalSystem } from "./runner-fixture.ts";
 
 const attempt = { id: "R1/remove/1", at: T0 - 1, holder: "host:1:x", epoch: 0, deadline: T0 + 30_000, approvedBy: [] };
 const call = { name: "test.remove-peer", with: {} };
@@ -29,7 +29,7 @@ const denied = new FailureError({ reason: "denied", message: "no rights", retrya
 const rejects = async (): Promise<never> => await Promise.reject(denied);
 const noRights = { ok: false, failure: { reason: "denied", message: "no rights", retryable: false } };
 
-const cases: readonly { name: string; effect: Effect; outside?: Partial<Outside>; answer: object }[] = [
+const cases: readonly { name: string; effect: Effect; outside?: Partial<ExternalSystem>; answer: object }[] = [
   {
     name: "a read that answers",
     effect: read,
@@ -154,7 +154,7 @@ describe("carryOut", () => {
 
   it("passes the probe the time at which the call was about to be made", async () => {
     let seen: unknown;
-    const { checks, actions } = registriesOf(goodOutside());
+    const { checks, actions } = registriesOf(healthySystem());
     const action = actions.get("test.remove-peer");
     if (action === undefined) throw new Error("no action");
     const spying = new Map([
@@ -178,7 +178,7 @@ const around = {
   holder: "host:1:x",
   run: { id: "R1", epoch: 0, cluster: "prod" },
   locks: createMemoryStore().locks,
-  mayLeave: async () => {},
+  authorizeCall: async () => {},
 };
 
 type Given = { readonly cluster?: VaultCluster; readonly asked?: string[]; readonly signal?: AbortSignal };
@@ -187,7 +187,7 @@ function contextOf({ cluster: given = cluster, signal = new AbortController().si
   return { cluster: given, clock: { now: () => T0 }, signal, services: {} };
 }
 
-async function carry(effect: Effect, outside: Partial<Outside> = {}, given: Given = {}) {
-  const registries = registriesOf({ ...goodOutside(), ...outside }, (what) => given.asked?.push(what));
+async function carry(effect: Effect, outside: Partial<ExternalSystem> = {}, given: Given = {}) {
+  const registries = registriesOf({ ...healthySystem(), ...outside }, (what) => given.asked?.push(what));
   return await executeEffect(effect, { ...around, ...registries, context: contextOf(given) });
 }

@@ -16,10 +16,10 @@ import {
   cluster,
   createRunnerFixture,
   eventTypes,
-  goodOutside,
+  healthySystem,
   openRun,
   registriesOf,
-  standOf,
+  phaseOrResult,
   started,
   type Instance,
 } from "./runner-fixture.ts";
@@ -43,12 +43,12 @@ describe("a cluster's lock", () => {
     expect(fixture.asked).not.toContain("perform");
   });
 
-  it("that its run does not know of can be taken away: it was given after nobody wanted it", async () => {
+  it("that its run does not know of can be broken: it was given after nobody wanted it", async () => {
     const fixture = createRunnerFixture();
     const first = await fixture.begun();
     await fixture.store.locks.acquire("prod", "another", 1);
     const runId = await started(first);
-    expect(await standOf(first, runId)).toBe("locking");
+    expect(await phaseOrResult(first, runId)).toBe("locking");
     await expectAccepted(first, { type: "skip", runId, step: "remove", by: alice, reason: "not now" });
     await fixture.store.locks.release("prod", "another");
     await fixture.store.locks.acquire("prod", runId, 2);
@@ -61,7 +61,7 @@ describe("a cluster's lock", () => {
   });
 });
 
-describe("whoever takes a lock away and is slow to give it back", () => {
+describe("a process that breaks a lock and is slow to release it", () => {
   it("does not take it from the run that has requested it again meanwhile", async () => {
     const fixture = createRunnerFixture();
     const first = await fixture.begun();
@@ -78,7 +78,7 @@ describe("whoever takes a lock away and is slow to give it back", () => {
       .instance(2, slow)
       .service.request({ type: "break-lock", runId, by: erin, reason: "it hangs" });
     await settled();
-    expect(await standOf(first, runId)).toBe("stuck");
+    expect(await phaseOrResult(first, runId)).toBe("stuck");
     await expectAccepted(first, { type: "retry", runId, step: "remove", by: alice });
     expect((await openRun(first, runId)).locked).toBe(true);
     resolve();
@@ -111,9 +111,9 @@ describe("time that a timer does not see", () => {
     const runId = await started(first);
     await jump(fixture, -60 * 60 * SECOND);
     await fixture.time.advance(60 * SECOND);
-    expect(await standOf(first, runId)).toBe("gate");
+    expect(await phaseOrResult(first, runId)).toBe("gate");
     await approved(first, runId);
-    expect(await standOf(first, runId)).toBe("resolved");
+    expect(await phaseOrResult(first, runId)).toBe("resolved");
   });
 });
 
@@ -166,7 +166,7 @@ describe("an instance that cannot carry a run", () => {
     const attempt = `${runId}/remove/1`;
     const probe = { type: "record-probe", attempt, verdict: "done", evidence: "it is gone", at } as const;
     expect(await newer.dispatch(runId, probe)).toMatchObject({ ok: true });
-    expect(await standOf(first, runId)).toBe("aborted");
+    expect(await phaseOrResult(first, runId)).toBe("aborted");
     expect(await newer.dispatch(runId, probe)).toEqual({ ok: true, appended: 0 });
   });
 });
@@ -175,7 +175,7 @@ describe("the token of a call", () => {
   it("that cannot be revoked does not lose the call's response", async () => {
     const plan = { call: { name: "test.remove-peer", with: {} } } as Extract<Effect, { type: "perform" }>["plan"];
     const attempt = { id: "R1/remove/1", at: T0, holder: "host:1:x", epoch: 0, deadline: T0 + 30_000, approvedBy: [] };
-    const { checks, actions } = registriesOf(goodOutside());
+    const { checks, actions } = registriesOf(healthySystem());
     const [action] = actions.values();
     if (action === undefined) throw new Error("there is no action");
     const needsToken = {
@@ -198,7 +198,7 @@ describe("the token of a call", () => {
         holder: "host:1:x",
         run: { id: "R1", epoch: 0, cluster: "prod" },
         locks: createMemoryStore().locks,
-        mayLeave: async () => {},
+        authorizeCall: async () => {},
         context: {
           cluster: { ...cluster, operator } as unknown as VaultCluster,
           clock: { now: () => T0 },
@@ -231,7 +231,7 @@ describe("the token of a call", () => {
       },
     });
     await approved(first, runId);
-    expect(await standOf(first, runId)).toBe("aborted");
+    expect(await phaseOrResult(first, runId)).toBe("aborted");
     expect(fixture.asked).not.toContain("perform");
   });
 });

@@ -8,7 +8,7 @@ import {
   createRunnerFixture,
   eventTypes,
   openRun,
-  standOf,
+  phaseOrResult,
   started,
 } from "./runner-fixture.ts";
 
@@ -91,7 +91,7 @@ describe("a call that may be broken off", () => {
     expect(call.isAborted).toBe(true);
     await fixture.time.advance(10_000);
 
-    expect(await standOf(instance, runId)).toBe("aborted");
+    expect(await phaseOrResult(instance, runId)).toBe("aborted");
   });
 
   it("does not hold up a stop, and the next instance probes for its effect", async () => {
@@ -100,7 +100,7 @@ describe("a call that may be broken off", () => {
     await instance.service.stop();
 
     expect(call.isAborted).toBe(true);
-    expect(await standOf(await fixture.begun(2), runId)).toBe("probing");
+    expect(await phaseOrResult(await fixture.begun(2), runId)).toBe("probing");
   });
 
   it("is the exception: any other call goes on when its run is aborted", async () => {

@@ -7,19 +7,19 @@ import type { RunningService } from "../../../src/runs/runner/run-service.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { settled } from "./manual-time.ts";
 import {
-  createTown,
+  createDeployment,
   eventsOf,
   person,
   runOf,
   type CallOutcome,
   type Fault,
   type StoreMood,
-  type Town,
+  type Deployment,
   type TownPlan,
-} from "./promises-town.ts";
+} from "./promises-fixture.ts";
 
 /*
- * P1 and P2 over the whole runner: real engine, language, driver and timeline, two replicas, two runs that want one cluster (promises-town.ts).
+ * P1 and P2 over the whole runner: real engine, language, driver and timeline, two replicas, two runs that want one cluster (promises-fixture.ts).
  * The pure engine's own lives are in test/runs/engine/promises.core.test.ts, real processes on a real database in test/acceptance/chaos.
  */
 const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? (FULL_RUN ? 3000 : 1000));
@@ -88,9 +88,9 @@ const move: fc.Arbitrary<Move> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ ...common, type: just("wake" as const) }) },
 );
 
-type Life = TownPlan & { readonly moves: readonly Move[] };
+type Scenario = TownPlan & { readonly moves: readonly Move[] };
 
-const life: fc.Arbitrary<Life> = fc.record({
+const life: fc.Arbitrary<Scenario> = fc.record({
   fates: fc.array(fc.record({ point: fc.integer({ min: 0, max: 24 }), wakes: fc.boolean() }), { maxLength: 4 }),
   moods: fc.array(fc.constantFrom<StoreMood>("well", "well", "well", "well", "well", "well", "fails", "fails-after"), {
     maxLength: 60,
@@ -118,48 +118,49 @@ const seen = {
 };
 
 /** Runs a scenario to its end, and describes the first broken promise. */
-async function firstWrong(given: Life, fault?: Fault): Promise<string | undefined> {
-  const town = createTown(given, fault);
+async function firstViolation(given: Scenario, fault?: Fault): Promise<string | undefined> {
+  const deployment = createDeployment(given, fault);
   const runs: (string | undefined)[] = [undefined, undefined];
   for (const [index, by] of STARTERS.entries()) {
-    const service = await town.replica(index as Slot);
+    const service = await deployment.replica(index as Slot);
     const inputs = { cluster: "prod", peer: `vault-${index}` };
     void service.start({ runbook: "lost-peer", inputs, by, origin: { surface: "cli" } }).catch(() => {});
     await settled();
   }
-  for (const { id } of await town.truth.list({ limit: 10 })) {
-    const run = await runOf(town.truth, id);
+  for (const { id } of await deployment.truth.list({ limit: 10 })) {
+    const run = await runOf(deployment.truth, id);
     if (run.status !== "none") runs[run.startedBy.id === alice.id ? 0 : 1] = id;
   }
   for (const each of given.moves) {
     // Both replicas live, whatever died.
-    for (const slot of [0, 1] as const) await town.replica(slot);
-    await makeMove(each, { service: await town.replica(each.slot), runId: runs[each.run], town });
+    for (const slot of [0, 1] as const) await deployment.replica(slot);
+    await makeMove(each, { service: await deployment.replica(each.slot), runId: runs[each.run], town: deployment });
     await settled();
   }
-  await endWell(town);
-  return await evaluate(town, given);
+  await endWell(deployment);
+  return await evaluate(deployment, given);
 }
 
 /** Nobody dies any more, everybody wakes, and time passes: whatever is not waiting for people comes to its end. */
-async function endWell(town: Town): Promise<void> {
-  town.settleDown();
-  town.wakeAll();
-  for (const slot of [0, 1] as const) await town.replica(slot);
+async function endWell(deployment: Deployment): Promise<void> {
+  deployment.settleDown();
+  deployment.wakeAll();
+  for (const slot of [0, 1] as const) await deployment.replica(slot);
   for (const wait of [31_000, 3000, 45 * 60_000, 3000, 180_000, 3000, 3000])
-    await town.time[wait > 10_000 ? "leap" : "advance"](wait);
+    await deployment.time[wait > 10_000 ? "leap" : "advance"](wait);
 }
 
-type Moving = { readonly service: RunningService; readonly runId: string | undefined; readonly town: Town };
+type Moving = { readonly service: RunningService; readonly runId: string | undefined; readonly town: Deployment };
 
-async function makeMove(given: Move, { service, runId, town }: Moving): Promise<void> {
+async function makeMove(given: Move, { service, runId, town: deployment }: Moving): Promise<void> {
   const { type, slot } = given;
-  if (type === "later") return await town.time[given.milliseconds > 10_000 ? "leap" : "advance"](given.milliseconds);
-  if (type === "clock") return void (town.skew[slot] = given.milliseconds);
-  if (type === "wake") return town.wakeAll();
-  if (type === "facts") return void (town.facts.voters = given.voters);
+  if (type === "later")
+    return await deployment.time[given.milliseconds > 10_000 ? "leap" : "advance"](given.milliseconds);
+  if (type === "clock") return void (deployment.skew[slot] = given.milliseconds);
+  if (type === "wake") return deployment.wakeAll();
+  if (type === "facts") return void (deployment.facts.voters = given.voters);
   if (runId === undefined) return;
-  const run = await runOf(town.truth, runId);
+  const run = await runOf(deployment.truth, runId);
   const gateId = run.status === "none" ? "" : (run.gates.at(-1)?.gate.id ?? "");
   // A process that dies meanwhile never responds, so nobody waits for it; one whose store fails says so.
   const send = (request: RunRequest): void => void service.request(request).catch(() => {});
@@ -176,17 +177,19 @@ async function makeMove(given: Move, { service, runId, town }: Moving): Promise<
 }
 
 /** The first promise that the town broke. */
-async function evaluate(town: Town, { effect }: Life): Promise<string | undefined> {
-  if (!town.isQuiet()) return "the instances take a run from each other for ever";
-  const listed = await town.truth.list({ limit: 10 });
+async function evaluate(deployment: Deployment, { effect }: Scenario): Promise<string | undefined> {
+  if (!deployment.isQuiet()) return "the instances take a run from each other for ever";
+  const listed = await deployment.truth.list({ limit: 10 });
   const wrong =
-    wrongCalls(town, effect) ??
-    (await firstOf(listed.map(async ({ id }) => (await wrongTimeline(town, id)) ?? (await wrongEnd(town, id)))));
-  seen.calls += town.calls.length;
-  seen.secondCalls += town.calls.length - new Set(town.calls.map(({ runId }) => runId)).size;
-  seen.deaths += town.counts.deaths;
-  seen.woken += town.counts.woken;
-  seen.failures += town.counts.failures;
+    wrongCalls(deployment, effect) ??
+    (await firstOf(
+      listed.map(async ({ id }) => (await wrongTimeline(deployment, id)) ?? (await wrongEnd(deployment, id))),
+    ));
+  seen.calls += deployment.calls.length;
+  seen.secondCalls += deployment.calls.length - new Set(deployment.calls.map(({ runId }) => runId)).size;
+  seen.deaths += deployment.counts.deaths;
+  seen.woken += deployment.counts.woken;
+  seen.failures += deployment.counts.failures;
   return wrong;
 }
 
@@ -194,7 +197,7 @@ async function firstOf(all: readonly Promise<string | undefined>[]): Promise<str
   return (await Promise.all(all)).find((wrong) => wrong !== undefined);
 }
 
-function wrongCalls({ calls }: Town, effect: Life["effect"]): string | undefined {
+function wrongCalls({ calls }: Deployment, effect: Scenario["effect"]): string | undefined {
   const left = calls.find(({ wrong }) => wrong !== undefined);
   if (left !== undefined) return `a call left although ${left.wrong}`;
   if (new Set(calls.map(({ attempt }) => attempt)).size < calls.length) return "one attempt was called twice";
@@ -202,7 +205,7 @@ function wrongCalls({ calls }: Town, effect: Life["effect"]): string | undefined
   return effect === "once" && new Set(gates).size < calls.length ? "one approval was called on twice" : undefined;
 }
 
-async function wrongTimeline({ truth, calls }: Town, runId: string): Promise<string | undefined> {
+async function wrongTimeline({ truth, calls }: Deployment, runId: string): Promise<string | undefined> {
   if ((await truth.verify(runId)) !== undefined) return "the chain is broken";
   const events = await eventsOf(truth, runId);
   const starter = events[0]?.type === "RunStarted" ? events[0].by.id : "";
@@ -229,7 +232,7 @@ async function wrongTimeline({ truth, calls }: Town, runId: string): Promise<str
 /** Phases in which a run may stand for ever: people are asked. */
 const FOR_PEOPLE = ["gate", "stuck", "unknown"];
 
-async function wrongEnd({ truth, locks }: Town, runId: string): Promise<string | undefined> {
+async function wrongEnd({ truth, locks }: Deployment, runId: string): Promise<string | undefined> {
   const run: Run = await runOf(truth, runId);
   const [held] = await locks.list();
   if (run.status === "none") return "a run is gone";
@@ -250,7 +253,7 @@ describe("whatever dies, sleeps, fails or is set, and whenever", () => {
     const began = performance.now();
     await fc.assert(
       fc.asyncProperty(life, async (given) => {
-        expect(await firstWrong(given)).toBeUndefined();
+        expect(await firstViolation(given)).toBeUndefined();
       }),
       { numRuns: LIVES, endOnFailure: process.env["SEALWATCH_SHRINK"] === undefined },
     );
@@ -318,7 +321,7 @@ describe("the witness", () => {
   // A test of the test above, which needs thousands of lives for its rarest fault.
   (FULL_RUN ? it : it.skip).each(FAULTS)("would see it when a store $name", async ({ fault }) => {
     const result = await fc.check(
-      fc.asyncProperty(life, async (given) => (await firstWrong(given, fault)) === undefined),
+      fc.asyncProperty(life, async (given) => (await firstViolation(given, fault)) === undefined),
       { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
     );
     expect(result.failed).toBe(true);

@@ -153,7 +153,7 @@ describe("the run service", () => {
     first.fixture.hang = false;
   });
 
-  it("lets no call leave after someone ended the run, however late", async () => {
+  it("sends no call after someone ended the run, however late", async () => {
     const { service, fixture } = await begin({ slow: true });
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);

@@ -30,7 +30,7 @@ export const bob: Actor = { id: "bob", name: "bob", role: "approver", groups: []
 export const carol: Actor = { id: "carol", name: "carol", role: "approver", groups: [] };
 
 /** The external system's responses; every function may be replaced during a test. */
-export type Outside = {
+export type ExternalSystem = {
   read: (signal: AbortSignal) => Promise<{ readonly known: boolean }>;
   preconditions: () => Promise<readonly Precondition[]>;
   perform: (signal: AbortSignal, progress?: (text: string) => void) => Promise<Record<string, never>>;
@@ -46,7 +46,7 @@ export const voters = (count: number): Precondition => ({
 });
 
 /** A system in which everything succeeds: the peer is known until it was removed. */
-export function goodOutside(): Outside {
+export function healthySystem(): ExternalSystem {
   let removed = false;
   return {
     read: async () => ({ known: !removed }),
@@ -63,7 +63,7 @@ export function goodOutside(): Outside {
 export type Registries = { readonly checks: ReadonlyMap<string, Check>; readonly actions: ReadonlyMap<string, Action> };
 
 /** The check `test.peers` and the action `test.remove-peer`; `note` is called for every external request. */
-export function registriesOf(outside: Outside, note: (what: string) => void = () => {}): Registries {
+export function registriesOf(outside: ExternalSystem, note: (what: string) => void = () => {}): Registries {
   const peers = defineCheck({
     name: "test.peers",
     summary: "s",
@@ -139,7 +139,7 @@ export type Instance = { readonly service: RunningService; readonly holder: stri
 export type RunnerFixture = {
   readonly time: ManualTime;
   readonly store: Store;
-  readonly outside: Outside;
+  readonly outside: ExternalSystem;
   /** Every question to the outside, in order. */
   readonly asked: string[];
   /** Every message that was logged, with its facts. */
@@ -158,7 +158,7 @@ export function createRunnerFixture(runbook: Runbook = runbookOf(REMOVE, ABSENT)
   const time = createManualTime();
   const alive = new Set([1, 2]);
   const store = createMemoryStore({ machine: { host: "host", processExists: (pid) => alive.has(pid) } });
-  const outside = goodOutside();
+  const outside = healthySystem();
   const requests: string[] = [];
   const logged: string[] = [];
   const registries = registriesOf(outside, (what) => requests.push(what));
@@ -226,7 +226,7 @@ export async function approved(instance: Instance, runId: string): Promise<void>
 }
 
 /** The run's phase, or how it ended. */
-export async function standOf({ service }: Instance, runId: string): Promise<string> {
+export async function phaseOrResult({ service }: Instance, runId: string): Promise<string> {
   const loaded = await service.get(runId);
   if (loaded === undefined) throw new Error("there is no such run");
   return loaded.run.status === "open" ? loaded.run.phase.name : loaded.run.result;

@@ -3,8 +3,8 @@ import { timetableOf } from "../../../src/config/timetable.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import {
   abortUnattended,
-  keepSchedule,
-  type Scheduled,
+  startIfDue,
+  type RunSchedule,
   type SchedulerDeps,
 } from "../../../src/runs/runner/scheduler.ts";
 import { createScheduleMemory } from "../../../src/runs/store/schedule-memory.ts";
@@ -15,7 +15,7 @@ import {
   expectAccepted,
   createRunnerFixture,
   openRun,
-  standOf,
+  phaseOrResult,
   started,
   type Instance,
 } from "./runner-fixture.ts";
@@ -25,7 +25,7 @@ const DAY = 24 * 60 * MINUTE;
 /** Tests begin on 14 November 2023 at 22:13:20 UTC; this is 23:00. */
 const FIRST = Date.UTC(2023, 10, 14, 23);
 
-const DAILY: Scheduled = {
+const DAILY: RunSchedule = {
   name: "daily",
   runbook: "lost-peer",
   inputs: { cluster: "prod" },
@@ -54,7 +54,7 @@ async function scheduledFixture() {
   const instance = await fixture.begun();
   const deps = depsOf(instance);
   const keep = async (change: Partial<SchedulerDeps> = {}, schedule = DAILY) => {
-    const record = await keepSchedule(schedule, { ...deps, ...change });
+    const record = await startIfDue(schedule, { ...deps, ...change });
     await settled();
     return record;
   };
@@ -163,10 +163,10 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
     await keep();
     await goTo(FIRST + 29 * MINUTE);
     await abortUnattended(deps);
-    expect(await standOf(instance, runAt(FIRST))).toBe("stuck");
+    expect(await phaseOrResult(instance, runAt(FIRST))).toBe("stuck");
     await goTo(FIRST + 30 * MINUTE);
     await abortUnattended(deps);
-    expect([await standOf(instance, runAt(FIRST)), await fixture.store.locks.list()]).toEqual(["aborted", []]);
+    expect([await phaseOrResult(instance, runAt(FIRST)), await fixture.store.locks.list()]).toEqual(["aborted", []]);
   });
 
   it("stays if a person has taken charge", async () => {
@@ -181,7 +181,7 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
     });
     await goTo(FIRST + DAY);
     await abortUnattended(deps);
-    expect(await standOf(instance, runAt(FIRST))).toBe("stuck");
+    expect(await phaseOrResult(instance, runAt(FIRST))).toBe("stuck");
   });
 
   it("stays if a person started it", async () => {
@@ -189,6 +189,6 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
     const runId = await started(instance);
     await goTo(FIRST + DAY);
     await abortUnattended(deps);
-    expect(await standOf(instance, runId)).toBe("stuck");
+    expect(await phaseOrResult(instance, runId)).toBe("stuck");
   });
 });

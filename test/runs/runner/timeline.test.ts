@@ -9,7 +9,7 @@ import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import { toRunResponse, createTimeline, type Timeline } from "../../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { T0 } from "./manual-time.ts";
-import { alice, bob, carol, goodOutside, registriesOf, runbookOf } from "./runner-fixture.ts";
+import { alice, bob, carol, healthySystem, registriesOf, runbookOf } from "./runner-fixture.ts";
 
 const runbook = runbookOf({ id: "gone", manual: "Is it gone?" }, { id: "bye", say: "Bye." });
 const start = (runId: string, digest = "digest"): RunCommand => ({
@@ -230,7 +230,7 @@ describe("toRunResponse", () => {
 
 function compile(given: Runbook): Program {
   compiled.push(given.id);
-  const registries = registriesOf(goodOutside());
+  const registries = registriesOf(healthySystem());
   return compileProgram(given, {}, registries, registries.actions);
 }
 

@@ -7,7 +7,7 @@ import { openSqliteStore } from "../../../src/runs/store/sqlite/open.ts";
 import { describeWith } from "../../support/real.ts";
 import { testServer } from "../store/postgres/test-database.ts";
 import { temporaryFiles } from "../store/sqlite/temporary-file.ts";
-import { ABSENT, alice, bob, carol, goodOutside, REMOVE, runbookOf } from "./runner-fixture.ts";
+import { ABSENT, alice, bob, carol, healthySystem, REMOVE, runbookOf } from "./runner-fixture.ts";
 import { createReplica, type RunParts } from "./two-replicas.ts";
 
 /*
@@ -34,7 +34,7 @@ type Town = {
   /** Waits until the run is in a phase. */
   readonly until: (phase: string) => Promise<void>;
   readonly request: (request: RunRequest) => Promise<void>;
-  /** Resolves when the call has left: an abort before that ends the run without it. */
+  /** Resolves when the call was sent: an abort before that ends the run without it. */
   readonly callLeft: Promise<void>;
   /** Lets the call return. */
   readonly answerCall: () => void;
@@ -43,7 +43,7 @@ type Town = {
 type Stores = readonly [RunParts, RunParts];
 
 async function withTown(stores: Stores, work: (town: Town, runId: string) => Promise<void>): Promise<void> {
-  const outside = goodOutside();
+  const outside = healthySystem();
   const { promise, resolve: finishCall } = Promise.withResolvers<void>();
   const { promise: callLeft, resolve: leave } = Promise.withResolvers<void>();
   const { perform } = outside;

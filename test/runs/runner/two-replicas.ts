@@ -4,7 +4,7 @@ import type { Runbook } from "../../../src/runbook/schema.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
 import { createRunService, type RunningService } from "../../../src/runs/runner/run-service.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { cluster, registriesOf, type Outside } from "./runner-fixture.ts";
+import { cluster, registriesOf, type ExternalSystem } from "./runner-fixture.ts";
 
 /** The parts of a store that a run service needs; both kinds of stores have them. */
 export type RunParts = Pick<Store, "runs" | "locks" | "holders">;
@@ -13,7 +13,7 @@ export type RunParts = Pick<Store, "runs" | "locks" | "holders">;
 export function createReplica(
   store: RunParts,
   holder: string,
-  { runbook, outside }: { readonly runbook: Runbook; readonly outside: Outside },
+  { runbook, outside }: { readonly runbook: Runbook; readonly outside: ExternalSystem },
 ): RunningService {
   const registries = registriesOf(outside);
   return createRunService({

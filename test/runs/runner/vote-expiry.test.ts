@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { viewRun } from "../../../src/runs/engine/view.ts";
-import { expectAccepted, bob, createRunnerFixture, openRun, standOf, started } from "./runner-fixture.ts";
+import { expectAccepted, bob, createRunnerFixture, openRun, phaseOrResult, started } from "./runner-fixture.ts";
 
 const MINUTE = 60_000;
 
@@ -17,6 +17,6 @@ describe("an instance whose run waits for a second approval", () => {
     await fixture.time.advance(1);
     expect(await approvedBy()).toEqual([]);
     await fixture.time.advance(5 * MINUTE);
-    expect(await standOf(instance, runId)).toBe("stuck");
+    expect(await phaseOrResult(instance, runId)).toBe("stuck");
   });
 });

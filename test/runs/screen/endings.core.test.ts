@@ -3,7 +3,7 @@ import { describe, expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import { renderRun } from "../../../src/cli/run/render-run.ts";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
-import { play } from "../../../src/runbook-test/play.ts";
+import { executeTest } from "../../../src/runbook-test/execute.ts";
 import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
@@ -29,7 +29,7 @@ async function played(steps: readonly object[], test: object): Promise<readonly 
   await writeFile(`${folder.path}/own.test.yaml`, stringify({ runbook: "own", inputs: { cluster: "prod" }, tests }));
   const { suites, findings } = await loadTests([`${folder.path}/own.yaml`]);
   expect(findings).toEqual([]);
-  const { events, problems } = await play(suites[0]?.tests[0] as PreparedTest);
+  const { events, problems } = await executeTest(suites[0]?.tests[0] as PreparedTest);
   expect(problems).toEqual([]);
   expect(viewRun(loaded(events).run).state).toBe("resolved");
   return events;
@@ -111,7 +111,7 @@ describe("a run that seals the cluster", () => {
 });
 
 describe("a recovery with peers.json", () => {
-  it("states its consequence and its way back, and never asks for the old nodes afterwards", async () => {
+  it("states its consequence and its rollback, and never asks for the old nodes afterwards", async () => {
     const events = await played([{ id: "fix", include: "no-leader" }], {
       cluster: { faults: [{ stop: ["vault-1", "vault-2"] }] },
       changes: [

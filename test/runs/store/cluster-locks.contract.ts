@@ -54,7 +54,7 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
       expect(await locks.list()).toEqual([{ cluster: "prod", ...results[0] }]);
     });
 
-    it("are given back when their run ends, with its last event", async () => {
+    it("are released when their run ends, with its last event", async () => {
       await store.runs.append("R1", 0, [said("one")], summary());
       await locks.acquire("prod", "R1", 100);
       await locks.acquire("staging", "R2", 100);
@@ -73,7 +73,7 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
       expect(await locks.list()).toHaveLength(1);
     });
 
-    it("are refused to a run that has ended, which would never give them back", async () => {
+    it("are refused to a run that has ended, which would never release them", async () => {
       await store.runs.append("R1", 0, [said("one"), finished()], finishedSummary());
       await expect(locks.acquire("prod", "R1", 100)).rejects.toMatchObject({
         reason: "refused",

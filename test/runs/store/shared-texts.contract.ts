@@ -11,7 +11,7 @@ export type Opened = {
   readonly texts: () => Promise<readonly { readonly digest: string; readonly text: string }[]>;
   /** How many characters the events take. */
   readonly size: () => Promise<number>;
-  /** Stores another text under a digest, or takes it away, as one who has SQL and no respect would. */
+  /** Stores another text under a digest, or deletes it, as an attacker with SQL access would. */
   readonly rewrite: (digest: string, text: string | undefined) => Promise<void>;
 };
 

@@ -13,7 +13,7 @@ export type Victim = {
   readonly entries: (runId: string) => Promise<readonly ChainEntry[]>;
   /** Stores these instead of the events of run R1. */
   readonly rewrite: (entries: readonly ChainEntry[]) => Promise<void>;
-  /** Stores this as what run R1's chain should end with; undefined takes that row away. */
+  /** Stores this as what run R1's chain should end with; undefined deletes that row. */
   readonly rewriteHead: (head: ChainHead | undefined) => Promise<void>;
   readonly close: () => Promise<void> | void;
 };

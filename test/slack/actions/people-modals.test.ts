@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Answer } from "../../../src/runbook/schema.ts";
+import type { AnswerSpec } from "../../../src/runbook/schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { asked, gateOpened, lockedOut, started, T0, unknown } from "../timeline.ts";
 import { byKey, openBotFixture, type BotFixture } from "../fixture.ts";
 
 /** Too many options for buttons. */
-const MANY: Answer = { type: "enum", options: "dark lit a b c d e f g".split(" ") };
+const MANY: AnswerSpec = { type: "enum", options: "dark lit a b c d e f g".split(" ") };
 const isGate = byKey("run:R1/gate:step_down.1");
 const isQuestion = byKey("run:R1/asking:step_down:1");
 const isUnknown = byKey("run:R1/unknown:step_down:R1/step_down/1");
@@ -22,7 +22,7 @@ async function click(fixture: BotFixture, who: string, message: typeof isGate, a
 }
 
 describe("answering a question", () => {
-  const cases: readonly { name: string; answer: Answer; has: string }[] = [
+  const cases: readonly { name: string; answer: AnswerSpec; has: string }[] = [
     { name: "a list of options", answer: MANY, has: '"value":"lit"' },
     { name: "the cluster's nodes", answer: { type: "node" }, has: '"value":"vault-1"' },
     {

@@ -78,7 +78,7 @@ describe("the form for a run's inputs", () => {
     expect(JSON.stringify(view).split("v".repeat(200))).toHaveLength(41);
   });
 
-  it("keeps within what slack remembers when what is taken away as a secret makes it longer", () => {
+  it("stays within Slack's metadata limit when redaction makes it longer", () => {
     const view = render({ inputs: { given: `${SECRET} `.repeat(110) } });
     expect(checkView(view)).toBeUndefined();
     expect(JSON.stringify(view)).not.toContain(SECRET);
@@ -157,7 +157,7 @@ describe("the form for a run's inputs", () => {
     expect(inputsOf(view)[1]?.element).toMatchObject({ type: "external_select", min_query_length: 0 });
   });
 
-  it("remembers the digest of the runbook in a form that no search for secrets takes away", () => {
+  it("stores the runbook's digest in a form that survives redaction", () => {
     expect(render({ digest: "ab".repeat(32) }).private_metadata).toContain(`sha256:${"ab".repeat(32)}`);
   });
 });

@@ -6,7 +6,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OutboxItem } from "../../../src/runs/runner/ports.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
 import type { Block } from "../../../src/slack/render/content.ts";
-import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/keep-home.ts";
+import { createHomeUpdater, type HomeDependencies } from "../../../src/slack/home/update-home.ts";
 import type { DrillFacts } from "../../../src/slack/insight.ts";
 import { memoryMessages, memoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
@@ -22,7 +22,7 @@ export function actorOf(name: string, role: Role | undefined, change: Partial<Ac
 }
 
 /** A keeper of Homes over stores in memory, with a clock that a test moves. */
-export function homeFixture(change: Partial<HomeParts> = {}) {
+export function homeFixture(change: Partial<HomeDependencies> = {}) {
   const runs = memoryRuns();
   const messages = memoryMessages();
   const published: { readonly to: string; readonly at: number; readonly blocks: readonly Block[] }[] = [];
@@ -40,19 +40,19 @@ export function homeFixture(change: Partial<HomeParts> = {}) {
     failures: [] as Error[],
     catalog: new Map([[runbook.id, { runbook }]]),
   };
-  const summaries: HomeParts["runs"]["summaries"] = async ({ limit }) => {
+  const summaries: HomeDependencies["runs"]["summaries"] = async ({ limit }) => {
     fixture.reads += 1;
     const listed = await runs.list({ open: true, limit });
     return listed.map(({ run, version }) => ({ id: run.id, version, summary: summarize(run) }));
   };
-  const keeper = createHomeKeeper({
+  const keeper = createHomeUpdater({
     runs: { ...runs, summaries },
     messages,
     outgoing: {
       post: unexpectedCall,
       update: unexpectedCall,
       respond: unexpectedCall,
-      whisper: unexpectedCall,
+      postEphemeral: unexpectedCall,
       direct: unexpectedCall,
       openView: unexpectedCall,
       updateView: unexpectedCall,
@@ -79,7 +79,7 @@ export function homeFixture(change: Partial<HomeParts> = {}) {
       leases: unexpectedCall,
       drills: async () => await Promise.resolve(fixture.drills),
     },
-    clusters: [{ name: "prod" }] as unknown as HomeParts["clusters"],
+    clusters: [{ name: "prod" }] as unknown as HomeDependencies["clusters"],
     catalog: () => fixture.catalog,
     identify: async () => await Promise.resolve(fixture.actor),
     externalUrl: "https://sealwatch.example",

@@ -4,7 +4,7 @@ import type { Role } from "../../../src/people/access/person.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import type { Block } from "../../../src/slack/render/content.ts";
 import { fitView } from "../../../src/slack/render/limits.ts";
-import { keepHome } from "../../../src/slack/home/keep-home.ts";
+import { updateHome } from "../../../src/slack/home/update-home.ts";
 import { ACTIONS, KEYS } from "../../../src/slack/ids.ts";
 import { gate, gateOpened, manualBegun, runbook, started, stuck, T0, TYPED } from "../timeline.ts";
 import { IS_SEALED, SEALED, nodeView, problemView, WELL } from "../status-views.ts";
@@ -15,7 +15,7 @@ const DAY = 86_400_000;
 async function shown(prepare: (given: ReturnType<typeof homeFixture>) => void): Promise<readonly Block[]> {
   const given = homeFixture();
   prepare(given);
-  await keepHome(given.keeper, given.item());
+  await updateHome(given.keeper, given.item());
   return given.published[0]?.blocks ?? [];
 }
 
@@ -62,12 +62,12 @@ describe("a gate in Home", () => {
     happen("R1", started("R1"), ...gateOpened());
     await messages.put({ key: KEYS.gate("R1", "step_down.1"), channel: "C0INCIDENTS", ts: "1.000200", digest: "live" });
     const opened = item();
-    await keepHome(keeper, opened);
+    await updateHome(keeper, opened);
     expect(pageOf(published[0]?.blocks)).toContain(
       "<https://example.slack.com/archives/C0INCIDENTS/p1000200|Open the gate>",
     );
     fixture.now += 10_000;
-    await keepHome(keeper, opened);
+    await updateHome(keeper, opened);
     expect(fixture.links).toBe(1);
   });
 
@@ -293,7 +293,7 @@ describe("a night with everything at once", () => {
         started(`R${at}`, { surface: "cli" }, `${"&".repeat(120)}${at}`),
         ...(at % 2 === 0 ? gateOpened() : stuck("<".repeat(3000))),
       );
-    await keepHome(keeper, item());
+    await updateHome(keeper, item());
     const blocks = published[0]?.blocks ?? [];
     expect(blocks.length).toBeLessThanOrEqual(100);
     const fitted = fitView({ type: "modal", title: { type: "plain_text", text: "Home" }, blocks: [...blocks] });
@@ -308,7 +308,7 @@ describe("a broken runbook", () => {
     const finding = { file: "notes.yaml", line: 3, column: 8, rule: "invalid-value", message: "no steps" };
     const broken = [{ id: "notes", file: "notes.yaml", alerts: [], findings: [finding] }];
     const given = homeFixture({ files: { isLoaded: () => true, broken: () => broken } });
-    await keepHome(given.keeper, given.item());
+    await updateHome(given.keeper, given.item());
     expect(pageOf(given.published[0]?.blocks ?? [])).toContain("`notes` cannot be started: `notes.yaml:3:8: no steps");
   });
 });

@@ -79,8 +79,8 @@ describe("what slack delivers twice", () => {
   });
 
   it("still counts when the store is unavailable", async () => {
-    const away = new FailureError({ reason: "unreachable", retryable: true, message: "the database is away" });
-    await using fixture = await openBotFixture({ inbox: { first: async () => await Promise.reject(away) } });
+    const unavailable = new FailureError({ reason: "unreachable", retryable: true, message: "the database is away" });
+    await using fixture = await openBotFixture({ inbox: { first: async () => await Promise.reject(unavailable) } });
     await withGate(fixture);
     fixture.runs.answer = () => ({ ok: true, runId: "R1" });
     await fixture.slack.as("U0BOB").click(isGate, ACTIONS.approve);

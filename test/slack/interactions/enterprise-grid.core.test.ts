@@ -4,7 +4,7 @@ import type { StandInUser } from "../../../src/demo/slack/workspace.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { createFreshSlackDirectory } from "../../../src/people/identity/slack-cache.ts";
-import { ACCOUNT_NOT_READ, FOREIGN } from "../../../src/slack/admission.ts";
+import { ACCOUNT_NOT_READ, OTHER_WORKSPACE } from "../../../src/slack/admission.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { createSlackDirectory } from "../../../src/slack/user-groups.ts";
 import { gateOpened, started } from "../timeline.ts";
@@ -68,7 +68,7 @@ describe.each([
   ])("takes nothing from a visitor $name", async ({ account }) => {
     await using fixture = await openGrid(slack);
     expect(await waysThatTake(fixture, account)).toEqual([]);
-    expect(fixture.slack.ephemerals("U0BOB").map(({ text }) => text)).toEqual([FOREIGN, FOREIGN]);
+    expect(fixture.slack.ephemerals("U0BOB").map(({ text }) => text)).toEqual([OTHER_WORKSPACE, OTHER_WORKSPACE]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { types } from "@slack/bolt";
-import { isFor, stampForms } from "../../../src/slack/admission.ts";
+import { isFormFor, stampForms } from "../../../src/slack/admission.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 
 const VIEW: types.ModalView = { type: "modal", title: { type: "plain_text", text: "x" }, blocks: [] };
@@ -30,13 +30,13 @@ describe("forms that are opened for a person", () => {
     const metadata = await shown(view);
     expect(metadata).toHaveLength(2);
     for (const text of metadata) {
-      expect([isFor("U1", text), isFor("U2", text)]).toEqual([true, false]);
+      expect([isFormFor("U1", text), isFormFor("U2", text)]).toEqual([true, false]);
       expect(JSON.parse(text)).toMatchObject(view.private_metadata === undefined ? {} : { runId: "R1" });
     }
   });
 
   it.each(["", "{}", "null", "no JSON", '{"for":7}'])("are nobody's when they do not say so: %p", (text) => {
-    expect(isFor("U1", text)).toBe(false);
-    expect(isFor("", text)).toBe(false);
+    expect(isFormFor("U1", text)).toBe(false);
+    expect(isFormFor("", text)).toBe(false);
   });
 });

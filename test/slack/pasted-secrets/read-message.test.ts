@@ -58,7 +58,7 @@ describe("reading people's messages", () => {
   it("sends a direct message when the thread cannot be written to", async () => {
     const bot = fakeBot({
       outgoing: {
-        whisper: async () => await Promise.reject(new Error("user_not_in_channel")),
+        postEphemeral: async () => await Promise.reject(new Error("user_not_in_channel")),
       },
     });
     const { privateMessages, logs } = bot;
@@ -69,7 +69,7 @@ describe("reading people's messages", () => {
 
   it("never rejects, whatever Slack does", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
-    const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
+    const bot = fakeBot({ outgoing: { postEphemeral: broken, direct: broken } });
     const { refusals } = bot;
     await expect(readMessage(bot, reply)).resolves.toBeUndefined();
     expect(refusals).toEqual(["secret"]);
@@ -146,7 +146,7 @@ describe("the timeline of the run whose thread it is", () => {
 
   it("says that the author could not be warned, when nothing reached them", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
-    const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
+    const bot = fakeBot({ outgoing: { postEphemeral: broken, direct: broken } });
     const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.answer = ({ runId }) => ({ ok: true, runId });

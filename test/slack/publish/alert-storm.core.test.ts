@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { AlertGroup } from "../../../src/runs/runner/ports.ts";
 import { ALERT, alertGroup, gateOpened, started } from "../timeline.ts";
 import { byKey } from "../fixture.ts";
-import { mostWithin, openPress } from "./press.ts";
+import { mostWithin, openPublisherFixture } from "./publisher-fixture.ts";
 
 const SEVERITIES = ["info", "warning", "critical", undefined] as const;
 
@@ -18,7 +18,7 @@ function storm(): readonly AlertGroup[] {
 
 describe("five hundred alerts at once", () => {
   it("have one card each, those that wake people first, within Slack's rate limit, and a gate goes before all of them", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const groups = storm();
     for (const group of groups) await fixture.alert(group);
     await fixture.time.pass(60_000);

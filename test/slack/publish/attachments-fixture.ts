@@ -2,11 +2,11 @@ import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/st
 import type { Chart } from "../../../src/lib/chart.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import type { Wanted } from "../../../src/slack/render/content.ts";
-import type { Outgoing, MessageLocation } from "../../../src/slack/outgoing.ts";
+import type { DesiredMessage } from "../../../src/slack/render/content.ts";
+import type { OutgoingClient, MessageLocation } from "../../../src/slack/outgoing.ts";
 import {
   createAttachments,
-  type Attached,
+  type ContentWithAttachments,
   type Attachments,
   type AttachmentsOptions,
 } from "../../../src/slack/publish/attachments.ts";
@@ -19,11 +19,11 @@ const CHANNEL = "C0INCIDENTS";
 /** A Slack and the attachments of a bot. Time passes only when a test says so. */
 export type AttachmentsFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
-  readonly outgoing: Outgoing;
+  readonly outgoing: OutgoingClient;
   readonly attachments: Attachments;
   readonly messages: ReturnType<typeof memoryMessages>;
   readonly logs: readonly string[];
-  /** Charts as they came to be drawn. */
+  /** The charts that were passed in for drawing. */
   readonly rendered: readonly Chart[];
   /** A thread in Slack. */
   readonly location: MessageLocation;
@@ -31,7 +31,7 @@ export type AttachmentsFixture = AsyncDisposable & {
   /** Another replica over the same store. */
   readonly another: (change?: Partial<AttachmentsOptions>) => Attachments;
   /** Polls while an upload is pending, as the sender does, and advances the clock by each requested delay. */
-  readonly settle: (wanted: Wanted, by?: Attachments) => Promise<Attached>;
+  readonly settle: (wanted: DesiredMessage, by?: Attachments) => Promise<ContentWithAttachments>;
 };
 
 /** What a test changes: what the bot was granted, and its own ways. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Chart } from "../../../src/lib/chart.ts";
-import { section, type Block, type Wanted } from "../../../src/slack/render/content.ts";
+import { section, type Block, type DesiredMessage } from "../../../src/slack/render/content.ts";
 import { openAttachments, PNG } from "./attachments-fixture.ts";
 
 const T0 = Date.UTC(2026, 10, 22, 3);
@@ -20,7 +20,7 @@ const chart: Chart = {
   marks: [{ at: T0 + 30_000, label: "vault.revoke-prefix approved" }],
 };
 
-function wantedWith(change: Partial<Wanted>): Wanted {
+function wantedWith(change: Partial<DesiredMessage>): DesiredMessage {
   return { key: "run:R1/step:leases:1", mode: "once", text: "counted", blocks: [section("counted")], ...change };
 }
 
@@ -199,8 +199,8 @@ describe("omitting an image", () => {
     await using fixture = await openAttachments();
     const wanted = wantedWith({ charts: [chart], file: { name: "leases.txt", text: "one\n" } });
     fixture.slack.down();
-    let away = 0;
-    while (away < 10 * 60_000) {
+    let outageMs = 0;
+    while (outageMs < 10 * 60_000) {
       const { againMs = 0, blocks } = await fixture.attachments.resolve(wanted, fixture.location);
       expect(imagesOf(blocks)).toEqual([]);
       expect(againMs).toBeGreaterThan(0);
@@ -208,7 +208,7 @@ describe("omitting an image", () => {
       // Real work goes on between two polls; virtual time passes only when nothing is under way.
       if (againMs !== 1000) {
         fixture.pass(againMs);
-        away += againMs;
+        outageMs += againMs;
       }
       await new Promise((resolve) => setImmediate(resolve));
     }

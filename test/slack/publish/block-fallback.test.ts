@@ -3,7 +3,7 @@ import type { StandInCall } from "../../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { checked, gateOpened, runbook, started } from "../timeline.ts";
 import { buttonsOf, byKey, CHANNEL, openBotFixture, textOf, type BotFixture } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 const isCard = byKey("run:R1/card");
 
@@ -13,7 +13,10 @@ function refusals({ slack }: Pick<BotFixture, "slack">): readonly string[] {
 
 describe("an app that may not use newer blocks", () => {
   it("shows the whole card with classic ones, and is refused only once", async () => {
-    await using fixture = await openPress({ publisher: { steps: "plan" }, slack: { unsupported: ["plan"] } });
+    await using fixture = await openPublisherFixture({
+      publisher: { steps: "plan" },
+      slack: { unsupported: ["plan"] },
+    });
     fixture.runs.append("R1", started("R1"), ...checked("`vault-2` is sealed <!channel>"));
     await fixture.idle();
     fixture.runs.append("R1", ...gateOpened());
@@ -51,7 +54,7 @@ describe("an app that may not use newer blocks", () => {
 
 describe("a message that Slack refuses for another block", () => {
   it("is not sent again, and its newer blocks stay in use", async () => {
-    await using fixture = await openPress({ still: true });
+    await using fixture = await openPublisherFixture({ still: true });
     const location = { channel: CHANNEL, threadTs: undefined };
     const header = { type: "header", text: { type: "plain_text", text: "Leases" } } as const;
     const image = { type: "image", slack_file: { id: "F0MISSING" }, alt_text: "a chart" } as const;

@@ -2,13 +2,13 @@ import { describe, expect, it } from "@jest/globals";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { checked, finished, started } from "../timeline.ts";
 import { byKey, textOf } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 const HOURS = 2 * 3_600_000;
 
 describe("a sender whose clock is set back by two hours", () => {
   it("edits a card within seconds, and does not wait until its clock has caught up", async () => {
-    await using press = await openPress({ still: true });
+    await using press = await openPublisherFixture({ still: true });
     let shiftMs = HOURS;
     press.publisher = press.another({ clock: { now: () => press.time.clock.now() + shiftMs } });
     press.publisher.start();

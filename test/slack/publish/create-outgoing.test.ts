@@ -2,11 +2,11 @@ import { describe, expect, it } from "@jest/globals";
 import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import { say } from "../../../src/slack/render/content.ts";
+import { textContent } from "../../../src/slack/render/content.ts";
 import { noopObserver } from "../../../src/slack/observer.ts";
-import type { Outgoing } from "../../../src/slack/outgoing.ts";
+import type { OutgoingClient } from "../../../src/slack/outgoing.ts";
 import { createOutgoing, type OutgoingOptions } from "../../../src/slack/publish/create-outgoing.ts";
-import { sortSlackError } from "../../../src/slack/web-client.ts";
+import { classifySlackError } from "../../../src/slack/web-client.ts";
 import { USERS } from "../memory.ts";
 import { APP_TOKEN, BOT_TOKEN, CHANNEL } from "../fixture.ts";
 
@@ -18,7 +18,7 @@ type Heard = { readonly method: string; readonly result: string };
 
 type Desk = AsyncDisposable & {
   readonly slack: SlackStandIn;
-  readonly outgoing: Outgoing;
+  readonly outgoing: OutgoingClient;
   readonly heard: readonly Heard[];
 };
 
@@ -48,10 +48,10 @@ async function open(change: Partial<OutgoingOptions> = {}): Promise<Desk> {
 describe("what goes out", () => {
   it("loses what looks like a secret, in every text", async () => {
     await using desk = await open();
-    const ts = await desk.outgoing.post(LOCATION, ["k"], say(`the token is ${CANARY}`), false);
-    await desk.outgoing.update(CHANNEL, ts, say(`still ${CANARY}`));
-    await desk.outgoing.direct("U0ALICE", say(`for you ${CANARY}`));
-    await desk.outgoing.publishHome("U0ALICE", { type: "home", blocks: [...say(`at home ${CANARY}`).blocks] });
+    const ts = await desk.outgoing.post(LOCATION, ["k"], textContent(`the token is ${CANARY}`), false);
+    await desk.outgoing.update(CHANNEL, ts, textContent(`still ${CANARY}`));
+    await desk.outgoing.direct("U0ALICE", textContent(`for you ${CANARY}`));
+    await desk.outgoing.publishHome("U0ALICE", { type: "home", blocks: [...textContent(`at home ${CANARY}`).blocks] });
     const sent = JSON.stringify(desk.slack.payloads());
     expect(sent).not.toContain(CANARY);
     expect(sent.match(/redacted Vault token/gu)?.length).toBeGreaterThanOrEqual(4);
@@ -59,13 +59,13 @@ describe("what goes out", () => {
 
   it("is counted by method and result", async () => {
     await using desk = await open();
-    const ts = await desk.outgoing.post(LOCATION, ["k"], say("hello"), false);
+    const ts = await desk.outgoing.post(LOCATION, ["k"], textContent("hello"), false);
     await desk.outgoing.permalink(CHANNEL, ts);
     desk.slack.failNext("chat.update", { status: 429, retryAfter: 3 });
-    await expect(desk.outgoing.update(CHANNEL, ts, say("a"))).rejects.toThrow("rate-limit");
+    await expect(desk.outgoing.update(CHANNEL, ts, textContent("a"))).rejects.toThrow("rate-limit");
     desk.slack.failNext("chat.update", { status: 500 });
-    await expect(desk.outgoing.update(CHANNEL, ts, say("a"))).rejects.toThrow("500");
-    await expect(desk.outgoing.update(CHANNEL, "1.1", say("a"))).rejects.toThrow("message_not_found");
+    await expect(desk.outgoing.update(CHANNEL, ts, textContent("a"))).rejects.toThrow("500");
+    await expect(desk.outgoing.update(CHANNEL, "1.1", textContent("a"))).rejects.toThrow("message_not_found");
     expect(desk.heard).toEqual([
       { method: "chat.postMessage", result: "ok" },
       { method: "chat.getPermalink", result: "ok" },
@@ -79,7 +79,7 @@ describe("what goes out", () => {
     await using desk = await open();
     for (const fault of [{ status: 500 }, "drop-after-effect", { status: 429, retryAfter: 1 }] as const) {
       desk.slack.failNext("chat.postMessage", fault);
-      await expect(desk.outgoing.post(LOCATION, ["k"], say("hello"), false)).rejects.toMatchObject({
+      await expect(desk.outgoing.post(LOCATION, ["k"], textContent("hello"), false)).rejects.toMatchObject({
         code: expect.stringMatching(/^slack_webapi_/u),
       });
     }
@@ -90,17 +90,22 @@ describe("what goes out", () => {
     await using desk = await open();
     desk.slack.failNext("chat.postMessage", "silent");
     const error: unknown = await desk.outgoing
-      .post(LOCATION, ["k"], say("hello"), false)
+      .post(LOCATION, ["k"], textContent("hello"), false)
       .catch((thrown: unknown) => thrown);
-    expect(sortSlackError(error).kind).toBe("uncertain");
+    expect(classifySlackError(error).kind).toBe("uncertain");
   });
 });
 
 describe("our own messages", () => {
   it("are found by their keys, in the channel and in a thread, also where one post stands for several", async () => {
     await using desk = await open();
-    const root = await desk.outgoing.post(LOCATION, ["root"], say("root"), false);
-    const reply = await desk.outgoing.post({ channel: CHANNEL, threadTs: root }, ["one", "two"], say("news"), false);
+    const root = await desk.outgoing.post(LOCATION, ["root"], textContent("root"), false);
+    const reply = await desk.outgoing.post(
+      { channel: CHANNEL, threadTs: root },
+      ["one", "two"],
+      textContent("news"),
+      false,
+    );
     expect([...(await desk.outgoing.findKeys(LOCATION, 0))]).toEqual([["root", root]]);
     const inThread = await desk.outgoing.findKeys({ channel: CHANNEL, threadTs: root }, 0);
     expect(Object.fromEntries(inThread)).toMatchObject({ one: reply, two: reply });
@@ -108,8 +113,8 @@ describe("our own messages", () => {
 
   it("are found as the newest of a key", async () => {
     await using desk = await open();
-    await desk.outgoing.post(LOCATION, ["k"], say("old"), false);
-    const next = await desk.outgoing.post(LOCATION, ["k"], say("new"), false);
+    await desk.outgoing.post(LOCATION, ["k"], textContent("old"), false);
+    const next = await desk.outgoing.post(LOCATION, ["k"], textContent("new"), false);
     expect((await desk.outgoing.findKeys(LOCATION, 0)).get("k")).toBe(next);
   });
 });
@@ -124,7 +129,7 @@ describe("the other calls", () => {
 
   it("upload a file into a thread, byte for byte, and the token stays with Slack's API", async () => {
     await using desk = await open();
-    const root = await desk.outgoing.post(LOCATION, ["root"], say("root"), false);
+    const root = await desk.outgoing.post(LOCATION, ["root"], textContent("root"), false);
     const bytes = new TextEncoder().encode("line 1\nline 2\n");
     const share = { location: { channel: CHANNEL, threadTs: root }, comment: "the log" };
     const { id } = await desk.outgoing.upload({ name: "log.txt", title: "Log", bytes, snippetType: "text" }, share);
@@ -151,7 +156,7 @@ describe("the other calls", () => {
 
   it("publish a Home", async () => {
     await using desk = await open();
-    await desk.outgoing.publishHome("U0ALICE", { type: "home", blocks: [...say("All is well.").blocks] });
+    await desk.outgoing.publishHome("U0ALICE", { type: "home", blocks: [...textContent("All is well.").blocks] });
     expect(JSON.stringify(desk.slack.homes("U0ALICE"))).toContain("All is well.");
   });
 });

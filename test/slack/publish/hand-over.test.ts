@@ -1,14 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
 import { noted, gateOpened, started } from "../timeline.ts";
 import { byKey, until } from "../fixture.ts";
-import { mortal } from "./mortal.ts";
-import { keysOf, openPress, untilSender } from "./press.ts";
+import { crashingProcess } from "./crashing-process.ts";
+import { keysOf, openPublisherFixture, untilSender } from "./publisher-fixture.ts";
 
 const POSTED = ["run:R1/card", "run:R1/note:0", "run:R1/gate:step_down.1"];
 
 describe("two replicas", () => {
   it("send each message once: one holds the lock, the other waits", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const other = fixture.another();
     other.start();
     fixture.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
@@ -20,7 +20,7 @@ describe("two replicas", () => {
   });
 
   it("hand over at once when the one that sends is stopped in an orderly way", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const other = fixture.another();
     other.start();
     await fixture.publisher.stop();
@@ -35,8 +35,8 @@ describe("two replicas", () => {
   });
 
   it("hand over within six seconds when the one that sends dies, and what it may have posted is looked up", async () => {
-    await using fixture = await openPress({ still: true });
-    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    await using fixture = await openPublisherFixture({ still: true });
+    const first = crashingProcess(fixture, Number.POSITIVE_INFINITY, false);
     const dying = fixture.another(first.reach);
     dying.start();
     await untilSender(dying);
@@ -53,8 +53,8 @@ describe("two replicas", () => {
   });
 
   it("do not both send when the one that sends cannot renew its lock: it stops before the other may begin", async () => {
-    await using fixture = await openPress({ still: true });
-    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    await using fixture = await openPublisherFixture({ still: true });
+    const first = crashingProcess(fixture, Number.POSITIVE_INFINITY, false);
     const cutOff = fixture.another(first.reach);
     cutOff.start();
     await untilSender(cutOff);
@@ -72,7 +72,7 @@ describe("two replicas", () => {
   });
 
   it("do not both send when the one that sends was stopped for a while and wakes up: it reads its clock first", async () => {
-    await using fixture = await openPress({ still: true });
+    await using fixture = await openPublisherFixture({ still: true });
     // Its timers stand still, as those of a stopped process do.
     const stopped = fixture.another({ timers: { after: () => () => {} } });
     stopped.start();
@@ -89,7 +89,7 @@ describe("two replicas", () => {
   });
 
   it("show what another replica changed within a second", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     // A store that sends no notifications: the change is found when the outbox is read.
@@ -109,7 +109,7 @@ describe("two replicas", () => {
   });
 
   it("leave what is due to whoever comes next when they stop: nothing is lost by a restart", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.slack.down();
     fixture.runs.append("R1", started("R1"), ...noted());
     await fixture.time.pass(20_000);

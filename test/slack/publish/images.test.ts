@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { Attachments } from "../../../src/slack/publish/attachments.ts";
 import { runbook, started, T0 } from "../timeline.ts";
 import { byKey, textOf } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 const LONG = "a line of the log\n".repeat(400);
 const STEP = "run:R1/step:seal:1";
@@ -40,7 +40,7 @@ function slow(readyAfter: number): Attachments & { asked: number; refusals: numb
 describe("a message with a file or image", () => {
   it("goes out without waiting, and gets it when it is there, although its text never changes", async () => {
     const attachments = slow(2);
-    await using fixture = await openPress({ publisher: { attachments } });
+    await using fixture = await openPublisherFixture({ publisher: { attachments } });
     fixture.runs.append("R1", started("R1"), ...checkedLong);
     await fixture.idle();
     expect(attachments.asked).toBe(3);
@@ -55,7 +55,7 @@ describe("a message with a file or image", () => {
 
   it("goes out without it when slack refuses it, and is left so when there is no other way", async () => {
     const attachments = slow(0);
-    await using fixture = await openPress({ publisher: { attachments } });
+    await using fixture = await openPublisherFixture({ publisher: { attachments } });
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });

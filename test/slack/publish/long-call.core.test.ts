@@ -1,14 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
 import { attempted, gateOpened, started, T0 } from "../timeline.ts";
 import { byKey, textOf } from "../fixture.ts";
-import { mostWithin, openPress, type Press } from "./press.ts";
+import { mostWithin, openPublisherFixture, type PublisherFixture } from "./publisher-fixture.ts";
 
 /** When the call of `attempted` leaves. */
 const SINCE = T0 + 4000;
 const keyOf = (runId: string): string => `run:${runId}/card`;
 
-async function calling(...runIds: readonly string[]): Promise<Press> {
-  const fixture = await openPress();
+async function calling(...runIds: readonly string[]): Promise<PublisherFixture> {
+  const fixture = await openPublisherFixture();
   await fixture.time.pass(SINCE - fixture.time.clock.now());
   for (const runId of runIds) fixture.runs.append(runId, started(runId), ...attempted());
   await fixture.idle();
@@ -16,7 +16,7 @@ async function calling(...runIds: readonly string[]): Promise<Press> {
 }
 
 /** The longest time since the call left in which a run's thread showed nothing new. */
-function longestUpdateGap({ slack, calls, time }: Press, runId: string): number {
+function longestUpdateGap({ slack, calls, time }: PublisherFixture, runId: string): number {
   const ts = slack.messages().find(byKey(keyOf(runId)))?.ts;
   const times = calls.filter(({ about }) => about === keyOf(runId) || about === ts).map(({ at }) => at);
   return Math.max(...[...times, time.clock.now()].map((at, index) => at - (times[index - 1] ?? SINCE)));

@@ -2,13 +2,13 @@ import { describe, expect, it } from "@jest/globals";
 import { METADATA_TYPE } from "../../../src/slack/ids.ts";
 import { findKeys, metadataOf, type ReadPage } from "../../../src/slack/publish/message-keys.ts";
 import { checked, finished, started, T0 } from "../timeline.ts";
-import { keysOf, openPress } from "./press.ts";
+import { keysOf, openPublisherFixture } from "./publisher-fixture.ts";
 
 describe("a post whose response is lost", () => {
   it.each([10, 24 * 60, -10])("is not repeated by a sender whose clock is off by %i minutes", async (minutes) => {
     let slackClock = { now: () => T0 };
     const clock = { now: () => slackClock.now() + minutes * 60_000 };
-    await using press = await openPress({ publisher: { clock } });
+    await using press = await openPublisherFixture({ publisher: { clock } });
     slackClock = press.time.clock;
 
     for (const events of [[started("R1")], [...checked(), finished()]]) {

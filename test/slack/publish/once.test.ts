@@ -3,8 +3,8 @@ import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { checked, alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { byKey, until } from "../fixture.ts";
-import { mortal } from "./mortal.ts";
-import { keysOf, openPress, untilSender } from "./press.ts";
+import { crashingProcess } from "./crashing-process.ts";
+import { keysOf, openPublisherFixture, untilSender } from "./publisher-fixture.ts";
 
 const ALERT_ORIGIN = { surface: "slack", alertGroup: GROUP_KEY } as const;
 
@@ -12,7 +12,7 @@ describe("a message is posted once", () => {
   it("when the plan of a run, which includes its alert's messages, takes longer than posting them", async () => {
     // A run's plan waits half a second for facts that do not come.
     const insight = { cluster: async () => await new Promise<never>(() => {}) };
-    await using fixture = await openPress({ publisher: { insight } });
+    await using fixture = await openPublisherFixture({ publisher: { insight } });
     await fixture.alert(alertGroup());
     fixture.runs.append("R1", started("R1", ALERT_ORIGIN));
     await fixture.idle();
@@ -24,8 +24,8 @@ describe("a message is posted once", () => {
   });
 
   it("when its response was lost, and the alert began anew before anybody could look for it", async () => {
-    await using fixture = await openPress({ still: true });
-    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    await using fixture = await openPublisherFixture({ still: true });
+    const first = crashingProcess(fixture, Number.POSITIVE_INFINITY, false);
     const dying = fixture.another(first.reach);
     dying.start();
     await untilSender(dying);
@@ -42,8 +42,11 @@ describe("a message is posted once", () => {
   });
 
   it("when its response was lost, and its cluster got another channel before anybody could look for it", async () => {
-    await using fixture = await openPress({ still: true, slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] } });
-    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    await using fixture = await openPublisherFixture({
+      still: true,
+      slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] },
+    });
+    const first = crashingProcess(fixture, Number.POSITIVE_INFINITY, false);
     const dying = fixture.another(first.reach);
     dying.start();
     await untilSender(dying);
@@ -64,7 +67,7 @@ describe("a message is posted once", () => {
   });
 
   it("when its response was lost, and its thread's card was replaced before anybody could look for it", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.slack.failNext("chat.postMessage", "drop-after-effect");
@@ -77,7 +80,7 @@ describe("a message is posted once", () => {
   });
 
   it("when a card was deleted, and Slack says so of one of its threads after another card is there", async () => {
-    await using fixture = await openPress({ still: true });
+    await using fixture = await openPublisherFixture({ still: true });
     const late = Promise.withResolvers<void>();
     const post: typeof fixture.outgoing.post = async (location, keys, ...rest) => {
       try {

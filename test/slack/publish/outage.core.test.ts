@@ -3,7 +3,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { bob, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
 import { byKey, textOf } from "../fixture.ts";
-import { keysOf, mostWithin, openPress, type Press } from "./press.ts";
+import { keysOf, mostWithin, openPublisherFixture, type PublisherFixture } from "./publisher-fixture.ts";
 
 const RUNS = Array.from({ length: 20 }, (_each, index) => `R${index + 1}`);
 const MINUTE = 60_000;
@@ -18,7 +18,7 @@ const AGREED: readonly RunEvent[] = [
 ];
 
 /** Ten minutes of twenty runs: each says something every minute; some meet a gate, some end. */
-async function tenMinutes(fixture: Press): Promise<void> {
+async function tenMinutes(fixture: PublisherFixture): Promise<void> {
   for (let minute = 1; minute <= 10; minute++) {
     for (const [index, id] of RUNS.entries()) {
       // The last five end in the ninth minute.
@@ -34,7 +34,7 @@ async function tenMinutes(fixture: Press): Promise<void> {
 
 describe("twenty runs while slack is down for ten minutes", () => {
   it("block nothing, lose nothing, say nothing twice, keep their order, and have true cards within a minute of its return", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     for (const id of RUNS) fixture.runs.append(id, started(id));
     await fixture.idle();
     await fixture.time.pass(2 * MINUTE);
@@ -43,7 +43,7 @@ describe("twenty runs while slack is down for ten minutes", () => {
     fixture.slack.down();
     await tenMinutes(fixture);
     const during = fixture.calls.slice(callsBefore);
-    const { depth, awaySince } = await fixture.publisher.status();
+    const { depth, unavailableSince } = await fixture.publisher.status();
     fixture.slack.up();
     const upAt = fixture.time.clock.now();
     await fixture.idle();
@@ -53,7 +53,7 @@ describe("twenty runs while slack is down for ten minutes", () => {
     expect(during.filter(({ method }) => method === "whoAmI").length).toBeLessThan(130);
     expect(during.filter(({ method }) => method !== "whoAmI").length).toBeLessThan(10);
     expect(depth).toBe(20);
-    expect(awaySince).toBeDefined();
+    expect(unavailableSince).toBeDefined();
 
     const keys = keysOf(fixture.slack);
     expect(new Set(keys).size).toBe(keys.length);
@@ -101,7 +101,7 @@ describe("twenty runs while slack is down for ten minutes", () => {
 
 describe("a storm of 429", () => {
   it("does not hold up gates for two seconds, and updates coalesce to at most forty a minute", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     for (const id of RUNS) fixture.runs.append(id, started(id), ...manualBegun("0 of 999 key shares"));
     await fixture.idle();
     await fixture.time.pass(2 * MINUTE);

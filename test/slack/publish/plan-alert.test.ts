@@ -4,16 +4,16 @@ import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { ALERT, alertGroup, finished, gateOpened, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, CHANNEL, textOf } from "../fixture.ts";
-import { openPress, type Press } from "./press.ts";
+import { openPublisherFixture, type PublisherFixture } from "./publisher-fixture.ts";
 
-async function publish(fixture: Press, group = alertGroup()): Promise<void> {
+async function publish(fixture: PublisherFixture, group = alertGroup()): Promise<void> {
   await fixture.alerts.put(group);
   await fixture.idle();
 }
 
 describe("an alert group in slack", () => {
   it("is one card: what, where, since when, where to read on, and a button that opens the runbook", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     const [card, ...others] = fixture.slack.messages();
     expect(others).toEqual([]);
@@ -30,14 +30,14 @@ describe("an alert group in slack", () => {
   });
 
   it("carries an opaque id in its button, not the group's key", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     expect(JSON.stringify(fixture.slack.messages()[0]?.blocks)).toMatch(/"value":"alert:[0-9a-f]{12}"/u);
     expect(JSON.stringify(fixture.slack.payloads())).not.toContain("{}/{severity");
   });
 
   it("is edited when the group changes, also over a restart", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     await fixture.restart();
     await publish(fixture, alertGroup("resolved"));
@@ -51,7 +51,7 @@ describe("an alert group in slack", () => {
   });
 
   it("takes no link that is not http", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(
       fixture,
       alertGroup("firing", { alerts: [{ ...ALERT, annotations: { runbook_url: "javascript:alert(1)" } }] }),
@@ -60,14 +60,14 @@ describe("an alert group in slack", () => {
   });
 
   it("says when no runbook matches it, and has no button then", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture, alertGroup("firing", { alerts: [{ ...ALERT, labels: { alertname: "SomethingElse" } }] }));
     expect(textOf(fixture.slack.messages()[0])).toContain("there is no runbook for this alert");
     expect(buttonsOf(fixture.slack.messages()[0])).toEqual([]);
   });
 
   it("holds its runs in its thread and shows their state", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     fixture.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...gateOpened());
     await fixture.idle();
@@ -78,7 +78,7 @@ describe("an alert group in slack", () => {
   });
 
   it("says resolved while its run is open, and what became of the run afterwards", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     fixture.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }));
     await fixture.idle();
@@ -90,7 +90,7 @@ describe("an alert group in slack", () => {
   });
 
   it("gets its card before its run when both were waiting for slack", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await fixture.publisher.stop();
     await fixture.alerts.put(alertGroup());
     fixture.runs.append("R1", started("R1", { surface: "cli", alertGroup: GROUP_KEY }));
@@ -103,13 +103,13 @@ describe("an alert group in slack", () => {
   });
 
   it("stays unsaid when it was resolved before anybody heard of it", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture, alertGroup("resolved"));
     expect(fixture.slack.messages()).toEqual([]);
   });
 
   it("says in the open that it fires again, because an edit notifies nobody", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     await publish(fixture, alertGroup("resolved"));
     await publish(fixture, alertGroup("firing", { startsAt: T0 + 60_000 }));
@@ -124,7 +124,7 @@ describe("an alert group in slack", () => {
   });
 
   it("gets a new card an hour later, and the old one stays resolved", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const startsAt = T0 + 3_600_000;
     const later = alertGroup("firing", { startsAt, receivedAt: startsAt, alerts: [{ ...ALERT, startsAt }] });
     await publish(fixture);
@@ -147,7 +147,7 @@ describe("an outage that comes back although its end was never sent", () => {
   );
 
   it("gets a new card, and the old one neither fires nor has a button", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     await publish(fixture, again);
     await fixture.restart();
@@ -160,13 +160,13 @@ describe("an outage that comes back although its end was never sent", () => {
   });
 
   it("leaves the first card under the key that released versions stored", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture);
     expect(fixture.slack.messages().filter(byKey(`alert:${await alertId(GROUP_KEY)}/card`))).toHaveLength(1);
   });
 
   it("keeps each run in the thread in which it began, and names an open one on the new card", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const origin = { surface: "slack", alertGroup: GROUP_KEY } as const;
     await publish(fixture);
     fixture.runs.append("R1", started("R1", origin));
@@ -182,7 +182,7 @@ describe("an outage that comes back although its end was never sent", () => {
   });
 
   it("posts no card for an earlier outage that had none", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await publish(fixture, again);
     expect(fixture.slack.messages().map(({ text }) => text)).toEqual([expect.stringMatching(/^Firing/u)]);
   });
@@ -191,7 +191,7 @@ describe("an outage that comes back although its end was never sent", () => {
 describe("a group of several clusters", () => {
   it("goes to the default channel when their channels differ", async () => {
     const channelOf = (cluster: string | undefined) => (cluster === "payments" ? "C0PAYMENTS" : CHANNEL);
-    await using fixture = await openPress({ publisher: { channelOf } });
+    await using fixture = await openPublisherFixture({ publisher: { channelOf } });
     fixture.slack.setChannel({ id: "C0PAYMENTS", name: "payments" });
     const payments = { ...ALERT, labels: { ...ALERT.labels, vault_cluster: "payments" } };
     await publish(fixture, alertGroup("firing", { alerts: [payments, ALERT] }));

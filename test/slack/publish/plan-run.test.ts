@@ -3,11 +3,11 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { alice, bob, checked, finished, gate, gateOpened, manualBegun, started, stuck, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 describe("a run in slack", () => {
   it("is one card in the channel, and its thread shows what happened, in order", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
     await fixture.idle();
     const [card, question, ...others] = fixture.slack.messages();
@@ -21,7 +21,7 @@ describe("a run in slack", () => {
   });
 
   it("edits the card when the run goes on, and posts nothing but the task", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.runs.append("R1", ...checked());
@@ -39,7 +39,7 @@ describe("a run in slack", () => {
   });
 
   it("shows progress at most every 1.5 seconds, and the latest in the end", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...manualBegun("0 of 3 key shares"));
     await fixture.idle();
     for (let share = 1; share <= 30; share++) {
@@ -58,7 +58,7 @@ describe("a run in slack", () => {
   });
 
   it("mentions in a gate whoever may approve it, and nobody once it is closed", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     const question = fixture.slack.messages().find(byKey("run:R1/gate:step_down.1"));
@@ -99,7 +99,7 @@ describe("a run in slack", () => {
     },
     { name: "left open by a run that was aborted", events: [{ ...finished("aborted") }], says: "Closed" },
   ] as const)("takes the buttons off a gate that was $name, and keeps what was asked", async ({ events, says }) => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     fixture.runs.append("R1", ...events);
@@ -112,7 +112,7 @@ describe("a run in slack", () => {
   });
 
   it("posts a new gate when the old one was void, with what differs", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     const next = gate({ id: "step_down.2", differences: ["voters: 3, then 2"], openedAt: T0 + 9000 });
@@ -129,7 +129,7 @@ describe("a run in slack", () => {
   });
 
   it("announces a destructive gate in the channel too", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const { plan } = gate();
     fixture.runs.append(
       "R1",
@@ -141,7 +141,7 @@ describe("a run in slack", () => {
   });
 
   it("offers to go on from a failed step, and closes the offer when the run went on", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...stuck());
     await fixture.idle();
     const key = "run:R1/stuck:step_down:1";
@@ -164,7 +164,7 @@ describe("a run in slack", () => {
   });
 
   it("offers no button for work that a check watches, except to leave it out", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...manualBegun("1 of 3 key shares"));
     await fixture.idle();
     expect(buttonsOf(fixture.slack.messages().find(byKey("run:R1/manual:unseal:1")))).toEqual([
@@ -174,7 +174,7 @@ describe("a run in slack", () => {
   });
 
   it("ends with how long it took and the head of the chain, and no button that asks", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     const approved: readonly RunEvent[] = [
       { type: "GateVoted", at: T0 + 3500, gate: "step_down.1", by: bob },
       { type: "GateAgreed", at: T0 + 3500, gate: "step_down.1" },
@@ -198,7 +198,7 @@ describe("a run in slack", () => {
 
 describe("a restart", () => {
   it("edits what stands in slack and posts nothing again", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
     await fixture.idle();
     const before = fixture.slack.messages().map((message) => message.ts);
@@ -211,7 +211,7 @@ describe("a restart", () => {
   });
 
   it("takes the buttons off questions that were answered while nobody was there", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...stuck());
     await fixture.idle();
     await fixture.publisher.stop();
@@ -223,7 +223,7 @@ describe("a restart", () => {
   });
 
   it("finds what was posted but not stored, instead of posting it twice", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
     await fixture.idle();
     const before = fixture.slack.messages().map((message) => message.ts);
@@ -237,7 +237,7 @@ describe("a restart", () => {
   });
 
   it("says nothing of runs that ended more than a day ago", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     await fixture.publisher.stop();
     fixture.runs.append("R1", started("R1"), finished());
     await fixture.time.pass(2 * 24 * 3_600_000);

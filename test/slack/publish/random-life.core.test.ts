@@ -22,8 +22,8 @@ import {
   T0,
 } from "../timeline.ts";
 import { buttonsOf, byKey, littleInsight } from "../fixture.ts";
-import { mortal, type Mortal } from "./mortal.ts";
-import { keysOf, openPress, type Press } from "./press.ts";
+import { crashingProcess, type CrashingProcess } from "./crashing-process.ts";
+import { keysOf, openPublisherFixture, type PublisherFixture } from "./publisher-fixture.ts";
 
 /** Runs whose threads hang on the card of an alert. */
 const RUNS_FROM_ALERT: ReadonlySet<string> = new Set(["R2", "R3"]);
@@ -84,18 +84,18 @@ const death = fc.record({ at: fc.integer({ min: 5, max: 150 }), after: fc.boolea
 /** While a cluster does not respond, each plan of a run takes half a second: others post meanwhile. */
 const UNRESPONSIVE = { cluster: async () => await new Promise<never>(() => {}) };
 
-type Replica = { readonly process: Mortal; readonly publisher: Publisher };
+type Replica = { readonly process: CrashingProcess; readonly publisher: Publisher };
 
 /** Two replicas, each of which is followed by another when it is over. */
 function replicas(
-  fixture: Press,
+  fixture: PublisherFixture,
   deaths: readonly { readonly at: number; readonly after: boolean }[],
   insight: typeof littleInsight | typeof UNRESPONSIVE,
 ) {
   let born = 0;
   const birth = (): Replica => {
     const { at, after } = deaths[born++] ?? { at: Number.POSITIVE_INFINITY, after: false };
-    const process = mortal(fixture, at, after);
+    const process = crashingProcess(fixture, at, after);
     const publisher = fixture.another({ ...process.reach, insight, logger: silentLogger });
     publisher.start();
     return { process, publisher };
@@ -108,7 +108,11 @@ function replicas(
   };
 }
 
-async function live(fixture: Press, moves: readonly Move[], both: ReturnType<typeof replicas>): Promise<void> {
+async function live(
+  fixture: PublisherFixture,
+  moves: readonly Move[],
+  both: ReturnType<typeof replicas>,
+): Promise<void> {
   const progress = [0, 0, 0, 0];
   for (const each of moves) {
     both.bury();
@@ -154,7 +158,7 @@ async function live(fixture: Press, moves: readonly Move[], both: ReturnType<typ
 }
 
 /** Everybody is gone but one, and nothing fails any more. */
-async function end(fixture: Press, both: ReturnType<typeof replicas>): Promise<void> {
+async function end(fixture: PublisherFixture, both: ReturnType<typeof replicas>): Promise<void> {
   for (const { process } of both.living) process.kill();
   await fixture.time.pass(10_000);
   fixture.publisher.start();
@@ -162,7 +166,7 @@ async function end(fixture: Press, both: ReturnType<typeof replicas>): Promise<v
   await fixture.publisher.idle();
 }
 
-async function wantedOf(fixture: Press, id: string) {
+async function wantedOf(fixture: PublisherFixture, id: string) {
   const loaded = await fixture.runs.get(id);
   if (loaded === undefined) return [];
   const { clock } = fixture.time;
@@ -188,7 +192,7 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
         fc.array(death, { maxLength: 6 }),
         fc.constantFrom(littleInsight, UNRESPONSIVE),
         async (moves, deaths, insight) => {
-          await using fixture = await openPress({ still: true });
+          await using fixture = await openPublisherFixture({ still: true });
           const both = replicas(fixture, deaths, insight);
           await live(fixture, moves, both);
           await end(fixture, both);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { alertGroup, bob, noted, finished, gateOpened, GROUP_KEY, started, stuck, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../fixture.ts";
-import { keysOf, openPress } from "./press.ts";
+import { keysOf, openPublisherFixture } from "./publisher-fixture.ts";
 
 const GATE = "run:R1/gate:step_down.1";
 const VOTED = { type: "GateVoted", at: T0 + 9000, gate: "step_down.1", by: bob } as const;
@@ -11,7 +11,7 @@ describe("a message that can be edited no more", () => {
   it.each(["edit_window_closed", "cant_update_message", "block_mismatch"])(
     "is said again, and the old one is given up (%s)",
     async (error) => {
-      await using fixture = await openPress();
+      await using fixture = await openPublisherFixture();
       fixture.runs.append("R1", started("R1"), ...gateOpened());
       await fixture.idle();
       const old = fixture.slack.messages().find(byKey(GATE));
@@ -28,7 +28,7 @@ describe("a message that can be edited no more", () => {
   );
 
   it("is not found again in place of the new one when the outcome of that post is unclear", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     fixture.slack.failNext("chat.update", { error: "edit_window_closed" });
@@ -42,7 +42,7 @@ describe("a message that can be edited no more", () => {
   });
 
   it("gets its outcome posted in the thread if it was a question that is now closed", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...stuck());
     await fixture.idle();
     // The card's edit comes after the closing.
@@ -58,7 +58,7 @@ describe("a message that can be edited no more", () => {
 
 describe("a message that somebody deleted", () => {
   it("is said again with its thread when it was a run's card", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...noted());
     await fixture.idle();
     fixture.slack.deleteMessage(fixture.slack.messages().find(byKey("run:R1/card"))?.ts ?? "");
@@ -72,7 +72,7 @@ describe("a message that somebody deleted", () => {
 
 describe("a message that slack refuses in every form", () => {
   it("is tried again, and holds up no other run", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     for (let times = 0; times < 3; times++) fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
@@ -82,7 +82,7 @@ describe("a message that slack refuses in every form", () => {
   });
 
   it("goes out as a bare sentence when only its blocks are too much", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     // The card, the card with classic blocks, and a sentence with the buttons.
     for (let times = 0; times < 3; times++) fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
     fixture.runs.append("R1", started("R1"));
@@ -95,7 +95,7 @@ describe("a message that slack refuses in every form", () => {
 
 describe("what slack says no to for a whole channel", () => {
   it("is not retried for each message, and everything goes out when the channel is there", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     for (let times = 0; times < 4; times++) fixture.slack.failNext("chat.postMessage", { error: "not_in_channel" });
     for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) fixture.runs.append(id, started(id), ...noted());
     await fixture.idle();
@@ -107,7 +107,7 @@ describe("what slack says no to for a whole channel", () => {
 
 describe("news that waited", () => {
   it("goes out as one post where several steps finished meanwhile, and each is remembered", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.runs.append(
@@ -128,7 +128,7 @@ describe("news that waited", () => {
   });
 
   it("is found by each of its keys when nobody knows whether it was posted", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.slack.failNext("chat.postMessage", "drop-after-effect");
@@ -142,7 +142,7 @@ describe("news that waited", () => {
 describe("clusters with channels of their own", () => {
   it("have their runs and alerts there, thread and all", async () => {
     const channelOf = (cluster: string | undefined): string => (cluster === "prod" ? "C0PROD" : "C0INCIDENTS");
-    await using fixture = await openPress({
+    await using fixture = await openPublisherFixture({
       publisher: { channelOf },
       slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] },
     });
@@ -159,9 +159,9 @@ describe("clusters with channels of their own", () => {
 describe("homes", () => {
   it("are updated once for each change, and checked again when the updater says so", async () => {
     const updates: number[] = [];
-    await using fixture = await openPress({
+    await using fixture = await openPublisherFixture({
       publisher: {
-        keepHome: async ({ revision }) => {
+        updateHome: async ({ revision }) => {
           updates.push(revision);
           return updates.length === 1 ? 10_000 : undefined;
         },

@@ -4,10 +4,10 @@ import { textOf as rendered } from "../render/render.ts";
 import { attempted, manualBegun, started, T0 } from "../timeline.ts";
 import { SEALED } from "../status-views.ts";
 import { textOf } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 it("re-renders the card when the cluster changes without an event of the run, and only then", async () => {
-  await using fixture = await openPress({ still: true });
+  await using fixture = await openPublisherFixture({ still: true });
   let condition: ClusterStatusView["condition"] = "Healthy";
   fixture.publisher = fixture.another({
     insight: { cluster: async () => ({ ...SEALED, condition, at: fixture.time.clock.now() }) },

@@ -3,7 +3,7 @@ import type { Fault } from "../../../src/demo/slack/web-api.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { alertGroup, noted, finished, gateOpened, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 const UNCLEAR: readonly { readonly name: string; readonly fault: Fault }[] = [
   { name: "a 500 after the message was posted", fault: "after-effect" },
@@ -15,7 +15,7 @@ const UNCLEAR: readonly { readonly name: string; readonly fault: Fault }[] = [
 
 describe("sending", () => {
   it.each(UNCLEAR)("posts each message exactly once in spite of $name", async ({ fault }) => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     for (const skip of [0, 1, 2]) {
       const id = `R${skip}`;
       fixture.slack.failNext("chat.postMessage", fault);
@@ -28,7 +28,7 @@ describe("sending", () => {
   });
 
   it("posts a reply exactly once when its outcome is unclear", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
     fixture.slack.failNext("chat.postMessage", "after-effect");
@@ -38,7 +38,7 @@ describe("sending", () => {
   });
 
   it("waits as long as slack says after a 429", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.slack.failNext("chat.postMessage", { status: 429, retryAfter: 7 });
     fixture.runs.append("R1", started("R1"));
     await fixture.idle();
@@ -47,7 +47,7 @@ describe("sending", () => {
   });
 
   it("edits until it is true: a lost edit leaves no gate with buttons", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     for (const fault of [{ status: 500 }, { status: 429 }, "drop-after-effect"] as const)
@@ -58,7 +58,7 @@ describe("sending", () => {
   });
 
   it("sends the simplest form when slack finds a message too much, so that buttons go", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     fixture.slack.failNext("chat.update", { error: "msg_blocks_too_long" });
@@ -70,7 +70,7 @@ describe("sending", () => {
   });
 
   it("says a message again that somebody deleted, when it changes", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...gateOpened());
     await fixture.idle();
     const question = fixture.slack.messages().find(byKey("run:R1/gate:step_down.1"));
@@ -86,7 +86,7 @@ describe("sending", () => {
   });
 
   it("posts nothing twice when the store cannot take what was posted", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.messages.failPuts = 3;
     fixture.runs.append("R1", started("R1"), ...noted());
     await fixture.idle();
@@ -95,7 +95,7 @@ describe("sending", () => {
   });
 
   it("posts again rather than never when it may not search (no history scope)", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.slack.failNext("chat.postMessage", { status: 503 });
     fixture.slack.failNext("conversations.history", { error: "missing_scope" });
     fixture.runs.append("R1", started("R1"));
@@ -105,7 +105,7 @@ describe("sending", () => {
   });
 
   it("brings out one card for each of 60 alert groups that come at once, and loses none to the rate", async () => {
-    await using fixture = await openPress();
+    await using fixture = await openPublisherFixture();
     fixture.slack.tighten("chat.postMessage", { perMinute: 6000, burst: 5 });
     for (let index = 0; index < 60; index++) {
       const group = alertGroup("firing", { key: `{}:{alertname="A", n="${index}"}` });

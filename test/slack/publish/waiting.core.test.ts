@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { gateOpened, started, T0 } from "../timeline.ts";
 import { byKey } from "../fixture.ts";
-import { openPress } from "./press.ts";
+import { openPublisherFixture } from "./publisher-fixture.ts";
 
 const GATE = "run:R1/gate:step_down.1";
 const REMINDER = byKey("run:R1/remind:gate:step_down.1");
@@ -13,7 +13,7 @@ const waits = { remindAfterMs: 5 * MINUTE, escalateAfterMs: 15 * MINUTE, escalat
 
 describe("a gate that nobody answers", () => {
   it("gets a reminder from whichever replica is sending, and is escalated once", async () => {
-    await using fixture = await openPress({
+    await using fixture = await openPublisherFixture({
       publisher: { waits, channelOf: () => HERE.id },
       slack: { channels: [HERE, ELSEWHERE] },
     });
@@ -39,7 +39,7 @@ describe("a gate that nobody answers", () => {
   });
 
   it("gets no reminder once it is closed", async () => {
-    await using fixture = await openPress({ publisher: { waits } });
+    await using fixture = await openPublisherFixture({ publisher: { waits } });
     fixture.runs.append("R1", started("R1"), ...gateOpened({ expiresAt: T0 + 60 * MINUTE }));
     await fixture.idle();
     fixture.runs.append("R1", { type: "GateExpired", at: T0 + 9000, gate: "step_down.1" });

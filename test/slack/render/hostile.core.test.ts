@@ -39,74 +39,88 @@ import { expectHarmless, expectHarmlessView, hostile } from "./hostile.ts";
 const orX = (text: string): string => (text === "" ? "x" : text);
 
 /** Somebody with a foreign name started a runbook with a foreign title, on a cluster and with inputs of foreign names. */
-function begun(foreign: string): RunEvent {
-  const by = { id: "eve", name: orX(foreign) };
-  const inputs = { [orX(foreign)]: foreign, cluster: foreign, list: [foreign, { [orX(foreign)]: foreign }] };
-  return { ...started("R1", { surface: "cli" }, foreign), by, inputs, cluster: foreign } as RunEvent;
+function begun(untrusted: string): RunEvent {
+  const by = { id: "eve", name: orX(untrusted) };
+  const inputs = {
+    [orX(untrusted)]: untrusted,
+    cluster: untrusted,
+    list: [untrusted, { [orX(untrusted)]: untrusted }],
+  };
+  return { ...started("R1", { surface: "cli" }, untrusted), by, inputs, cluster: untrusted } as RunEvent;
 }
 
 /** A gate of which everything is foreign. */
-function foreignGate(foreign: string): Parameters<typeof gateOpened>[0] {
+function foreignGate(untrusted: string): Parameters<typeof gateOpened>[0] {
   const { plan } = gate();
   return {
     plan: {
       ...plan,
-      call: { name: foreign, with: { node: foreign } },
-      explain: { call: foreign, cost: foreign, proof: foreign },
-      cluster: foreign,
-      clusterId: foreign,
-      preconditions: Array.from({ length: 20 }, (_, index) => ({ name: "n", ok: index > 0, value: 1, text: foreign })),
+      call: { name: untrusted, with: { node: untrusted } },
+      explain: { call: untrusted, cost: untrusted, proof: untrusted },
+      cluster: untrusted,
+      clusterId: untrusted,
+      preconditions: Array.from({ length: 20 }, (_, index) => ({
+        name: "n",
+        ok: index > 0,
+        value: 1,
+        text: untrusted,
+      })),
     },
-    groups: [foreign, foreign],
-    differences: [foreign, foreign],
-    phrase: foreign,
-    votes: [{ by: { id: "eve", name: orX(foreign) }, at: T0 + 3500 }],
+    groups: [untrusted, untrusted],
+    differences: [untrusted, untrusted],
+    phrase: untrusted,
+    votes: [{ by: { id: "eve", name: orX(untrusted) }, at: T0 + 3500 }],
     approvals: 2,
   };
 }
 
 /** A run in every phase, with foreign text wherever text can be. */
-function timelines(foreign: string): readonly (readonly RunEvent[])[] {
-  const eve = { id: "eve", name: orX(foreign) };
-  const said: RunEvent = { type: "Said", at: T0, text: foreign, by: eve };
-  const atGate = gateOpened(foreignGate(foreign));
+function timelines(untrusted: string): readonly (readonly RunEvent[])[] {
+  const eve = { id: "eve", name: orX(untrusted) };
+  const said: RunEvent = { type: "Said", at: T0, text: untrusted, by: eve };
+  const atGate = gateOpened(foreignGate(untrusted));
   const of = "step_down.1";
   const at = T0 + 9000;
-  const first = begun(foreign);
+  const first = begun(untrusted);
   return [
-    [first, ...checked(foreign), said, ...atGate],
-    [first, ...gateOpened({ ...foreignGate(foreign), phrase: undefined })],
-    [first, ...atGate, { type: "GateRejected", at, gate: of, by: eve, reason: foreign }, ...stuck(foreign).slice(1)],
-    [first, ...atGate, { type: "GateVoided", at, gate: of, differences: [foreign] }],
-    [first, ...atGate, { ...cancelled(), by: eve, reason: foreign } as RunEvent],
-    [first, ...manualBegun(foreign)],
-    [first, ...stuck(foreign)],
-    [first, ...asked({ type: "enum", options: [orX(foreign)] })],
-    [first, ...asked({ type: "string", pattern: foreign })],
+    [first, ...checked(untrusted), said, ...atGate],
+    [first, ...gateOpened({ ...foreignGate(untrusted), phrase: undefined })],
+    [
+      first,
+      ...atGate,
+      { type: "GateRejected", at, gate: of, by: eve, reason: untrusted },
+      ...stuck(untrusted).slice(1),
+    ],
+    [first, ...atGate, { type: "GateVoided", at, gate: of, differences: [untrusted] }],
+    [first, ...atGate, { ...cancelled(), by: eve, reason: untrusted } as RunEvent],
+    [first, ...manualBegun(untrusted)],
+    [first, ...stuck(untrusted)],
+    [first, ...asked({ type: "enum", options: [orX(untrusted)] })],
+    [first, ...asked({ type: "string", pattern: untrusted })],
     [first, ...held()],
-    [first, ...lockedOut(foreign)],
+    [first, ...lockedOut(untrusted)],
     [first, ...unknown()],
-    deepRun(orX(foreign)),
-    [{ ...first, dryRun: true, drill: true } as RunEvent, ...broken(foreign), ...attached(foreign)],
-    [first, said, ...atGate, ...attached(foreign), { ...finished(), text: foreign } as RunEvent],
+    deepRun(orX(untrusted)),
+    [{ ...first, dryRun: true, drill: true } as RunEvent, ...broken(untrusted), ...attached(untrusted)],
+    [first, said, ...atGate, ...attached(untrusted), { ...finished(), text: untrusted } as RunEvent],
   ];
 }
 
 /** Late in a night, on a cluster of which everything is foreign. */
-function context(foreign: string, steps: RunContext["steps"]): Partial<RunContext> {
-  const node = { ...nodeView(foreign, "sealed", foreign), version: foreign };
+function context(untrusted: string, steps: RunContext["steps"]): Partial<RunContext> {
+  const node = { ...nodeView(untrusted, "sealed", untrusted), version: untrusted };
   return {
     steps,
     now: T0 + 28 * MINUTE,
     facts: {
       ...SEALED,
-      cluster: foreign,
-      problems: Array.from({ length: 30 }, () => problemView(foreign, { detail: foreign, helps: foreign })),
+      cluster: untrusted,
+      problems: Array.from({ length: 30 }, () => problemView(untrusted, { detail: untrusted, helps: untrusted })),
       nodes: Array.from({ length: 30 }, () => node),
     },
     // What cannot be called is left out.
-    approversOf: () => approversWithIds(foreign),
-    memberOf: () => foreign,
+    approversOf: () => approversWithIds(untrusted),
+    memberOf: () => untrusted,
     waits: {
       remindAfterMs: MINUTE,
       escalateAfterMs: MINUTE,
@@ -122,9 +136,9 @@ describe("whatever is in a run", () => {
     "every message of it is taken by Slack, and nothing foreign in it works ($steps)",
     ({ steps }) => {
       fc.assert(
-        fc.property(hostile, (foreign) => {
-          for (const events of timelines(foreign))
-            for (const message of render(events, context(foreign, steps)).messages) expectHarmless(message);
+        fc.property(hostile, (untrusted) => {
+          for (const events of timelines(untrusted))
+            for (const message of render(events, context(untrusted, steps)).messages) expectHarmless(message);
         }),
         { numRuns: 40 },
       );
@@ -133,8 +147,8 @@ describe("whatever is in a run", () => {
 
   it("a question that was closed is harmless too, and so is the trace", () => {
     fc.assert(
-      fc.property(hostile, (foreign) => {
-        const { run } = loaded([begun(foreign), ...stuck(foreign), { ...finished(), text: foreign } as RunEvent]);
+      fc.property(hostile, (untrusted) => {
+        const { run } = loaded([begun(untrusted), ...stuck(untrusted), { ...finished(), text: untrusted } as RunEvent]);
         expectHarmless(closedMessage(run, "stuck", "step_down"));
         expectHarmless({ text: "Details", blocks: traceBlocks(run) });
       }),
@@ -145,8 +159,8 @@ describe("whatever is in a run", () => {
   it("every form of it is taken by Slack, and nothing foreign in it works", () => {
     const location = { channel: "C1", threadTs: "1.000100" };
     fc.assert(
-      fc.property(hostile, (foreign) => {
-        const run = openRun([begun(foreign), ...gateOpened(foreignGate(foreign))]);
+      fc.property(hostile, (untrusted) => {
+        const run = openRun([begun(untrusted), ...gateOpened(foreignGate(untrusted))]);
         const [record] = run.gates;
         if (record === undefined) throw new Error("the run has no gate");
         expectHarmlessView(confirmGateModal({ run, gate: record.gate, location, now: T0 }));
@@ -154,7 +168,7 @@ describe("whatever is in a run", () => {
         expectHarmlessView(
           reasonModal({ callbackId: VIEWS.abort, title: "Abort the run", ask: "Why?", run, what: "", location }),
         );
-        const asking = openRun([begun(foreign), ...asked({ type: "enum", options: [orX(foreign)] })]);
+        const asking = openRun([begun(untrusted), ...asked({ type: "enum", options: [orX(untrusted)] })]);
         if (asking.phase.name === "asking")
           expectHarmlessView(answerModal({ run: asking, phase: asking.phase, clusters: [], location }));
       }),
@@ -180,18 +194,23 @@ describe("sixty steps with ten kilobytes each", () => {
 describe("whatever is in an alert", () => {
   it("its card and its end are taken by Slack, and nothing foreign in them works", () => {
     fc.assert(
-      fc.property(hostile, fc.nat({ max: 60 }), (foreign, count) => {
-        const labels = { alertname: foreign, severity: foreign, vault_cluster: foreign, [orX(foreign)]: foreign };
+      fc.property(hostile, fc.nat({ max: 60 }), (untrusted, count) => {
+        const labels = {
+          alertname: untrusted,
+          severity: untrusted,
+          vault_cluster: untrusted,
+          [orX(untrusted)]: untrusted,
+        };
         const alerts = Array.from({ length: count }, (_, index) => ({
           ...ALERT,
-          labels: { ...labels, vault_node: `${foreign}${index % 20}` },
-          annotations: { summary: foreign, runbook_url: index % 2 === 0 ? foreign : "https://sealwatch.example/x" },
+          labels: { ...labels, vault_node: `${untrusted}${index % 20}` },
+          annotations: { summary: untrusted, runbook_url: index % 2 === 0 ? untrusted : "https://sealwatch.example/x" },
         }));
-        const runs = [loaded([begun(foreign), ...gateOpened(foreignGate(foreign))]).run];
-        const runbook = { id: "r", title: foreign };
+        const runs = [loaded([begun(untrusted), ...gateOpened(foreignGate(untrusted))]).run];
+        const runbook = { id: "r", title: untrusted };
         const others = [runbook, runbook];
         for (const status of ["firing", "resolved"] as const) {
-          const group = alertGroup(status, { alerts, key: foreign });
+          const group = alertGroup(status, { alerts, key: untrusted });
           const card = { group, id: "0123456789ab", runbook, others, runs, externalUrl: "https://sealwatch.example" };
           expectHarmless(alertCard(card));
           const reply = alertResolved(card);

@@ -1,7 +1,7 @@
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import type { RenderedMessages, Wanted } from "../../../src/slack/render/content.ts";
+import type { RenderedMessages, DesiredMessage } from "../../../src/slack/render/content.ts";
 import type { Approvers, RunContext, ReminderSettings } from "../../../src/slack/render/run-context.ts";
 import { runMessages } from "../../../src/slack/render/run-messages.ts";
 import { T0 } from "../timeline.ts";
@@ -42,7 +42,7 @@ export function render(events: readonly RunEvent[], change: Partial<RunContext> 
 }
 
 /** The message that was rendered under a key. */
-export function messageOf(key: string, events: readonly RunEvent[], change: Partial<RunContext> = {}): Wanted {
+export function messageOf(key: string, events: readonly RunEvent[], change: Partial<RunContext> = {}): DesiredMessage {
   const found = render(events, change).messages.find((message) => message.key === key);
   if (found === undefined) throw new Error(`no message has the key ${key}`);
   return found;
@@ -54,6 +54,6 @@ export function textOf(key: string, events: readonly RunEvent[], change: Partial
 }
 
 /** The `action_id`s of a message's buttons, in order. */
-export function actionsOf(message: Pick<Wanted, "blocks">): readonly string[] {
+export function actionsOf(message: Pick<DesiredMessage, "blocks">): readonly string[] {
   return [...JSON.stringify(message.blocks).matchAll(/"action_id":"([^"]+)"/gu)].map(([, id]) => id ?? "");
 }

@@ -154,7 +154,7 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(fixture.log() + JSON.stringify(fixture.slack.payloads())).not.toContain(canary);
   });
 
-  it("is not claimed while Alertmanager is away", async () => {
+  it("is not claimed while Alertmanager is unavailable", async () => {
     await fixture.alertmanager.stop();
     await as("carol").slash(COMMAND, "silence prod");
     const outcome = await submit("carol", { [BLOCKS.reason]: "upgrade" });

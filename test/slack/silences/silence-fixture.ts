@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { createCleanup } from "../../../src/app/app.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { startPlays, WEBHOOK_TOKEN } from "../../acceptance/slack-scenarios-fixture.ts";
+import { startScenarioFixture, WEBHOOK_TOKEN } from "../../acceptance/slack-scenarios-fixture.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
@@ -33,7 +33,7 @@ export async function startSilenceFixture() {
   });
   cleanup.add(alertmanager.stop);
   const { address } = alertmanager;
-  const plays = await startPlays("socket", "shamir", 3, { urls: [address], refresh: "1s" });
+  const plays = await startScenarioFixture("socket", "shamir", 3, { urls: [address], refresh: "1s" });
   cleanup.add(async () => await plays[Symbol.asyncDispose]());
   // Each needs the other's address, so Alertmanager gets sealwatch's by a reload.
   const file = join(directory.path, "alertmanager.yml");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import { readGroupSilences, silencesKey, type Silencer } from "../../../src/alerting/records/silences.ts";
-import { createAccepts, type Silence } from "../../../src/alerting/silence.ts";
+import { createMatcherPredicate, type Silence } from "../../../src/alerting/silence.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
 import type { AlertFact, AlertGroup } from "../../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
@@ -14,7 +14,7 @@ import { fitMessage } from "../../../src/slack/render/limits.ts";
 import { formatMatchers } from "../../../src/slack/render/silences.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
 import { choicesForGroup, choicesForCommand, type Choices } from "../../../src/slack/silences/choices.ts";
-import { storeSilences } from "../../../src/slack/silences/follow.ts";
+import { storeSilences } from "../../../src/slack/silences/watch.ts";
 import { fakeBot } from "../fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
 import { buttonsOf, textOf } from "../fixture.ts";
@@ -44,7 +44,7 @@ function open(role: Actor["role"] = "responder") {
       id: `s${held.push({ ...wanted, id: `s${held.length + 1}`, state: "active" })}`,
     }),
     expire: async (id) => void held.splice(0, Infinity, ...held.filter((each) => each.id !== id)),
-    accepts: createAccepts(),
+    accepts: createMatcherPredicate(),
     close: () => {},
     maxMs: 24 * HOUR,
     refreshMs: 15_000,
@@ -187,7 +187,7 @@ describe("the list of silences", () => {
 describe("an alert's card", () => {
   const both = alertGroup("firing", { alerts: [onNode("a"), onNode("b")] });
 
-  it("stops saying silenced at the silence's end, also while Alertmanager is away", async () => {
+  it("stops saying silenced when the silence expires, also while Alertmanager is unavailable", async () => {
     const { bot, alerts, card, time } = open();
     await alerts.put(both);
     await storeSilences(bot, [silenceOf("a"), silenceOf("b", { endsAt: T0 + 2 * HOUR })]);

@@ -199,7 +199,7 @@ describe("a request that makes no sense", () => {
     expect(site.observer.refusals).toEqual([]);
   });
 
-  it("is told to come again when the bot has stopped", async () => {
+  it("is told to retry when the bot has stopped", async () => {
     await using site = await openSite(commands().register);
     await site.transport.stop();
     const response = await site.signed(commandBody());

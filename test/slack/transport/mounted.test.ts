@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import express from "express";
 import { Secret } from "../../../src/lib/secret.ts";
 import { startSlackBot } from "../../../src/slack/start-bot.ts";
-import { createLateHandler } from "../../../src/slack/transport/transport.ts";
+import { createDeferredHandler } from "../../../src/slack/transport/transport.ts";
 import { startHttpServer } from "../../../src/web/server/server.ts";
 import { openBotFixture } from "../fixture.ts";
 
@@ -12,7 +12,7 @@ describe("the bot behind the program's server", () => {
   it("returns 503 while it starts, then verifies the URL and replies to people, over signed requests alone", async () => {
     await using fixture = await openBotFixture({}, { sameTime: true });
     await fixture.bot.stop();
-    const late = createLateHandler();
+    const late = createDeferredHandler();
     const router = express.Router();
     router.post("/slack/events", (request, response) => void late.handle(request, response));
     const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });

@@ -3,9 +3,10 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import Runtime from "jest-runtime";
 
 /*
- * Jest compiles every module anew for every test file, in a context where each global is a lookup: that was half of the tests' time.
- * Here Node loads them: what is in src/ and in packages once a process, what is below test/ once a test file, because it registers hooks
- * and holds state. Defining, running, timing out and reporting tests stays with Jest.
+ * Jest compiles every module again for every test file, in a context where each global is a lookup: that was half of
+ * the tests' time. Here Node loads them: what is in src/ and in packages once a process, what is below test/ once a
+ * test file, because it registers hooks and holds state. Defining, running, timing out and reporting tests stays with
+ * Jest.
  */
 const TESTS = new URL("../../", import.meta.url).href;
 const GLOBALS = "jest:globals";

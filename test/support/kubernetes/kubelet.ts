@@ -14,7 +14,7 @@ type KubeletParts = Release & {
   readonly events: EventRecorder;
 };
 
-/** The kubelet of the host that runs one node's pods. Their container goes on while the API server is away. */
+/** The kubelet of the host that runs one node's pods. Their container goes on while the API server is unavailable. */
 export type Kubelet = AsyncDisposable & {
   readonly node: OpenBaoNode;
   readonly faults: Faults;

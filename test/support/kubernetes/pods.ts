@@ -127,8 +127,8 @@ function isSettled({ set, pods, budget }: Snapshot, replicas: number): true | un
 }
 
 /**
- * A controller that fails tries again in the next round, as after a conflict or while the API server is away. A request
- * that the API server calls invalid is a fault of the controller, which the disposal throws.
+ * A controller that fails tries again in the next round, as after a conflict or while the API server is unavailable. A
+ * request that the API server calls invalid is a fault of the controller, which the disposal throws.
  */
 function runControllers(
   release: Release,

@@ -199,7 +199,7 @@ export async function startScratchKubelet(api: KubernetesApi, { namespace, image
       await stack.disposeAsync();
     },
   };
-  // A round fails while the API server is away, or when a Pod goes in the middle of it.
+  // A round fails while the API server is unavailable, or when a Pod goes in the middle of it.
   const loop = (async () => {
     while (!stopping.signal.aborted) {
       for (const pod of await list<Pod>(pathOf({ namespace }, "pods")).catch(() => []))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { jitteredBackoffMs, spread } from "../../../src/vault/discovery/node-discovery.ts";
+import { jitteredBackoffMs, withJitter } from "../../../src/vault/discovery/node-discovery.ts";
 
 describe("jitteredBackoffMs", () => {
   it("doubles from one second up to half a minute, and stays there", () => {
@@ -14,6 +14,6 @@ describe("jitteredBackoffMs", () => {
     { name: "by half at most", chance: 1, expected: 2000 },
   ])("is shortened $name as chance has it", ({ chance, expected }) => {
     expect(jitteredBackoffMs(2, () => chance)).toBe(expected);
-    expect(spread(4000, () => chance)).toBe(expected);
+    expect(withJitter(4000, () => chance)).toBe(expected);
   });
 });

@@ -2,14 +2,14 @@ import { describe, expect, it } from "@jest/globals";
 import {
   createDnsDiscovery,
   systemResolver,
-  type DnsQuestion,
+  type DnsQuery,
   type DnsResolver,
 } from "../../../src/vault/discovery/dns.ts";
 import type { DiscoveredNode } from "../../../src/vault/discovery/node-discovery.ts";
 import { createManualFixture } from "./fixture.ts";
 
 const NAME = "vault-internal.vault.svc";
-const QUESTION: DnsQuestion = { name: NAME, record: "A", port: 8200, scheme: "https", refresh: 30_000 };
+const QUESTION: DnsQuery = { name: NAME, record: "A", port: 8200, scheme: "https", refresh: 30_000 };
 
 type DnsResponses = { readonly [Kind in keyof DnsResolver]?: Awaited<ReturnType<DnsResolver[Kind]>> | string };
 
@@ -26,7 +26,7 @@ function resolverOf(responses: DnsResponses): DnsResolver {
   };
 }
 
-async function poll(responses: DnsResponses, question: Partial<DnsQuestion> = {}) {
+async function poll(responses: DnsResponses, question: Partial<DnsQuery> = {}) {
   const manual = createManualFixture();
   const discovery = createDnsDiscovery(
     { ...QUESTION, ...question },
@@ -161,9 +161,9 @@ describe("services whose hosts prove themselves by a public certificate", () => 
     addresses: async () => await Promise.reject(new Error("not asked")),
     services: async () => await Promise.resolve([srv("vault-0.vault.example", 8200), srv(host, 8200)]),
   });
-  const find = async (host: string, question: Partial<DnsQuestion> = {}) => {
+  const find = async (host: string, question: Partial<DnsQuery> = {}) => {
     const { fixture } = createManualFixture();
-    const requested: DnsQuestion = { ...QUESTION, name, record: "SRV", ...question };
+    const requested: DnsQuery = { ...QUESTION, name, record: "SRV", ...question };
     const discovery = createDnsDiscovery(requested, { ...fixture, resolver: resolver(host) });
     await discovery.start();
     discovery.stop();

@@ -61,7 +61,7 @@ function namesOf({ nodes }: ReturnType<typeof createKubernetesDiscovery>): reado
   return nodes().map(({ name }) => name);
 }
 
-const away = failure("unreachable", "cannot list the pods: ECONNREFUSED");
+const unavailable = failure("unreachable", "cannot list the pods: ECONNREFUSED");
 
 describe("discovery of pods", () => {
   it("says once that its selector matches no pod, and that the pods which match have no address", async () => {
@@ -126,7 +126,7 @@ describe("discovery of pods", () => {
     discovery.stop();
   });
 
-  it("lists anew when the server does not remember so far back, and forgets who is not listed any more", async () => {
+  it("lists again when the server does not remember so far back, and forgets who is not listed any more", async () => {
     const { discovery, lists, watches, last, time, names } = scripted();
     lists.push(["vault-0", "vault-1"], ["vault-1", "vault-2"]);
     await discovery.start();
@@ -141,13 +141,13 @@ describe("discovery of pods", () => {
     discovery.stop();
   });
 
-  it("keeps the last known pods and marks them stale while the API is away, and recovers", async () => {
+  it("keeps the last known pods and marks them stale while the API is unavailable, and recovers", async () => {
     const { discovery, lists, last, time, names, logged } = scripted();
-    lists.push(["vault-0"], away, away, ["vault-0", "vault-1"]);
+    lists.push(["vault-0"], unavailable, unavailable, ["vault-0", "vault-1"]);
     await discovery.start();
     last().listener.connected();
 
-    last().end(away);
+    last().end(unavailable);
     await settled();
     expect(names()).toEqual(["vault-0"]);
     expect(discovery.status()).toEqual({ stale: true, lastSuccessAt: T0 });
@@ -169,7 +169,7 @@ describe("discovery of pods", () => {
 
   it("waits longer after each failure in a row, up to half a minute, and shortly again after a watch was connected", async () => {
     const { discovery, lists, last, time, listed } = scripted();
-    lists.push(...Array.from({ length: 7 }, () => away), ["vault-0"], away, ["vault-0"]);
+    lists.push(...Array.from({ length: 7 }, () => unavailable), ["vault-0"], unavailable, ["vault-0"]);
     await discovery.start();
 
     const listedAfter = async (milliseconds: number): Promise<number> => {
@@ -180,7 +180,7 @@ describe("discovery of pods", () => {
     for (const pause of [1000, 2000, 4000, 8000, 16_000, 30_000, 30_000]) seen.push(await listedAfter(pause));
     expect(seen).toEqual([2, 3, 4, 5, 6, 7, 8]);
     last().listener.connected();
-    last().end(away);
+    last().end(unavailable);
     await settled();
 
     expect(await listedAfter(999)).toBe(8);
@@ -190,7 +190,7 @@ describe("discovery of pods", () => {
 
   it("settles its start although the first list fails, and although the API cannot be opened", async () => {
     const { discovery, lists } = scripted();
-    lists.push(away);
+    lists.push(unavailable);
     await discovery.start();
     expect(discovery.status()).toEqual({ stale: true, lastSuccessAt: undefined });
     discovery.stop();
@@ -225,7 +225,7 @@ describe("discovery of pods", () => {
 
   it("ends a pause when it is stopped", async () => {
     const { discovery, lists, time } = scripted();
-    lists.push(away);
+    lists.push(unavailable);
     await discovery.start();
     await settled();
     expect(time.pending()).toBe(1);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { createRaftDiscovery, type RaftQuestion } from "../../../src/vault/discovery/raft.ts";
+import { createRaftDiscovery, type RaftQuery } from "../../../src/vault/discovery/raft.ts";
 import type { RaftServer } from "../../../src/vault/endpoints/raft.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { fakeNode, health } from "../fake-node.ts";
@@ -19,10 +19,7 @@ type ReportedState = {
 };
 
 /** A poll of a cluster of which vault-0 is configured and active. */
-async function poll(
-  { members = [], said = "id-1", pinned = "id-1" }: ReportedState,
-  change: Partial<RaftQuestion> = {},
-) {
+async function poll({ members = [], said = "id-1", pinned = "id-1" }: ReportedState, change: Partial<RaftQuery> = {}) {
   const asked: string[] = [];
   const active = fakeNode("vault-0", {
     health: async () => await Promise.resolve(health({ clusterId: said })),
@@ -38,7 +35,7 @@ async function poll(
   return { nodes: discovery.nodes(), stale: discovery.status().stale, asked, logged: logged() };
 }
 
-function question(active: VaultNode, pinned: string | null): RaftQuestion {
+function question(active: VaultNode, pinned: string | null): RaftQuery {
   return {
     scheme: "https",
     port: 8200,

@@ -238,7 +238,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
     ]);
   });
 
-  it("keeps the last known pods and marks them stale while the API is away, and recovers by itself", async () => {
+  it("keeps the last known pods and marks them stale while the API is unavailable, and recovers by itself", async () => {
     using discovery = await discover();
     const before = discovery.nodes();
 

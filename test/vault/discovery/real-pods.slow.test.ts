@@ -93,7 +93,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault"], "nodes that are dis
     expect(await fixture.terminal("status")).toContain("on Kubernetes the StatefulSet's replicas");
   });
 
-  it("are not called lost while the API server is away, for they may be back", async () => {
+  it("are not called lost while the API server is unavailable, for they may be back", async () => {
     await fixture.api.kill();
 
     await waitForSamples("discovery_success", "0");

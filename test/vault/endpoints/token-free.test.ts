@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { VaultTransport } from "../../../src/vault/call.ts";
-import { readSysHealth, readSysLeader, type SeenServing } from "../../../src/vault/endpoints/health.ts";
+import { readSysHealth, readSysLeader, type ServingSince } from "../../../src/vault/endpoints/health.ts";
 import { createVaultNode } from "../../../src/vault/node.ts";
 import { createVaultTransport } from "../../../src/vault/transport.ts";
 import { json, startRawServer } from "../raw-server.ts";
@@ -99,7 +99,7 @@ describe("sys/leader", () => {
   });
 
   it("remembers since when it found a server without high availability serving, until it is found sealed", async () => {
-    const seen: SeenServing = { since: undefined };
+    const seen: ServingSince = { since: undefined };
     const poll = async (health: object) => {
       const responses = { "/v1/sys/leader": { ha_enabled: false }, "/v1/sys/health": { ...HEALTH, ...health } };
       await using server = await startRawServer((response, request) => {

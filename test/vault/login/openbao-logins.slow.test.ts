@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { systemChance, systemClock, systemTimers } from "../../../src/app/system.ts";
+import { systemRandom, systemClock, systemTimers } from "../../../src/app/system.ts";
 import { Auth } from "../../../src/config/sections/auth.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
@@ -90,7 +90,7 @@ describeWith(["openbao", "openssl"], "logging in to a real OpenBao", () => {
         login: {
           clock: systemClock,
           timers: systemTimers,
-          random: systemChance,
+          random: systemRandom,
           readSecret: async (source) => await readSecret(source, { env: {} }),
         },
       },

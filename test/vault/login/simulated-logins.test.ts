@@ -54,7 +54,7 @@ describe.each(methods)("logging in by $mount", (method) => {
     expect(fixture.cluster.authStats?.()).toMatchObject({ logins: 0, loginFailures: 1 });
   });
 
-  it("reads the secret anew at each login", async () => {
+  it("reads the secret again at each login", async () => {
     await using fixture = await startFixture(method);
     await fixture.setSecret("too-old");
     const [node] = fixture.cluster.nodes;

@@ -139,7 +139,7 @@ describe("opening the credential of an approved call", () => {
     expect(fixture.calls).toEqual([]);
   });
 
-  it("logs in anew for every call: nothing is kept", async () => {
+  it("logs in again for every call: nothing is kept", async () => {
     const fixture = createMintFixture();
     for (const run of ["run-1", "run-2"]) await (await fixture.operator.open({ ...CALL, run }, {})).end();
     expect(fixture.calls.filter((call) => call.endsWith("/login"))).toHaveLength(2);
@@ -163,7 +163,7 @@ describe("using the credential of an approved call", () => {
     expect(fixture.calls.length).toBe(before);
   });
 
-  it("reads with the token for reading", async () => {
+  it("reads with the read token", async () => {
     const { cluster } = await createMintFixture().operator.open(CALL, {});
     await expect(cluster.node("vault-1").raftConfiguration()).resolves.toEqual({ index: 1, servers: [] });
   });

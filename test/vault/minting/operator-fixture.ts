@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { actions } from "../../../src/actions/registry.ts";
 import { createCleanup } from "../../../src/app/app.ts";
 import type { Settings } from "../../../src/app/load-settings.ts";
-import { systemChance, systemClock, systemTimers } from "../../../src/app/system.ts";
+import { systemRandom, systemClock, systemTimers } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { Config } from "../../../src/config/schema.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
@@ -33,7 +33,7 @@ export type OperatorFixture = AsyncDisposable &
     readonly withToken: (token: string, method: string, path: string, node?: OpenBaoNode) => Promise<number>;
     /** Runs printed commands in a shell whose `bao` or `vault` is logged in as root. */
     readonly paste: (commands: string, extra?: Readonly<Record<string, string>>) => Promise<void>;
-    /** Writes the settings of the login's role anew. */
+    /** Writes the settings of the login's role again. */
     readonly loginRole: (settings?: object) => Promise<unknown>;
     /** Sets up everything as it is printed once more, with a new secret for the login. */
     readonly repair: () => Promise<void>;
@@ -152,7 +152,7 @@ function openCluster({ config }: Settings, logger: ReturnType<typeof recordingLo
     login: {
       clock: systemClock,
       timers: systemTimers,
-      random: systemChance,
+      random: systemRandom,
       readSecret: async (source) => await readSecret(source, { env: {} }),
       logger,
     },

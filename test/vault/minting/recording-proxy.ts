@@ -13,7 +13,7 @@ export type Exchange = {
 };
 
 /** The proxy's own response in place of forwarding a request; undefined to forward it. */
-export type Lie = (
+export type ResponseOverride = (
   method: string,
   path: string,
 ) => { readonly statusCode: number; readonly body?: unknown } | undefined;
@@ -22,7 +22,7 @@ export type Lie = (
 export type RecordingProxy = AsyncDisposable & { readonly address: string };
 
 /** The state that a proxy shares with its test. */
-export type ProxyState = { readonly exchanges: Exchange[]; lie: Lie };
+export type ProxyState = { readonly exchanges: Exchange[]; lie: ResponseOverride };
 
 /** Starts a proxy to an HTTP address on a free loopback port. */
 export async function startRecordingProxy(node: string, target: string, state: ProxyState): Promise<RecordingProxy> {

@@ -102,7 +102,7 @@ describe("createPasswordCheck", () => {
     expect(compared).toHaveLength(102);
   });
 
-  it("compares one at a time, and sends away whoever comes when many wait", async () => {
+  it("compares one at a time, and refuses new logins when many are waiting", async () => {
     const { promise: released, resolve: release } = Promise.withResolvers<void>();
     let running = 0;
     let most = 0;

@@ -14,8 +14,8 @@ export const OptionalMount = z
   .describe("Only this mount, or the mount of this path; default: all.");
 
 /** `/v1/database/creds/app` becomes `database/creds/app/`. Empty stays empty. */
-export function asPrefix(typed: string): string {
-  const path = typed.trim().replaceAll(/^\/*(?:v1\/)?|\/+$/gu, "");
+export function asPrefix(input: string): string {
+  const path = input.trim().replaceAll(/^\/*(?:v1\/)?|\/+$/gu, "");
   return path === "" ? "" : `${path}/`;
 }
 
@@ -23,8 +23,8 @@ export function asPrefix(typed: string): string {
  * The mount that serves a path. People also leave out the `auth/` of an auth method, and the metrics write a child
  * namespace's `team/kv/` as `team_kv`.
  */
-export function mountOf(mounts: readonly Mount[], typed: string): Mount | undefined {
-  const wanted = asPrefix(typed);
+export function mountOf(mounts: readonly Mount[], input: string): Mount | undefined {
+  const wanted = asPrefix(input);
   return (
     mounts.find(({ path }) => wanted.startsWith(path)) ??
     mounts.find(({ path }) => `auth/${wanted}`.startsWith(path)) ??
@@ -36,17 +36,17 @@ export function mountOf(mounts: readonly Mount[], typed: string): Mount | undefi
 export async function findMount(
   context: ActionContext,
   active: VaultNode,
-  typed: string,
+  input: string,
 ): Promise<Mount | "none" | "unread"> {
   const own = await unlessFailed(context, async () => await readMounts(active, "", nodeRead(context)), ["denied"]);
   if (own === undefined) return "unread";
-  const found = mountOf(own, typed);
+  const found = mountOf(own, input);
   if (found !== undefined) return found;
   const { mounts, unread } = await readAllMounts(context, active);
   const mayBeHidden =
     unread.length > 0 &&
-    asPrefix(typed)
+    asPrefix(input)
       .replace(/^auth\//u, "")
       .split(/[/_]/u).length > 2;
-  return mountOf(mounts, typed) ?? (mayBeHidden ? "unread" : "none");
+  return mountOf(mounts, input) ?? (mayBeHidden ? "unread" : "none");
 }

@@ -30,11 +30,11 @@ export function groupLog(log: string, mount: Pick<Mount, "path" | "accessor"> | 
   for (const raw of log.split("\n")) {
     const line = raw.length > MAX_LINE ? undefined : Line.safeParse(parseJson(raw)).data;
     if (line === undefined) continue;
-    const said = [line["@message"], line.error ?? line.err].filter(Boolean).join(": ");
-    if (!["warn", "error"].includes(line["@level"]) && !FAILURE.test(said)) continue;
-    const isOfMount = mount !== undefined && Object.values(line).some((value) => names(value, mount));
-    const key = `${isOfMount} ${said.replaceAll(/\S+/gu, (word) => (/\d/u.test(word) ? "#" : word))}`;
-    const { text = readable(said), count = 0 } = groups.get(key) ?? {};
+    const message = [line["@message"], line.error ?? line.err].filter(Boolean).join(": ");
+    if (!["warn", "error"].includes(line["@level"]) && !FAILURE.test(message)) continue;
+    const isOfMount = mount !== undefined && Object.values(line).some((value) => mentionsMount(value, mount));
+    const key = `${isOfMount} ${message.replaceAll(/\S+/gu, (word) => (/\d/u.test(word) ? "#" : word))}`;
+    const { text = readable(message), count = 0 } = groups.get(key) ?? {};
     groups.set(key, { text, count: count + 1, isOfMount });
   }
   return [...groups.values()].toSorted(
@@ -43,13 +43,13 @@ export function groupLog(log: string, mount: Pick<Mount, "path" | "accessor"> | 
 }
 
 /** A plugin's logger is named after its mount's accessor, and a lease after its path. */
-function names(value: unknown, { path, accessor }: Pick<Mount, "path" | "accessor">): boolean {
+function mentionsMount(value: unknown, { path, accessor }: Pick<Mount, "path" | "accessor">): boolean {
   return typeof value === "string" && (value.startsWith(path) || (accessor !== "" && value.includes(accessor)));
 }
 
 /** Go wraps errors from the outside in, so a long text keeps its start and its end. Redacts before it cuts. */
-function readable(said: string): string {
-  const text = redactServerMessage(said).replaceAll("`", "'");
+function readable(message: string): string {
+  const text = redactServerMessage(message).replaceAll("`", "'");
   if (text.length <= MAX_TEXT) return text;
   const start = text.slice(0, MAX_START).replace(/: .*|\s\S*$/u, "");
   const end = text.slice(MAX_START + 4 - MAX_TEXT).replace(/^.{0,60}?: /u, "");
@@ -59,7 +59,7 @@ function readable(said: string): string {
 export const LOG_CAUSES = ["descriptors", "tls", "credentials", "unreachable", "exhausted", "other"] as const;
 
 /** The error messages of Go's network code, databases, directories and cloud APIs. The first match wins. */
-const SIGNS: readonly (readonly [(typeof LOG_CAUSES)[number], RegExp])[] = [
+const CAUSE_PATTERNS: readonly (readonly [(typeof LOG_CAUSES)[number], RegExp])[] = [
   ["descriptors", /too many open files/iu],
   ["tls", /x509:|tls: /iu],
   ["exhausted", /too many (?:connections|clients|requests)|connection slots|throttl|rate exceeded|limitexceeded/iu],
@@ -74,5 +74,5 @@ const SIGNS: readonly (readonly [(typeof LOG_CAUSES)[number], RegExp])[] = [
 ];
 
 export function causeIn(text: string): (typeof LOG_CAUSES)[number] {
-  return SIGNS.find(([, sign]) => sign.test(text))?.[0] ?? "other";
+  return CAUSE_PATTERNS.find(([, sign]) => sign.test(text))?.[0] ?? "other";
 }

@@ -1,9 +1,9 @@
 import type { Topology } from "../../../diagnosis/topology.ts";
-import { describeVoters, whileAway } from "../../../diagnosis/topology.ts";
+import { describeVoters, tallyWithNodeDown } from "../../../diagnosis/topology.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { refusedCall } from "../calls.ts";
 import { readNodeState, type NodeReading } from "../nodes.ts";
-import { readActiveIfLed, remedyPrecondition } from "../preconditions.ts";
+import { readActiveIfAny, remedyPrecondition } from "../preconditions.ts";
 import { findMemberNamed, readRaftView, type RaftMember, type RaftView } from "../raft.ts";
 import { ordinalOf, workloadOf, type PodTarget } from "./workload.ts";
 
@@ -26,13 +26,13 @@ export function memberIn(context: ActionContext, view: RaftView, { node, pod }: 
   );
 }
 
-type Loss = PodTarget & {
+type NodeLoss = PodTarget & {
   readonly isPodReady: boolean;
   readonly mayLead: boolean;
   readonly mayBeUnsealed: boolean;
 };
 
-/** What a node says of itself when it takes no part in the cluster. */
+/** The states in which a node does not participate in the cluster. */
 const IDLE: Partial<Record<NodeReading["state"], string>> = {
   sealed: "is sealed",
   uninitialized: "is empty",
@@ -43,7 +43,7 @@ const IDLE: Partial<Record<NodeReading["state"], string>> = {
  * Whether the cluster can do without a node for a while. A node that says that it takes no part is believed, which
  * needs no token and no leader. For every other the leader is queried, since an unreachable node may well be voting.
  */
-export async function readLossFacts(context: ActionContext, loss: Loss): Promise<readonly Precondition[]> {
+export async function readLossFacts(context: ActionContext, loss: NodeLoss): Promise<readonly Precondition[]> {
   const { node } = loss;
   const known = context.cluster.nodes.find(({ name }) => name === node);
   const state = known === undefined ? "unreachable" : (await readNodeState(context, known)).state;
@@ -51,21 +51,21 @@ export async function readLossFacts(context: ActionContext, loss: Loss): Promise
   if (idle !== undefined) return [lossFact(true, "idle", `${node} says that it ${idle}: the cluster loses no vote`)];
   if (state === "unsealed" && !loss.mayBeUnsealed)
     return [lossFact(false, "unsealed", `${node} is unsealed by now, and this step restarts no unsealed node`)];
-  const active = await readActiveIfLed(context);
+  const active = await readActiveIfAny(context);
   const view = active && (await readRaftView(context, active));
   const member = view?.topology.ha === "raft" ? memberIn(context, view, loss) : undefined;
   if (view?.topology.ha === "raft" && member === undefined)
     return [lossFact(true, "idle", `raft does not list ${node}: the cluster loses no vote`)];
   const diagnosis = await remedyPrecondition(context, "restart", node);
   if (view === undefined) return [leaderlessFact(loss, state), diagnosis];
-  return [leadsFact(loss, view), quorumFact(member?.name ?? node, view.topology), diagnosis];
+  return [leadershipFact(loss, view), quorumFact(member?.name ?? node, view.topology), diagnosis];
 }
 
 function lossFact(ok: boolean, value: Precondition["value"], text: string): Precondition {
   return { name: "quorum", ok, value, text };
 }
 
-function leaderlessFact({ node, isPodReady }: Loss, state: NodeReading["state"]): Precondition {
+function leaderlessFact({ node, isPodReady }: NodeLoss, state: NodeReading["state"]): Precondition {
   const isDown = state === "unreachable" && !isPodReady;
   const text = isDown
     ? `there is no leader, ${node} does not answer, and its pod is not ready`
@@ -73,7 +73,7 @@ function leaderlessFact({ node, isPodReady }: Loss, state: NodeReading["state"])
   return lossFact(isDown, "no leader", text);
 }
 
-function leadsFact({ node, mayLead }: Loss, { active }: RaftView): Precondition {
+function leadershipFact({ node, mayLead }: NodeLoss, { active }: RaftView): Precondition {
   const leads = active.name === node;
   const consequence = mayLead ? "requests fail until another node takes over" : "this step restarts only a standby";
   const text = leads ? `${node} is the leader: ${consequence}` : `${active.name} is the leader, not ${node}`;
@@ -81,7 +81,7 @@ function leadsFact({ node, mayLead }: Loss, { active }: RaftView): Precondition 
 }
 
 function quorumFact(name: string, topology: Topology): Precondition {
-  const { voters, healthy: left, needed, tolerance } = whileAway(topology, name);
+  const { voters, healthy: left, needed, tolerance } = tallyWithNodeDown(topology, name);
   const text = `${describeVoters(topology)}; while ${name} is down, ${left} healthy, ${needed} needed`;
   return lossFact(tolerance >= 0, { voters, left }, text);
 }

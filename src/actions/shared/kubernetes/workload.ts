@@ -29,7 +29,7 @@ export function podNameOf(context: ActionContext, node: string): string {
   return pods.get(node) ?? node;
 }
 
-/** What an action on a pod is about. A pod that is no known node's has its own name as `node`. */
+/** The target of an action on a pod. A pod that is no known node's has its own name as `node`. */
 export type PodTarget = { readonly node: string; readonly pod: string; readonly claim: string };
 
 /** SAFETY: the guard checks `node` in raft, and the call goes to `pod`. Throws `refused` if the name is ambiguous. */
@@ -91,7 +91,7 @@ export async function readPermittedFact(context: ActionContext, call: Kubernetes
   return { name, ok: false, value: "missing", text };
 }
 
-/** What `perform` reads before its call. A failure here is `refused`, because no change has been sent. */
+/** A read that `perform` makes before its call. A failure here is `refused`, because no change has been sent. */
 export async function readBeforeCall<T>(context: ActionContext, read: (workload: Workload) => Promise<T>): Promise<T> {
   const workload = workloadOf(context);
   if (workload.settings.readOnly) throw refusedCall(`cannot make the call: ${READ_ONLY}; make the change by hand`);

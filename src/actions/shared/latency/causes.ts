@@ -1,5 +1,5 @@
 import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../../../diagnosis/limits.ts";
-import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type Spent } from "./facts.ts";
+import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type TimeSpent } from "./facts.ts";
 
 /**
  * The thresholds for "slow", as averages over a few seconds. They come from two readings of sum and count, because the
@@ -35,7 +35,7 @@ const STORM = {
 } as const;
 
 /** The thresholds at which one client overloads the cluster. */
-const CROWD = {
+const OVERLOAD = {
   /** The client's share of the requests in flight. */
   share: 0.6,
   /** Requests in flight; a cluster that keeps up has one or two. */
@@ -104,7 +104,7 @@ function hangingAudit(facts: LatencyFacts): Cause[] {
     {
       cause: "audit",
       score: 0.9,
-      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${requestCount} authenticated reads timed out after 2 s${metrics}; only sys/health is not audited`,
+      reason: `sys/health answered in ${formatNumber(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${requestCount} authenticated reads timed out after 2 s${metrics}; only sys/health is not audited`,
     },
   ];
 }
@@ -128,9 +128,10 @@ function lacksCpu({ own, host }: LatencyFacts): boolean {
  * not slow: requests queue because one client keeps every processor busy. `sys/health` skips that queue and may still
  * be fast.
  */
-function queuesBehindClient(requests: Spent, facts: LatencyFacts): boolean {
+function queuesBehindClient(requests: TimeSpent, facts: LatencyFacts): boolean {
   const { seconds, crowd } = facts;
-  const isCrowded = crowd !== undefined && crowd.atOnce >= CROWD.atOnce && (crowd.busiest?.share ?? 0) >= CROWD.share;
+  const isCrowded =
+    crowd !== undefined && crowd.atOnce >= OVERLOAD.atOnce && (crowd.busiest?.share ?? 0) >= OVERLOAD.share;
   return isCrowded && lacksCpu(facts) && requests.count * SLOW.auditMs > seconds * 1000;
 }
 
@@ -140,12 +141,12 @@ function slowAudit({ audit, requests, slowestDevice }: LeaderMetrics, facts: Lat
   const device =
     slowestDevice === undefined
       ? ""
-      : ` (device ${slowestDevice.name} ${whole(perRequest(slowestDevice.spent, requests))} ms)`;
+      : ` (device ${slowestDevice.name} ${formatNumber(perRequest(slowestDevice.spent, requests))} ms)`;
   return [
     {
       cause: "audit",
-      score: part(audit, requests),
-      reason: `audit took ${whole(auditMs)} of ${whole(averageMs(requests))} ms per request${device}`,
+      score: shareOfRequestTime(audit, requests),
+      reason: `audit took ${formatNumber(auditMs)} of ${formatNumber(averageMs(requests))} ms per request${device}`,
     },
   ];
 }
@@ -154,25 +155,26 @@ function slowCommits({ commits, disk, replication, writes, requests }: LeaderMet
   const { followers } = facts;
   const commitMs = averageMs(commits);
   if (commitMs < SLOW.commitMs || waitsForCpu(commitMs, facts)) return [];
-  const score = requests.count === 0 ? 0.5 : part(writes, requests);
+  const score = requests.count === 0 ? 0.5 : shareOfRequestTime(writes, requests);
   const [ownMs, wayMs] = [averageMs(disk), averageMs(replication)];
   const theirMs = followers.flatMap((each) => (each.disk === undefined ? [] : [averageMs(each.disk)]));
   const slowest = Math.max(0, ...theirMs);
-  const took = `Raft commit ${whole(commitMs)} ms`;
+  const took = `Raft commit ${formatNumber(commitMs)} ms`;
   // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
   const isCause = (diskMs: number): boolean => diskMs >= commitMs / 3;
-  if (isCause(ownMs)) return [{ cause: "storage", score, reason: `${took} (leader disk ${whole(ownMs)} ms)` }];
-  if (isCause(slowest)) return [{ cause: "storage", score, reason: `${took} (follower disk ${whole(slowest)} ms)` }];
-  const known = theirMs.length === 0 ? "" : `, follower disk ${whole(slowest)} ms`;
-  const reason = `${took} (round trip ${whole(wayMs)} ms, leader disk ${whole(ownMs)} ms${known})`;
+  if (isCause(ownMs)) return [{ cause: "storage", score, reason: `${took} (leader disk ${formatNumber(ownMs)} ms)` }];
+  if (isCause(slowest))
+    return [{ cause: "storage", score, reason: `${took} (follower disk ${formatNumber(slowest)} ms)` }];
+  const known = theirMs.length === 0 ? "" : `, follower disk ${formatNumber(slowest)} ms`;
+  const reason = `${took} (round trip ${formatNumber(wayMs)} ms, leader disk ${formatNumber(ownMs)} ms${known})`;
   return [{ cause: "network", score, reason }];
 }
 
 function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
   const writeMs = averageMs(writes);
   if (writeMs < SLOW.commitMs || waitsForCpu(writeMs, facts)) return [];
-  const reason = `storage write ${whole(writeMs)} ms (average of ${writes.count})`;
-  return [{ cause: "storage", score: requests.count === 0 ? 0.5 : part(writes, requests), reason }];
+  const reason = `storage write ${formatNumber(writeMs)} ms (average of ${writes.count})`;
+  return [{ cause: "storage", score: requests.count === 0 ? 0.5 : shareOfRequestTime(writes, requests), reason }];
 }
 
 function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
@@ -181,8 +183,8 @@ function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cau
   return [
     {
       cause: "storage",
-      score: requests.count === 0 ? 0.5 : part(reads, requests),
-      reason: `storage read ${whole(readMs)} ms (average of ${reads.count})`,
+      score: requests.count === 0 ? 0.5 : shareOfRequestTime(reads, requests),
+      reason: `storage read ${formatNumber(readMs)} ms (average of ${reads.count})`,
     },
   ];
 }
@@ -191,12 +193,12 @@ function leaseStorm({ leases: { count, perSecond, queue, revokedPerSecond } }: L
   const rate = Math.max(Math.abs(perSecond), revokedPerSecond);
   if (queue < STORM.queue && rate < STORM.perSecond) return [];
   const size = Math.max(queue / (10 * STORM.queue), rate / (10 * STORM.perSecond));
-  const change = `${whole(Math.abs(perSecond))} ${perSecond < 0 ? "fewer" : "more"} every second`;
+  const change = `${formatNumber(Math.abs(perSecond))} ${perSecond < 0 ? "fewer" : "more"} every second`;
   return [
     {
       cause: "leases",
       score: 0.5 + Math.min(1, size) / 2,
-      reason: `${whole(count)} leases, ${change}, ${whole(queue)} revocations queued`,
+      reason: `${formatNumber(count)} leases, ${change}, ${formatNumber(queue)} revocations queued`,
     },
   ];
 }
@@ -208,17 +210,17 @@ function oneClient(facts: LatencyFacts, perSecond: number, { slow, explained }: 
   const { crowd, host } = facts;
   const busiest = crowd?.busiest;
   if (onlyWaits(facts)) return [];
-  if (busiest === undefined || crowd === undefined || busiest.share < CROWD.share) return [];
-  if (crowd.atOnce < CROWD.atOnce && perSecond * busiest.share < CROWD.perSecond) return [];
+  if (busiest === undefined || crowd === undefined || busiest.share < OVERLOAD.share) return [];
+  if (crowd.atOnce < OVERLOAD.atOnce && perSecond * busiest.share < OVERLOAD.perSecond) return [];
   const busy = host?.busyPercent ?? 0;
   if (!slow && busy < MACHINE.busy) return [];
-  const rate = busiest.mountPerSecond === undefined ? "" : ` (${whole(busiest.mountPerSecond)} requests/s)`;
-  const machine = busy < MACHINE.busy ? "" : `; CPU ${whole(busy)} %`;
+  const rate = busiest.mountPerSecond === undefined ? "" : ` (${formatNumber(busiest.mountPerSecond)} requests/s)`;
+  const machine = busy < MACHINE.busy ? "" : `; CPU ${formatNumber(busy)} %`;
   return [
     {
       cause: "client",
       score: busiest.share * (1 - explained),
-      reason: `${whole(crowd.atOnce)} requests in flight, ${whole(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${rate}${machine}`,
+      reason: `${formatNumber(crowd.atOnce)} requests in flight, ${formatNumber(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${rate}${machine}`,
     },
   ];
 }
@@ -226,10 +228,12 @@ function oneClient(facts: LatencyFacts, perSecond: number, { slow, explained }: 
 /** Many requests in flight are a flood only if many are sent, or if they keep the processors busy. */
 export function onlyWaits(facts: LatencyFacts): boolean {
   const { crowd, worked, seconds } = facts;
-  if (crowd?.busiest === undefined || typeof worked === "string" || crowd.atOnce < CROWD.atOnce) return false;
+  if (crowd?.busiest === undefined || typeof worked === "string" || crowd.atOnce < OVERLOAD.atOnce) return false;
   const { mountPerSecond = worked.requests.count / seconds } = crowd.busiest;
-  if (mountPerSecond >= CROWD.floodPerSecond) return false;
-  return !lacksCpu(facts) || (crowd.oldestMs >= CROWD.hangsMs && crowd.atOnce * 1000 >= mountPerSecond * CROWD.hangsMs);
+  if (mountPerSecond >= OVERLOAD.floodPerSecond) return false;
+  return (
+    !lacksCpu(facts) || (crowd.oldestMs >= OVERLOAD.hangsMs && crowd.atOnce * 1000 >= mountPerSecond * OVERLOAD.hangsMs)
+  );
 }
 
 /** The requests of one mount wait while others are served, and neither audit nor storage is slow. */
@@ -238,8 +242,8 @@ function waitingMount(facts: LatencyFacts): Cause[] {
   const servesOthers = own.read.unanswered === 0 && (medianMs(own.read) ?? Infinity) < SLOW.ownReadMs;
   if (crowd?.busiest === undefined || !onlyWaits(facts) || !servesOthers || writesHang(facts)) return [];
   const { mount, mountShare } = crowd.busiest;
-  if (mountShare < CROWD.share) return [];
-  const waiting = `${whole(crowd.atOnce)} requests are waiting, mostly on ${mount}, the oldest for ${whole(crowd.oldestMs / 1000)} s`;
+  if (mountShare < OVERLOAD.share) return [];
+  const waiting = `${formatNumber(crowd.atOnce)} requests are waiting, mostly on ${mount}, the oldest for ${formatNumber(crowd.oldestMs / 1000)} s`;
   return [{ cause: "backend", score: 0.7 * mountShare, reason: `${waiting}; other requests are fast` }];
 }
 
@@ -255,7 +259,7 @@ function writesHang({ worked }: LatencyFacts): boolean {
 function overwhelmingClient(facts: LatencyFacts): Cause[] {
   const healthMs = medianMs(facts.own.health) ?? 0;
   if (!lacksCpu(facts)) return [];
-  const unread = `sys/health took ${whole(healthMs)} ms, and sys/metrics could not be read`;
+  const unread = `sys/health took ${formatNumber(healthMs)} ms, and sys/metrics could not be read`;
   return oneClient(facts, 0, { slow: true, explained: 0.5 }).map(({ cause, score, reason }) => ({
     cause,
     score,
@@ -266,17 +270,17 @@ function overwhelmingClient(facts: LatencyFacts): Cause[] {
 function slowSeal({ seal, requests, sealUnreachableMs }: LeaderMetrics): Cause[] {
   const sealMs = averageMs(seal);
   if (sealMs >= SLOW.sealMs) {
-    const reason = `seal call ${whole(sealMs)} ms (average of ${seal.count})`;
-    return [{ cause: "kms", score: requests.count === 0 ? 0.5 : part(seal, requests), reason }];
+    const reason = `seal call ${formatNumber(sealMs)} ms (average of ${seal.count})`;
+    return [{ cause: "kms", score: requests.count === 0 ? 0.5 : shareOfRequestTime(seal, requests), reason }];
   }
   if (sealUnreachableMs <= 0) return [];
-  const reason = `the active node has not reached its seal for ${whole(sealUnreachableMs / 1000)} s`;
+  const reason = `the active node has not reached its seal for ${formatNumber(sealUnreachableMs / 1000)} s`;
   return [{ cause: "kms", score: 0.4, reason }];
 }
 
 function garbageCollection({ gcShare, heapBytes }: LeaderMetrics): Cause[] {
   if (gcShare < SLOW.gcShare) return [];
-  const reason = `GC pauses took ${whole(gcShare * 100)} % of the time, with ${whole(heapBytes / 1e6)} MB of heap`;
+  const reason = `GC pauses took ${formatNumber(gcShare * 100)} % of the time, with ${formatNumber(heapBytes / 1e6)} MB of heap`;
   return [{ cause: "memory", score: Math.min(1, 0.5 + gcShare), reason }];
 }
 
@@ -284,20 +288,20 @@ function garbageCollection({ gcShare, heapBytes }: LeaderMetrics): Cause[] {
 function memoryOfHost({ host }: LatencyFacts, slow: boolean): Cause[] {
   const { availableMemoryPercent: available = 100, usedSwapPercent: swap = 0 } = host ?? {};
   if (!slow || (available >= MACHINE.availableMemory && swap < MACHINE.usedSwap)) return [];
-  const reason = `${whole(available)} % of memory available, ${whole(swap)} % of swap used`;
+  const reason = `${formatNumber(available)} % of memory available, ${formatNumber(swap)} % of swap used`;
   return [{ cause: "memory", score: 0.6, reason }];
 }
 
-function perRequest(spent: Spent, requests: Spent): number {
+function perRequest(spent: TimeSpent, requests: TimeSpent): number {
   return requests.count === 0 ? 0 : spent.ms / requests.count;
 }
 
 /** Capped at 1, because background work can take longer than all requests together. */
-function part(spent: Spent, requests: Spent): number {
+function shareOfRequestTime(spent: TimeSpent, requests: TimeSpent): number {
   return requests.ms === 0 ? 0 : Math.min(1, spent.ms / requests.ms);
 }
 
 /** Formats a number as an integer, or with one decimal below ten. */
-export function whole(value: number): string {
+export function formatNumber(value: number): string {
   return Math.abs(value) < 10 ? String(Math.round(value * 10) / 10) : String(Math.round(value));
 }

@@ -1,5 +1,12 @@
-import { findCauses, hangs, MACHINE, onlyWaits, SLOW, whole, type Cause } from "./causes.ts";
-import { type LeaderMetrics, type Spent, averageMs, medianMs, type LatencyFacts, type Timed } from "./facts.ts";
+import { findCauses, hangs, MACHINE, onlyWaits, SLOW, formatNumber, type Cause } from "./causes.ts";
+import {
+  type LeaderMetrics,
+  type TimeSpent,
+  averageMs,
+  medianMs,
+  type LatencyFacts,
+  type RequestTimings,
+} from "./facts.ts";
 
 /** Why a cluster is slow. `causes` has the likeliest first. */
 export type Diagnosis = {
@@ -47,16 +54,17 @@ function isLocal(cause: Diagnosis["cause"], { own, followers, worked }: LatencyF
     const theirs = followers.map(({ disk, trips }) => disk ?? trips);
     return ownIsSlow && theirs.every((disk) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
   }
-  const fast = (timed: Timed): boolean => timed.unanswered === 0 && (medianMs(timed) ?? Infinity) < SLOW.requestMs;
+  const fast = (timed: RequestTimings): boolean =>
+    timed.unanswered === 0 && (medianMs(timed) ?? Infinity) < SLOW.requestMs;
   return !fast(own.read) && followers.every(({ read }) => fast(read));
 }
 
 function describeHealthy({ worked, own }: LatencyFacts): string {
-  const ownRead = `probe ${whole(medianMs(own.read) ?? 0)} ms`;
+  const ownRead = `probe ${formatNumber(medianMs(own.read) ?? 0)} ms`;
   if (typeof worked === "string") return `${ownRead}; sys/metrics could not be read`;
   const { requests } = worked;
   if (requests.count === 0) return `no client traffic; ${ownRead}`;
-  return `requests average ${whole(averageMs(requests))} ms; ${ownRead}`;
+  return `requests average ${formatNumber(averageMs(requests))} ms; ${ownRead}`;
 }
 
 function nothingFound(facts: LatencyFacts): string {
@@ -66,17 +74,17 @@ function nothingFound(facts: LatencyFacts): string {
   if (health === undefined)
     return "even sys/health timed out after 2 s, which points to the host, its network or a hung process";
   if (health >= SLOW.healthMs)
-    return `even sys/health took ${whole(health)} ms, which points to the host${busy >= MACHINE.busy ? ` (CPU ${whole(busy)} %)` : ""} or its network`;
+    return `even sys/health took ${formatNumber(health)} ms, which points to the host${busy >= MACHINE.busy ? ` (CPU ${formatNumber(busy)} %)` : ""} or its network`;
   if (hangs(facts)) return "authenticated reads time out";
   if (typeof worked === "string")
-    return `probe ${whole(medianMs(own.read) ?? 2000)} ms, sys/health ${whole(health)} ms, and sys/metrics could not be read`;
-  if (onlyWaits(facts)) return `${whole(facts.crowd?.atOnce ?? 0)} requests are waiting, although few are sent`;
-  return `requests average ${whole(averageMs(worked.requests))} ms, which audit and storage do not explain; a secrets engine or auth method may be waiting for its backend`;
+    return `probe ${formatNumber(medianMs(own.read) ?? 2000)} ms, sys/health ${formatNumber(health)} ms, and sys/metrics could not be read`;
+  if (onlyWaits(facts)) return `${formatNumber(facts.crowd?.atOnce ?? 0)} requests are waiting, although few are sent`;
+  return `requests average ${formatNumber(averageMs(worked.requests))} ms, which audit and storage do not explain; a secrets engine or auth method may be waiting for its backend`;
 }
 
-/** What was not measured is not 0 ms. */
+/** A missing measurement is not shown as 0 ms. */
 export function describeStorage({ hasRaft, commits, writes, reads }: LeaderMetrics): string {
-  const timed = (what: string, spent: Spent): string =>
-    spent.count === 0 ? `no ${what}` : `${what} ${whole(averageMs(spent))} ms`;
+  const timed = (what: string, spent: TimeSpent): string =>
+    spent.count === 0 ? `no ${what}` : `${what} ${formatNumber(averageMs(spent))} ms`;
   return `${hasRaft ? timed("Raft commit", commits) : timed("storage write", writes)}, ${timed("storage read", reads)}`;
 }

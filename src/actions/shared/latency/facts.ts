@@ -3,30 +3,30 @@ import type { Host } from "../host.ts";
 import type { Totals } from "../metrics.ts";
 
 /** How often an operation ran in the window, and its total time. */
-export type Spent = { readonly count: number; readonly ms: number };
+export type TimeSpent = { readonly count: number; readonly ms: number };
 
-/** What the active node's own metrics say about the window. */
+/** The active node's own metrics over the window. */
 export type LeaderMetrics = {
   /** Finished requests and logins, timed until both of their audit entries were written. */
-  readonly requests: Spent;
+  readonly requests: TimeSpent;
   /** Writing both entries of a request, on all devices. */
-  readonly audit: Spent;
+  readonly audit: TimeSpent;
   /** The slowest audit device. In its name, underscores replace everything but letters. */
-  readonly slowestDevice: { readonly name: string; readonly spent: Spent } | undefined;
-  readonly reads: Spent;
-  readonly writes: Spent;
+  readonly slowestDevice: { readonly name: string; readonly spent: TimeSpent } | undefined;
+  readonly reads: TimeSpent;
+  readonly writes: TimeSpent;
   /** False if the page has none of raft's timers: then the next three say nothing. */
   readonly hasRaft: boolean;
   /** From the start of a raft entry until a majority has it on disk. */
-  readonly commits: Spent;
-  /** Raft entries that were begun, whether or not they were committed. */
+  readonly commits: TimeSpent;
+  /** Raft entries that were started, whether or not they were committed. */
   readonly begunWrites: number;
   /** Writes of the raft log to the leader's own disk. */
-  readonly disk: Spent;
+  readonly disk: TimeSpent;
   /** Round trips to the followers, including their disk writes. */
-  readonly replication: Spent;
+  readonly replication: TimeSpent;
   /** Calls to the seal, which may be a KMS. */
-  readonly seal: Spent;
+  readonly seal: TimeSpent;
   /**
    * How long the seal has been unreachable, by the node's own health check (every one or ten minutes); 0 if it is
    * healthy.
@@ -47,24 +47,24 @@ export type LeaderMetrics = {
 };
 
 /** Our own requests to one node: the durations of the completed ones, and how many timed out. */
-export type Timed = { readonly ms: readonly number[]; readonly unanswered: number };
+export type RequestTimings = { readonly ms: readonly number[]; readonly unanswered: number };
 
 /**
  * sealwatch's own requests: `sys/health`, which needs no token and is not audited, and a very small authenticated read.
  */
-export type Own = { readonly health: Timed; readonly read: Timed };
+export type OwnRequests = { readonly health: RequestTimings; readonly read: RequestTimings };
 
 /** Another unsealed node: our own read from it, and its disk writes if it reports them. */
 export type Follower = {
   readonly name: string;
-  readonly read: Timed;
-  readonly disk: Spent | undefined;
+  readonly read: RequestTimings;
+  readonly disk: TimeSpent | undefined;
   /** The leader's round trips to this node. They include its disk writes, which HashiCorp's standbys do not report. */
-  readonly trips?: Spent | undefined;
+  readonly trips?: TimeSpent | undefined;
 };
 
 /** The requests that were in flight during the measurement. */
-export type Crowd = {
+export type InFlightSummary = {
   /** Their average number, without our own. */
   readonly atOnce: number;
   readonly oldestMs: number;
@@ -85,25 +85,25 @@ type Client = {
 };
 
 /** Why the active node's metrics could not be read twice: a timeout, or any other failure. */
-export type NoMetrics = "unanswered" | "refused";
+export type MetricsFailure = "unanswered" | "refused";
 
 export type LatencyFacts = {
   readonly seconds: number;
-  readonly worked: LeaderMetrics | NoMetrics;
-  readonly own: Own;
+  readonly worked: LeaderMetrics | MetricsFailure;
+  readonly own: OwnRequests;
   readonly followers: readonly Follower[];
   /** Undefined when it could not be read. */
-  readonly crowd: Crowd | undefined;
+  readonly crowd: InFlightSummary | undefined;
   /** The active node's machine. */
   readonly host: Host | undefined;
 };
 
-export function averageMs({ count, ms }: Spent): number {
+export function averageMs({ count, ms }: TimeSpent): number {
   return count === 0 ? 0 : ms / count;
 }
 
 /** Undefined if no request got a response. */
-export function medianMs({ ms }: Timed): number | undefined {
+export function medianMs({ ms }: RequestTimings): number | undefined {
   return [...ms].sort((left, right) => left - right)[Math.floor(ms.length / 2)];
 }
 
@@ -111,12 +111,12 @@ export function medianMs({ ms }: Timed): number | undefined {
 const DEVICE = /^vault_audit_(?<name>.+)_log_(?:request|response)_count$/u;
 
 /** Two readings of one node's metrics, `seconds` apart. */
-type Between = { readonly before: Totals; readonly after: Totals; readonly seconds: number };
+type MetricsWindow = { readonly before: Totals; readonly after: Totals; readonly seconds: number };
 
-export function metricsBetween(between: Between): LeaderMetrics {
+export function metricsBetween(between: MetricsWindow): LeaderMetrics {
   const { after, seconds } = between;
   const now = (name: string): number => after.get(name) ?? 0;
-  const spent = (...names: readonly string[]): Spent => spentOn(between, names);
+  const spent = (...names: readonly string[]): TimeSpent => spentOn(between, names);
   const handled = spent("vault_core_handle_request", "vault_core_handle_login_request");
   // The server stops its timer before it writes the second audit entry, but the client waits for that too.
   const requests = { count: handled.count, ms: handled.ms + spent("vault_audit_log_response").ms };
@@ -146,7 +146,7 @@ export function metricsBetween(between: Between): LeaderMetrics {
   };
 }
 
-export function spentOn(between: Between, names: readonly string[]): Spent {
+export function spentOn(between: MetricsWindow, names: readonly string[]): TimeSpent {
   const each = names.map((name) => ({ count: delta(between, `${name}_count`), ms: delta(between, `${name}_sum`) }));
   // After a restart the counters start at zero, so a negative difference is ignored.
   const fit = each.filter(({ count, ms }) => count >= 0 && ms >= 0);
@@ -154,7 +154,7 @@ export function spentOn(between: Between, names: readonly string[]): Spent {
 }
 
 /** Requests per second on a mount; undefined if the server does not count them. */
-export function requestsOnMount(between: Between, mount: string): number | undefined {
+export function requestsOnMount(between: MetricsWindow, mount: string): number | undefined {
   const suffix = `_${mount.replaceAll(/[ ./=-]/gu, "_")}_count`;
   const names = [...between.after.keys()].filter(
     (name) => /^vault_route_(?!rollback)[a-z]+_/u.test(name) && name.replace(/^vault_route_[a-z]+/u, "") === suffix,
@@ -163,7 +163,7 @@ export function requestsOnMount(between: Between, mount: string): number | undef
   return sum(names.map((name) => Math.max(0, delta(between, name)))) / between.seconds;
 }
 
-function slowestDevice(between: Between): LeaderMetrics["slowestDevice"] {
+function slowestDevice(between: MetricsWindow): LeaderMetrics["slowestDevice"] {
   const names = new Set([...between.after.keys()].flatMap((name) => DEVICE.exec(name)?.groups?.["name"] ?? []));
   const devices = [...names].map((name) => ({
     name: name.replace(/_$/u, ""),
@@ -172,11 +172,11 @@ function slowestDevice(between: Between): LeaderMetrics["slowestDevice"] {
   return devices.sort((left, right) => right.spent.ms - left.spent.ms)[0];
 }
 
-function rate(between: Between, name: string): number {
+function rate(between: MetricsWindow, name: string): number {
   return between.seconds === 0 || !between.before.has(name) ? 0 : delta(between, name) / between.seconds;
 }
 
-function delta({ before, after }: Between, name: string): number {
+function delta({ before, after }: MetricsWindow, name: string): number {
   return (after.get(name) ?? 0) - (before.get(name) ?? 0);
 }
 
@@ -187,7 +187,7 @@ function sum(numbers: readonly number[]): number {
 /** One node's requests in flight at one moment (Unix milliseconds on our clock). */
 export type InFlightSample = { readonly at: number; readonly requests: readonly InFlightRequest[] };
 
-/** What sealwatch requests while it measures, and what load balancers and monitors poll. */
+/** The paths that sealwatch requests while it measures, and those that load balancers and monitors poll. */
 const NOT_CLIENTS = [
   "auth/token/lookup-self",
   "sys/health",
@@ -207,7 +207,10 @@ type Mounts = {
 };
 
 /** Summarises the requests in flight; undefined if they could never be read. */
-export function crowdOf(samples: readonly InFlightSample[], { paths, perSecond }: Mounts): Crowd | undefined {
+export function summarizeInFlight(
+  samples: readonly InFlightSample[],
+  { paths, perSecond }: Mounts,
+): InFlightSummary | undefined {
   if (samples.length === 0) return undefined;
   const others = samples.map(({ at, requests }) => ({
     at,

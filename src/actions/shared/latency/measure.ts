@@ -9,15 +9,15 @@ import { nodeRead, pause, unlessFailed } from "../calls.ts";
 import { hostBetween } from "../host.ts";
 import { readTotals, replicationTo, type Totals } from "../metrics.ts";
 import {
-  crowdOf,
+  summarizeInFlight,
   metricsBetween,
   requestsOnMount,
   spentOn,
   type Follower,
   type LatencyFacts,
   type InFlightSample,
-  type NoMetrics,
-  type Timed,
+  type MetricsFailure,
+  type RequestTimings,
 } from "./facts.ts";
 
 /**
@@ -32,10 +32,10 @@ const WINDOW_MS = 4500;
 const ROUND_MS = 500;
 const ROUNDS_MS = 3000;
 
-type Measured = { readonly leader: VaultNode; readonly facts: LatencyFacts };
+type LatencyMeasurement = { readonly leader: VaultNode; readonly facts: LatencyFacts };
 
 /** Measures a cluster for a few seconds, and only reads. Throws `no-leader`. */
-export async function measureLatency(context: ActionContext): Promise<Measured> {
+export async function measureLatency(context: ActionContext): Promise<LatencyMeasurement> {
   const { cluster, clock } = context;
   const leader = await cluster.activeNode(nodeRead(context));
   const others = cluster.nodes.filter(({ name }) => name !== leader.name);
@@ -65,7 +65,7 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
       followers: rounds.followers.map(({ node, timed }) =>
         followerOf({ name: node.name, raftId: raftIdOf(node), timed, first, last, seconds }),
       ),
-      crowd: crowdOf(rounds.observations, { paths, perSecond }),
+      crowd: summarizeInFlight(rounds.observations, { paths, perSecond }),
       host: hostBetween(first.host, last.host),
     },
   };
@@ -84,7 +84,7 @@ async function readRaftIds(context: ActionContext, leader: VaultNode): Promise<(
 /** The metrics of all nodes that responded, at one moment. */
 type Reading = {
   readonly at: number;
-  readonly page: Totals | NoMetrics;
+  readonly page: Totals | MetricsFailure;
   readonly host: HostInfo | undefined;
   readonly others: ReadonlyMap<string, Totals>;
 };
@@ -112,7 +112,7 @@ async function readPage(context: ActionContext, node: VaultNode): Promise<Totals
   return await readTotals(body, node.name);
 }
 
-function bothOf(before: Totals | NoMetrics, after: Totals | NoMetrics, seconds: number) {
+function bothOf(before: Totals | MetricsFailure, after: Totals | MetricsFailure, seconds: number) {
   if (typeof before === "string") return before;
   if (typeof after === "string") return after;
   // Our own requests were counted in between, so a telemetry filter hides the counter.
@@ -121,9 +121,9 @@ function bothOf(before: Totals | NoMetrics, after: Totals | NoMetrics, seconds: 
 
 type ProbeTargets = { readonly leader: VaultNode; readonly others: readonly VaultNode[]; readonly begun: number };
 type Rounds = {
-  readonly health: Timed;
-  readonly read: Timed;
-  readonly followers: readonly { readonly node: VaultNode; readonly timed: Timed }[];
+  readonly health: RequestTimings;
+  readonly read: RequestTimings;
+  readonly followers: readonly { readonly node: VaultNode; readonly timed: RequestTimings }[];
   readonly observations: readonly InFlightSample[];
 };
 
@@ -192,7 +192,7 @@ class Stopwatch {
     this.#ms.push(context.clock.now() - begun);
   }
 
-  timed(): Timed {
+  timed(): RequestTimings {
     return { ms: this.#ms, unanswered: this.#unanswered };
   }
 }
@@ -200,7 +200,7 @@ class Stopwatch {
 type FollowerPages = {
   readonly name: string;
   readonly raftId: string;
-  readonly timed: Timed;
+  readonly timed: RequestTimings;
   readonly first: Reading;
   readonly last: Reading;
   readonly seconds: number;
@@ -219,7 +219,10 @@ function followerOf({ name, raftId, timed, first, last, seconds }: FollowerPages
  * Returns the result, or why there is none. Throws on abort, and on `denied`, because a gap in the policy could hide
  * the cause.
  */
-async function tryRead<T extends object>({ signal }: ActionContext, read: () => Promise<T>): Promise<T | NoMetrics> {
+async function tryRead<T extends object>(
+  { signal }: ActionContext,
+  read: () => Promise<T>,
+): Promise<T | MetricsFailure> {
   try {
     return await read();
   } catch (error) {

@@ -16,7 +16,7 @@ import { createServerLog } from "../server-log.ts";
 import { SCRATCH_NODE as node, uploadSnapshot } from "../upload.ts";
 import type { Machine } from "./machine.ts";
 import { startRelay, type Relay } from "./relay.ts";
-import { startSandbox, type Sandbox, type Sandboxed } from "./sandbox.ts";
+import { startSandbox, type SandboxOptions, type SandboxProcess } from "./sandbox.ts";
 import { createScratchDirectory } from "./scratch-directory.ts";
 
 type Options = {
@@ -42,14 +42,14 @@ export async function createLocalServer(machine: Machine, { user, clock, logger 
   const dispatcher = createSocketDispatcher(socket);
   const log = createServerLog(secretsOf(machine), LOCAL_NAMES, logger);
   const tokenFree = createVaultTransport({ node, tokens: {}, dispatcher });
-  let running: Sandboxed | undefined;
+  let running: SandboxProcess | undefined;
   let hasExited = false;
   return {
     program: machine.program,
     sealTypes: machine.sealFile?.types ?? [],
     names: LOCAL_NAMES,
     isolation: "in isolation",
-    keep: async (piece) => await snapshot.appendFile(piece).catch(diskFailure("write", path)),
+    keep: async (chunk) => await snapshot.appendFile(chunk).catch(diskFailure("write", path)),
     start: async (seal) => {
       await running?.kill();
       await rm(socket, { force: true });
@@ -106,13 +106,13 @@ async function prepare({ directory, settings, env }: Machine, clock: Clock): Pro
   }
 }
 
-/** A loopback address of the sandbox that no key service has. */
+/** A loopback address of the sandbox that no KMS has. */
 const OWN_HOST = "127.83.87.1";
 const PROXY_PORT = 3128;
 
 type Launch = { readonly path: string; readonly relay: Relay; readonly seal: "shamir" | "auto" };
 
-function sandboxOf(machine: Machine, { path, relay, seal }: Launch): Omit<Sandbox, "onLine"> {
+function sandboxOf(machine: Machine, { path, relay, seal }: Launch): Omit<SandboxOptions, "onLine"> {
   const { bwrap, program, sealFile, settings } = machine;
   const proxy = `http://${OWN_HOST}:${PROXY_PORT}`;
   const stanza = seal === "auto" ? (sealFile?.text.reveal() ?? "") : "";
@@ -134,7 +134,7 @@ function sandboxOf(machine: Machine, { path, relay, seal }: Launch): Omit<Sandbo
       "/dev/log": join(path, "syslog.sock"),
     },
     writable: { "/sandbox/server": join(path, "server") },
-    // The stanza comes first, so that the line numbers in the server's complaints are those of the seal file.
+    // The stanza comes first, so that the line numbers in the server's errors are those of the seal file.
     texts: { "/sandbox/server.hcl": `${stanza}\n${serverConfig(machine)}`, "/etc/hosts": "127.0.0.1 localhost\n" },
     forwards: [{ host: OWN_HOST, port: PROXY_PORT, socket: relay.proxy }, ...relay.loopback].map((forward) => ({
       ...forward,

@@ -4,7 +4,7 @@ import { delimiter, isAbsolute, join, resolve } from "node:path";
 import type { RestoreDrill } from "../../../config/sections/backup/restore-drill.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 import type { Product } from "../../../vault/cluster.ts";
-import { programOf, type ServerProgram } from "../scratch-server.ts";
+import { parseVersionOutput, type ServerBinary } from "../scratch-server.ts";
 import { readSealFile, type SealFile } from "../seal-file.ts";
 import { startSandbox } from "./sandbox.ts";
 
@@ -13,7 +13,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 /** All that a scratch server needs of this machine. */
 export type Machine = {
   readonly bwrap: string;
-  readonly program: ServerProgram & { readonly path: string };
+  readonly program: ServerBinary & { readonly path: string };
   readonly sealFile: SealFile | undefined;
   /** The parent of the drill's own directory. */
   readonly directory: string;
@@ -21,16 +21,16 @@ export type Machine = {
   readonly env: Env;
 };
 
-/** Each lack says what is missing and how to get it. */
-export type Survey = { readonly machine: Machine } | { readonly lacks: readonly string[] };
+/** Each entry of `lacks` says what is missing and how to get it. */
+export type MachinePreflight = { readonly machine: Machine } | { readonly lacks: readonly string[] };
 
 /** A Unix socket's path has at most 107 bytes, and the drill adds 40 to the directory's. */
-const MOST_DIRECTORY_BYTES = 67;
+const MAX_DIRECTORY_BYTES = 67;
 
 const VERSION_MS = 30_000;
 
-/** Changes nothing. It runs the program's `version` in the sandbox, which shows that both work. */
-export async function surveyMachine(settings: RestoreDrill, product: Product, env: Env): Promise<Survey> {
+/** Changes nothing. It runs the binary's `version` in the sandbox, which shows that both work. */
+export async function checkMachine(settings: RestoreDrill, product: Product, env: Env): Promise<MachinePreflight> {
   const lacks: string[] = [];
   const need = async <T>(task: Promise<T>): Promise<T | undefined> =>
     await task.catch((error: unknown) => void lacks.push(toFailure(error).message));
@@ -58,7 +58,7 @@ async function findMissingInputs({ files, pluginDirectory: plugins, env: names }
 }
 
 async function findBubblewrap(env: Env): Promise<string> {
-  const path = await findProgram("bwrap", env);
+  const path = await findBinary("bwrap", env);
   if (path !== undefined) return path;
   throw refusal(
     "bwrap is not on PATH, and without its isolation the copy would revoke leases in real databases; " +
@@ -66,19 +66,19 @@ async function findBubblewrap(env: Env): Promise<string> {
   );
 }
 
-const PROGRAMS = { vault: ["vault"], openbao: ["bao"], unknown: ["vault", "bao"] } as const;
+const BINARIES = { vault: ["vault"], openbao: ["bao"], unknown: ["vault", "bao"] } as const;
 
 async function findServer(configured: string | undefined, product: Product, env: Env): Promise<string> {
-  const names = configured === undefined ? PROGRAMS[product] : [configured];
+  const names = configured === undefined ? BINARIES[product] : [configured];
   for (const name of names) {
-    const path = await findProgram(name, env);
+    const path = await findBinary(name, env);
     if (path !== undefined) return path;
   }
   const why = configured?.includes("/") === true ? "is not a program that this user may run" : "is not on PATH";
   throw refusal(`${names.join(" or ")} ${why}; install the cluster's version, or name it in restoreDrill.program`);
 }
 
-async function findProgram(name: string, env: Env): Promise<string | undefined> {
+async function findBinary(name: string, env: Env): Promise<string | undefined> {
   const directories = (env["PATH"] ?? "").split(delimiter).filter((directory) => isAbsolute(directory));
   for (const path of name.includes("/") ? [resolve(name)] : directories.map((directory) => join(directory, name)))
     if (await isUsable(path, "file", constants.X_OK)) return path;
@@ -93,7 +93,7 @@ async function readVersion(bwrap: string, path: string): Promise<Machine["progra
   await sandboxed.exited;
   clearTimeout(timer);
   const said = lines.join("\n");
-  const program = programOf(said);
+  const program = parseVersionOutput(said);
   if (program !== undefined) return { path, ...program };
   const complaint = /^bwrap: .*/mu.exec(said)?.[0];
   if (complaint !== undefined)
@@ -110,9 +110,9 @@ async function readVersion(bwrap: string, path: string): Promise<Machine["progra
 async function requireScratchSpace(directory: string): Promise<void> {
   if (!(await isUsable(directory, "directory", constants.R_OK | constants.W_OK | constants.X_OK)))
     throw refusal(`${directory} is not a directory that this user may write; set restoreDrill.directory`);
-  if (Buffer.byteLength(directory) > MOST_DIRECTORY_BYTES)
+  if (Buffer.byteLength(directory) > MAX_DIRECTORY_BYTES)
     throw refusal(
-      `${directory} is too long for the server's socket; set restoreDrill.directory to a path of at most ${MOST_DIRECTORY_BYTES} bytes`,
+      `${directory} is too long for the server's socket; set restoreDrill.directory to a path of at most ${MAX_DIRECTORY_BYTES} bytes`,
     );
 }
 

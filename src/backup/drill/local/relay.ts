@@ -8,7 +8,7 @@ import { openTunnel, proxyFor, type ProxyVariables } from "../../../lib/wire/pro
 
 /**
  * The only way out of the sandbox. It listens on Unix sockets, connects to the allowed addresses and to no others, and
- * passes bytes on unread, so the server itself verifies the key service's certificate.
+ * passes bytes on unread, so the server itself verifies the KMS's certificate.
  */
 export type Relay = {
   /** The socket of an HTTP proxy. The server has no name service and no route, but Go's clients take a proxy. */
@@ -25,14 +25,14 @@ type RelayOptions = {
   /** Where the sockets are made. `Relay` names them without it. */
   readonly directory: string;
   readonly allow: readonly string[];
-  /** sealwatch's own way to the internet. */
+  /** sealwatch's own proxy settings. */
   readonly proxies: ProxyVariables;
 };
 
 const CONNECT_MS = 10_000;
 
 /** Limits the refused addresses that are remembered: a copy may request one with each of its leases. */
-const MOST_REFUSED = 20;
+const MAX_REFUSED = 20;
 
 export async function startRelay({ directory, allow, proxies }: RelayOptions): Promise<Relay> {
   const allowed = allow.flatMap((entry) => readListen(entry.toLowerCase()) ?? []);
@@ -42,11 +42,11 @@ export async function startRelay({ directory, allow, proxies }: RelayOptions): P
     sockets.add(socket);
     return socket.on("error", () => {}).once("close", () => sockets.delete(socket));
   };
-  const open: Open = async (authority, isTls) => {
+  const open: OpenConnection = async (authority, isTls) => {
     const requested = readListen(authority.toLowerCase());
     const address = allowed.find(({ host, port }) => host === requested?.host && port === requested.port);
     if (address !== undefined) return track(await dial(address, isTls, proxies));
-    if (refused.size < MOST_REFUSED) refused.add(authority);
+    if (refused.size < MAX_REFUSED) refused.add(authority);
     return undefined;
   };
   const loopback = [...Map.groupBy(allowed.filter(isLoopback), (each) => JSON.stringify(insideOf(each))).values()]
@@ -79,9 +79,9 @@ export async function startRelay({ directory, allow, proxies }: RelayOptions): P
 }
 
 /** Undefined if the `host:port` is not allowed. */
-type Open = (authority: string, isTls: boolean) => Promise<Socket | undefined>;
+type OpenConnection = (authority: string, isTls: boolean) => Promise<Socket | undefined>;
 
-function createProxy(open: Open): Server {
+function createProxy(open: OpenConnection): Server {
   const tunnel = async ({ url = "" }: IncomingMessage, near: Socket, head: Buffer): Promise<void> => {
     const far = await open(url, true);
     if (far === undefined) return void near.end("HTTP/1.1 403 Not in restoreDrill.allow\r\n\r\n");

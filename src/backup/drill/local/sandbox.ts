@@ -8,7 +8,7 @@ import { errorCode } from "../../../lib/failure.ts";
 export type Forward = { readonly host: string; readonly port: number; readonly socket: string };
 
 /** The keys of the three maps are paths inside the sandbox. */
-export type Sandbox = {
+export type SandboxOptions = {
   readonly bwrap: string;
   readonly program: string;
   readonly args: readonly string[];
@@ -23,14 +23,14 @@ export type Sandbox = {
   readonly onLine: (line: string) => void;
 };
 
-export type Sandboxed = {
+export type SandboxProcess = {
   /** Resolves when every process in the sandbox has exited. */
   readonly exited: Promise<void>;
   readonly kill: () => Promise<void>;
 };
 
-/** What Node and the server need to start, and the authorities that Go trusts on the common distributions. */
-const SYSTEM = [
+/** The paths that Node and the server need to start, and the CAs that Go trusts on the common distributions. */
+const SYSTEM_PATHS = [
   "/lib",
   "/lib64",
   "/usr/lib",
@@ -69,7 +69,7 @@ Promise.all(forwards.map(listen)).then(() => {
  * Runs a program under bubblewrap. It has its own network, with only a loopback interface, its own process ids, and an
  * empty root in memory, where the files of audit devices then go.
  */
-export function startSandbox(sandbox: Sandbox): Sandboxed {
+export function startSandbox(sandbox: SandboxOptions): SandboxProcess {
   const { bwrap, env = {}, texts = {}, onLine } = sandbox;
   const contents = Object.values(texts);
   // Variables go through the environment, because other users can read arguments.
@@ -110,7 +110,14 @@ function killGroup({ pid, exitCode, signalCode }: ChildProcess): void {
   }
 }
 
-function argumentsOf({ program, args, readable = {}, writable = {}, texts = {}, forwards = [] }: Sandbox): string[] {
+function argumentsOf({
+  program,
+  args,
+  readable = {},
+  writable = {},
+  texts = {},
+  forwards = [],
+}: SandboxOptions): string[] {
   const binds = (option: string, paths: Readonly<Record<string, string>>): string[] =>
     Object.entries(paths).flatMap(([inside, outside]) => [option, outside, inside]);
   return [
@@ -118,7 +125,7 @@ function argumentsOf({ program, args, readable = {}, writable = {}, texts = {}, 
     // The server makes the folders of an audit file with that file's mode, 0600, and could then not enter them.
     ["--cap-drop", "ALL", "--cap-add", "CAP_DAC_OVERRIDE"],
     DEVICES.flatMap((path) => ["--dev-bind", path, path]),
-    SYSTEM.flatMap((path) => ["--ro-bind-try", path, path]),
+    SYSTEM_PATHS.flatMap((path) => ["--ro-bind-try", path, path]),
     binds("--ro-bind", { ...readable, "/sandbox/node": process.execPath, "/sandbox/program": program }),
     binds("--bind", writable),
     Object.keys(texts).flatMap((path, at) => ["--ro-bind-data", String(3 + at), path]),

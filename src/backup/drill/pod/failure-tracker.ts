@@ -1,7 +1,7 @@
 import type { Clock, Timestamp } from "../../../lib/clock.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 
-/** Why the copy cannot go on. With `isBreach`, it may have reached more than the key service. */
+/** Why the copy cannot go on. With `isBreach`, it may have reached more than the KMS. */
 export type PodFailure = { readonly text: string; readonly isBreach: boolean };
 
 /** Keeps the first failure, because the later ones follow from it. */

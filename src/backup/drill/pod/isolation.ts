@@ -9,7 +9,7 @@ import { probe, WITNESS_PORTS } from "./scripts.ts";
 type Labels = Readonly<Record<string, string>>;
 
 /** NetworkPolicies add up, so any other one that lets a pod with these labels out undoes the drill's own. */
-export function findOpening(others: readonly V1NetworkPolicy[], labels: Labels): string | undefined {
+export function findPermissivePolicy(others: readonly V1NetworkPolicy[], labels: Labels): string | undefined {
   const opening = others.find(
     ({ spec }) =>
       spec?.policyTypes?.includes("Egress") === true &&
@@ -32,7 +32,7 @@ export function findBreach(
   const found = policies.find(({ metadata }) => metadata?.uid === own.metadata?.uid);
   const others = policies.filter((policy) => policy !== found);
   const isSame = found !== undefined && found.metadata?.generation === own.metadata?.generation;
-  if (isSame && selects(found.spec?.podSelector ?? {}, labels)) return findOpening(others, labels);
+  if (isSame && selects(found.spec?.podSelector ?? {}, labels)) return findPermissivePolicy(others, labels);
   return (
     `the NetworkPolicy ${own.metadata?.name} was changed or deleted, or does not select the copy any more; ` +
     "find who did that in the API server's audit log"
@@ -53,7 +53,7 @@ const ROUNDS = 3;
 const PROBE_SECONDS = 3;
 
 /** Limits the wait for the policy, which a network plugin may apply some seconds after the Pod has started. */
-const LATE_MS = 20_000;
+const POLICY_WAIT_MS = 20_000;
 
 /** Limits the wait for the witness' server. */
 const WITNESS_MS = 90_000;
@@ -75,7 +75,7 @@ export async function proveIsolation({ namespace, copy, witnessIp, clock, timers
     passed = open.code === 2 && closed.code === 1 ? passed + 1 : 0;
     if (passed > 0) continue;
     if (closed.code === 2) leaksSince ??= clock.now();
-    if (leaksSince !== undefined && clock.now() - leaksSince > LATE_MS)
+    if (leaksSince !== undefined && clock.now() - leaksSince > POLICY_WAIT_MS)
       throw refusal(
         `the scratch Pod reached a port that its NetworkPolicy forbids, so the copy could revoke leases in real databases; ` +
           `have the network plugin enforce egress rules in namespace ${namespace.name}, and look for policies of its own kinds`,

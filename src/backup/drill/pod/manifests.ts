@@ -4,17 +4,17 @@ import type { ScratchPod } from "../../../config/sections/backup/scratch-pod.ts"
 import { API_ADDRESS, SCRATCH, SEAL_FILE, SUPERVISOR, WITNESS, WITNESS_PORTS } from "./scripts.ts";
 
 /** An address of the KMS, as sealwatch has resolved it. `name` is undefined if `allow` gave the address. */
-export type KeyServiceAddress = { readonly name: string | undefined; readonly ip: string; readonly port: number };
+export type KmsAddress = { readonly name: string | undefined; readonly ip: string; readonly port: number };
 
 /** The inputs of a drill's manifests. */
-export type Blueprint = {
+export type ManifestOptions = {
   /** The name of the copy's Pod and of the NetworkPolicy. */
   readonly name: string;
   readonly settings: ScratchPod;
   readonly image: string;
   /** Undefined where OpenShift chooses the user. */
   readonly user: number | undefined;
-  readonly keyService: readonly KeyServiceAddress[];
+  readonly keyService: readonly KmsAddress[];
   readonly lifetimeMs: number;
 };
 
@@ -42,7 +42,7 @@ export function witnessOf(drill: string): string {
 
 const drillLabels = (drill: string) => ({ [APP_LABEL]: APP, [DRILL_LABEL]: drill });
 
-export function labelsOf({ name, settings }: Pick<Blueprint, "name" | "settings">, role: Role) {
+export function labelsOf({ name, settings }: Pick<ManifestOptions, "name" | "settings">, role: Role) {
   return { ...settings.labels, ...drillLabels(name), [ROLE_LABEL]: role };
 }
 
@@ -55,7 +55,7 @@ const tcp = (...ports: number[]) => ports.map((port) => ({ protocol: "TCP", port
  * Covers the copy and the witness, and lets nothing in. The copy may call only one of the witness' two ports, so that
  * the other shows whether its egress is limited.
  */
-export function networkPolicy({ name, settings, keyService }: Omit<Blueprint, "image">): V1NetworkPolicy {
+export function networkPolicy({ name, settings, keyService }: Omit<ManifestOptions, "image">): V1NetworkPolicy {
   const labels = drillLabels(name);
   const toAddresses = keyService.map(({ ip, port }) => ({
     to: [{ ipBlock: { cidr: `${ip}/${isIPv6(ip) ? 128 : 32}` } }],
@@ -84,7 +84,7 @@ export function networkPolicy({ name, settings, keyService }: Omit<Blueprint, "i
  * Opens both ports of the witness to the copy. This rule cannot be part of the drill's policy: kube-router lets a
  * packet leave a pod if any rule of a policy matches it, even an ingress rule.
  */
-export function witnessPolicy({ name }: Pick<Blueprint, "name">, policy: V1NetworkPolicy): V1NetworkPolicy {
+export function witnessPolicy({ name }: Pick<ManifestOptions, "name">, policy: V1NetworkPolicy): V1NetworkPolicy {
   return {
     metadata: { name: witnessOf(name), labels: drillLabels(name), ...ownedBy(policy) },
     spec: {
@@ -95,7 +95,7 @@ export function witnessPolicy({ name }: Pick<Blueprint, "name">, policy: V1Netwo
   };
 }
 
-export function copyPod(blueprint: Blueprint, policy?: V1NetworkPolicy): V1Pod {
+export function copyPod(blueprint: ManifestOptions, policy?: V1NetworkPolicy): V1Pod {
   const { name, settings, keyService, lifetimeMs } = blueprint;
   const { seal, files, auditDirectories, serviceAccount, dataSize } = settings;
   const mounts = [
@@ -124,7 +124,7 @@ export function copyPod(blueprint: Blueprint, policy?: V1NetworkPolicy): V1Pod {
 }
 
 /** An empty server of the same image, without any Secret. */
-export function witnessPod(blueprint: Blueprint, policy: V1NetworkPolicy): V1Pod {
+export function witnessPod(blueprint: ManifestOptions, policy: V1NetworkPolicy): V1Pod {
   const mounts = [{ path: SCRATCH, source: { emptyDir: { sizeLimit: "10Mi" } } }];
   return {
     metadata: { name: witnessOf(blueprint.name), labels: labelsOf(blueprint, "witness"), ...ownedBy(policy) },
@@ -154,7 +154,7 @@ type Content = {
 };
 
 /** Meets the Pod Security Standard `restricted`. */
-function podSpec({ settings, image, user }: Blueprint, { script, mounts, env, ports }: Content) {
+function podSpec({ settings, image, user }: ManifestOptions, { script, mounts, env, ports }: Content) {
   return {
     restartPolicy: "Never",
     terminationGracePeriodSeconds: 1,

@@ -1,7 +1,7 @@
 import { wait, type Timers } from "../../../lib/clock.ts";
 import type { Observations } from "../scratch-server.ts";
 import type { ServerLog } from "../server-log.ts";
-import { MARKS } from "./scripts.ts";
+import { LOG_MARKERS } from "./scripts.ts";
 import type { PodStreams } from "./streams.ts";
 
 export type PodLog = {
@@ -10,7 +10,7 @@ export type PodLog = {
   readonly observe: () => Omit<Observations, "refused" | "isDiskFull">;
 };
 
-type Following = {
+type FollowOptions = {
   readonly streams: Pick<PodStreams, "followLog">;
   readonly pod: string;
   readonly timers: Timers;
@@ -20,15 +20,15 @@ type Following = {
 };
 
 /** Feeds `log` from the Pod's log until the signal aborts. */
-export function followPodLog(log: ServerLog, following: Following): PodLog {
+export function followPodLog(log: ServerLog, options: FollowOptions): PodLog {
   let startsToCome = 0;
   let hasExited = false;
-  void follow(following, (line) => {
-    if (line === MARKS.started) {
+  void follow(options, (line) => {
+    if (line === LOG_MARKERS.started) {
       startsToCome -= 1;
       hasExited = false;
       log.restart();
-    } else if (line === MARKS.ended) hasExited = true;
+    } else if (line === LOG_MARKERS.ended) hasExited = true;
     else log.read(line);
   });
   return {
@@ -38,7 +38,7 @@ export function followPodLog(log: ServerLog, following: Following): PodLog {
 }
 
 /** A new connection begins at a whole second, so it repeats those lines of that second that were read before. */
-async function follow({ streams, pod, timers, signal, onFailure }: Following, onLine: (line: string) => void) {
+async function follow({ streams, pod, timers, signal, onFailure }: FollowOptions, onLine: (line: string) => void) {
   let second: string | undefined;
   let readInSecond = 0;
   const readOn = async (): Promise<void> => {

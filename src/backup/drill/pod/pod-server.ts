@@ -12,12 +12,12 @@ import { CONTAINER, networkPolicy } from "./manifests.ts";
 import { followPodLog } from "./pod-log.ts";
 import { removeDrill, removeLeftovers } from "./removal.ts";
 import { API_PORT, restart } from "./scripts.ts";
-import { awaitIsolatedPod, createPods, readSeal, type Starting } from "./start-pod.ts";
-import type { Site } from "./survey.ts";
+import { awaitIsolatedPod, createPods, readSeal, type StartOptions } from "./start-pod.ts";
+import type { DrillSite } from "./preflight.ts";
 import { createFailureTracker } from "./failure-tracker.ts";
 import { findPodFailure, watchCopy } from "./watch.ts";
 
-type Options = Starting & { readonly logger: Logger };
+type Options = StartOptions & { readonly logger: Logger };
 
 const NAMES: SettingNames = {
   program: "restoreDrill.pod.image",
@@ -29,7 +29,7 @@ const NAMES: SettingNames = {
 };
 
 /** A scratch server in a Pod whose isolation is proven. It is not started yet. If this throws, it has cleaned up. */
-export async function createPodServer(site: Site, options: Options): Promise<ScratchServer> {
+export async function createPodServer(site: DrillSite, options: Options): Promise<ScratchServer> {
   const { namespace, blueprint } = site;
   await removeLeftovers(namespace, options, options.signal);
   const snapshot = await openSnapshotFile(site);
@@ -51,9 +51,13 @@ export async function createPodServer(site: Site, options: Options): Promise<Scr
 }
 
 /** `life` aborts when the server is removed. */
-type Held = { readonly snapshot: FileHandle; readonly life: AbortSignal; readonly remove: () => Promise<void> };
+type PodResources = { readonly snapshot: FileHandle; readonly life: AbortSignal; readonly remove: () => Promise<void> };
 
-async function launch(site: Site, { snapshot, life, remove }: Held, options: Options): Promise<ScratchServer> {
+async function launch(
+  site: DrillSite,
+  { snapshot, life, remove }: PodResources,
+  options: Options,
+): Promise<ScratchServer> {
   const { namespace, blueprint, directory } = site;
   const { name, settings } = blueprint;
   const { clock, timers, signal, logger } = options;
@@ -80,7 +84,7 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
     sealTypes,
     names: NAMES,
     isolation: `in the Pod ${name}, which was seen not to reach what its NetworkPolicy forbids`,
-    keep: async (piece) => await snapshot.appendFile(piece).catch(cannotKeep(directory)),
+    keep: async (chunk) => await snapshot.appendFile(chunk).catch(cannotStoreSnapshot(directory)),
     start: async (seal) => {
       log.expectStart();
       const command = restart({ program, seal, pluginDirectory: settings.pluginDirectory });
@@ -113,14 +117,14 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
 }
 
 /** The file is unlinked at once, so it disappears however sealwatch exits. */
-async function openSnapshotFile({ directory, blueprint }: Site): Promise<FileHandle> {
+async function openSnapshotFile({ directory, blueprint }: DrillSite): Promise<FileHandle> {
   const path = join(directory, `${blueprint.name}.snap`);
-  const file = await open(path, "ax+", 0o600).catch(cannotKeep(directory));
+  const file = await open(path, "ax+", 0o600).catch(cannotStoreSnapshot(directory));
   await rm(path);
   return file;
 }
 
-function cannotKeep(directory: string): (error: unknown) => never {
+function cannotStoreSnapshot(directory: string): (error: unknown) => never {
   return (error) => {
     const why = errorCode(error) ?? "no code";
     throw refusal(`cannot keep the snapshot in ${directory} (${why}); make room there, or set restoreDrill.directory`);

@@ -6,13 +6,13 @@ import type { DrillNamespace } from "./namespace.ts";
 
 type Time = { readonly clock: Clock; readonly timers: Timers };
 
-/** Limits the wait for the kubelet, and for an API server that is away or, as it starts, denies everything. */
+/** Limits the wait for the kubelet, and for an API server that is unavailable or, as it starts, denies everything. */
 const REMOVAL_MS = 120_000;
 
-/** By then a living drill has a running Pod, or has given up and removed its objects. */
+/** By then a live drill has a running Pod, or has given up and removed its objects. */
 const ABANDONED_MS = 15 * 60_000;
 
-/** The policy goes only when the kubelet has confirmed the end of the Pods. An abort does not stop this. */
+/** The policy is deleted only when the kubelet has confirmed that the Pods are gone. An abort does not stop this. */
 export async function removeDrill(namespace: DrillNamespace, drill: string, { clock, timers }: Time): Promise<void> {
   const { signal } = new AbortController();
   const deadline = clock.now() + REMOVAL_MS;

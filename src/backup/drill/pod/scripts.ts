@@ -1,4 +1,4 @@
-import type { ServerProgram } from "../scratch-server.ts";
+import type { ServerBinary } from "../scratch-server.ts";
 
 /*
  * All that runs in the Pods. It needs only what both the Alpine and the UBI images have. Kubernetes reads two dollar
@@ -16,7 +16,7 @@ export const API_ADDRESS = `http://127.0.0.1:${API_PORT}`;
 export const WITNESS_PORTS = { open: 8210, closed: 8220 };
 
 /** The supervisor's lines in the log. */
-export const MARKS = { started: "sealwatch: the server starts", ended: "sealwatch: the server has ended" };
+export const LOG_MARKERS = { started: "sealwatch: the server starts", ended: "sealwatch: the server has ended" };
 
 /** The copy exits one to two of these after sealwatch's last heartbeat. An API server may be unavailable for a minute. */
 const WATCHDOG_SECONDS = 90;
@@ -31,12 +31,12 @@ export const SUPERVISOR = `cd ${SCRATCH} && mkdir data && mkfifo start || exit 1
 unset VAULT_ADDR BAO_ADDR
 trap exit TERM
 while read -r options < start; do
-  echo "${MARKS.started}"
+  echo "${LOG_MARKERS.started}"
   ${PROGRAM} server $options -log-format=json -log-level=warn 2>&1 &
   echo $! > pid
   wait $! 2> /dev/null
   rm pid
-  echo "${MARKS.ended}"
+  echo "${LOG_MARKERS.ended}"
 done &
 while sleep ${WATCHDOG_SECONDS} & wait $!; rm heartbeat 2> /dev/null; do :; done
 echo "sealwatch has sent no heartbeat, so the copy ends"`;
@@ -68,7 +68,7 @@ export function probe(address: string, seconds: number): readonly string[] {
 }
 
 type Launch = {
-  readonly program: ServerProgram;
+  readonly program: ServerBinary;
   readonly seal: "shamir" | "auto";
   readonly pluginDirectory: string | undefined;
 };

@@ -11,12 +11,12 @@ import { kubernetesFailure } from "../../../lib/kubernetes.ts";
 import { CONTAINER } from "./manifests.ts";
 
 /** `code` is undefined if the command could not be run. */
-type Executed = { readonly code: number | undefined; readonly out: string; readonly err: string };
+type ExecResult = { readonly code: number | undefined; readonly out: string; readonly err: string };
 
-/** What the API server carries between sealwatch and a Pod's container. Methods throw `FailureError`. */
+/** The streams that the API server carries between sealwatch and a Pod's container. Methods throw `FailureError`. */
 export type PodStreams = {
   /** The API server's audit log shows the command, so it must hold no secret. */
-  readonly exec: (pod: string, command: readonly string[], signal: AbortSignal) => Promise<Executed>;
+  readonly exec: (pod: string, command: readonly string[], signal: AbortSignal) => Promise<ExecResult>;
   /** One connection to a port of the Pod's loopback interface. */
   readonly forward: (pod: string, port: number) => Promise<Duplex>;
   /** The log from that second on, each line after its time and a space. Ends with the container or the connection. */
@@ -106,7 +106,7 @@ const Status = z.object({
 });
 
 /** The channels of `exec` are input, output, errors and status. */
-async function collect(socket: WebSocket, signal: AbortSignal): Promise<Executed> {
+async function collect(socket: WebSocket, signal: AbortSignal): Promise<ExecResult> {
   const channels: Buffer[][] = [[], [], [], []];
   socket.on("message", (message: Buffer) => channels[message[0] ?? 0]?.push(message.subarray(1)));
   try {
@@ -115,7 +115,7 @@ async function collect(socket: WebSocket, signal: AbortSignal): Promise<Executed
     socket.terminate();
     throw signal.aborted ? signal.reason : error;
   }
-  const [, out = "", err = "", ending = ""] = channels.map((pieces) => Buffer.concat(pieces).toString());
+  const [, out = "", err = "", ending = ""] = channels.map((chunks) => Buffer.concat(chunks).toString());
   const { status, message, details } = Status.parse(JSON.parse(ending));
   if (status === "Success") return { code: 0, out, err };
   const code = details?.causes.find(({ reason }) => reason === "ExitCode")?.message;
@@ -126,7 +126,7 @@ async function collect(socket: WebSocket, signal: AbortSignal): Promise<Executed
 function asStream(socket: WebSocket): Duplex {
   const stream = new Duplex({
     read: () => socket.resume(),
-    write: (piece: Buffer, _encoding, done) => socket.send(Buffer.concat([Buffer.of(0), piece]), done),
+    write: (chunk: Buffer, _encoding, done) => socket.send(Buffer.concat([Buffer.of(0), chunk]), done),
     destroy: (error, done) => {
       socket.terminate();
       done(error);

@@ -5,7 +5,7 @@ import type { DrillNamespace } from "./namespace.ts";
 import { HEARTBEAT } from "./scripts.ts";
 import type { PodFailure, FailureTracker } from "./failure-tracker.ts";
 
-type Watched = {
+type WatchOptions = {
   readonly namespace: DrillNamespace;
   /** As it was made. The copy's Pod has its name. */
   readonly policy: V1NetworkPolicy;
@@ -21,16 +21,16 @@ export async function findPodFailure({
   namespace,
   policy,
   signal,
-}: Omit<Watched, "timers">): Promise<PodFailure | undefined> {
+}: Omit<WatchOptions, "timers">): Promise<PodFailure | undefined> {
   const [pods, policies] = await Promise.all([namespace.pods(signal), namespace.policies(signal)]);
   const pod = pods.find(({ metadata }) => metadata?.name === policy.metadata?.name);
   const breach = findBreach(policies, policy, (pod ?? policy).metadata?.labels ?? {});
-  const text = breach ?? endingOf(pod);
+  const text = breach ?? terminationReasonOf(pod);
   return text === undefined ? undefined : { text, isBreach: breach !== undefined };
 }
 
 /** Why a Pod does not run and never will; undefined if it may. */
-export function endingOf(pod: V1Pod | undefined): string | undefined {
+export function terminationReasonOf(pod: V1Pod | undefined): string | undefined {
   if (pod === undefined || pod.metadata?.deletionTimestamp !== undefined)
     return "its Pod was deleted; see whether its host was drained";
   const { phase, reason, message, containerStatuses = [] } = pod.status ?? {};
@@ -44,7 +44,7 @@ export function endingOf(pod: V1Pod | undefined): string | undefined {
  * Keeps the copy alive with a heartbeat, and deletes its Pod at the first failure: key holders may take half an hour,
  * and a policy may change meanwhile. An API server that is unavailable is not a failure yet.
  */
-export function watchCopy(watched: Watched, failures: FailureTracker): void {
+export function watchCopy(watched: WatchOptions, failures: FailureTracker): void {
   const { namespace, policy, timers, signal } = watched;
   const name = policy.metadata?.name ?? "";
   const repeat = async (everyMs: number, task: () => Promise<unknown>): Promise<void> => {

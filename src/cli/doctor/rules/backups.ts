@@ -1,11 +1,11 @@
-import type { BackupListing, BackupReport, Doubt } from "../../../backup/listing.ts";
+import type { BackupListing, BackupReport, UnverifiedReason } from "../../../backup/listing.ts";
 import {
   isDrillOverdue,
   describeLastDrill,
   describeUnfinished,
   describeVerification,
 } from "../../../diagnosis/describe-backup.ts";
-import { foundIn } from "../../../diagnosis/facts/backups.ts";
+import { summarizeListing } from "../../../diagnosis/facts/backups.ts";
 import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";
 import { staleBackup, whyStale } from "../../../diagnosis/problems/stale-backup.ts";
@@ -31,7 +31,7 @@ function evaluateDestination({ config, listing }: BackupExam, { at, evaluation }
       `${name}: ${listing.failure.message}`,
       "if `sealwatch serve` runs on another machine or as another user, run doctor there",
     );
-  const destination = { destination: name, intervalMs: interval, found: foundIn(listing.value) };
+  const destination = { destination: name, intervalMs: interval, found: summarizeListing(listing.value) };
   const stale = whyStale(destination, at);
   const { report, doubt, verification, ignored } = listing.value;
   if (report !== undefined) return evaluateReport(name, report, { stale, at });
@@ -48,14 +48,14 @@ function evaluateDestination({ config, listing }: BackupExam, { at, evaluation }
   if (broken !== undefined) return warning(seen, brokenBackup.helps);
   if (stale !== undefined) return warning(seen, adviceOn(listing.value));
   const inspect = `\`sealwatch snapshot inspect --from ${name}\``;
-  if (doubt !== undefined && opaque !== true) return warning(seen, adviceOnDoubt(doubt, inspect));
+  if (doubt !== undefined && opaque !== true) return warning(seen, adviceOnUnverified(doubt, inspect));
   if (verification?.result === "pending") return warning(seen, `Doctor had no time to read it all; ${inspect} does.`);
   return ok(seen);
 }
 
-function adviceOnDoubt(doubt: Doubt, inspect: string): string {
+function adviceOnUnverified(doubt: UnverifiedReason, inspect: string): string {
   const intended = "If that is intended, set clusters[].backups[].opaque to true.";
-  const advice: Readonly<Record<Doubt, string>> = {
+  const advice: Readonly<Record<UnverifiedReason, string>> = {
     unreadable: `Let sealwatch read the backups (s3:GetObject, storage.objects.get, Storage Blob Data Reader). ${intended}`,
     archived:
       "Restoring it from the archive takes hours. Keep the newest backups in a storage class that can be read at once.",

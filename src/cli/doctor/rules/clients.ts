@@ -1,7 +1,7 @@
 import { ok } from "../../verdict.ts";
 import type { Rule } from "../rule.ts";
 
-/** What more sealwatch could see of the clients' side. A smaller policy is no fault, so this is never a warning. */
+/** Lists what else sealwatch could monitor about clients. A smaller policy is no fault, so this is never a warning. */
 export const clients: Rule = {
   name: "clients",
   evaluate: ({ evaluation, config }) => {

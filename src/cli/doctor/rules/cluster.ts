@@ -1,9 +1,9 @@
 import { formatGap, singleAddressGaps } from "../../../diagnosis/gaps.ts";
-import { viewOf } from "../../../diagnosis/lead.ts";
+import { viewOf } from "../../../diagnosis/leader-status.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
-import { claimOf, type NodeView } from "../../../diagnosis/observation.ts";
+import { reportedClusterId, type NodeView } from "../../../diagnosis/observation.ts";
 import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
-import { buildStatusView, unknownLines, unknownWorthSaying } from "../../../diagnosis/status-view.ts";
+import { buildStatusView, unknownLines, relevantUnknowns } from "../../../diagnosis/status-view.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { isTimeout } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
@@ -37,7 +37,7 @@ function evaluateContact({ nodes }: ClusterExam, view: NodeView): Verdict {
   return ok(`${state}, ${version === "" ? "version hidden" : version}, ${description}`, view.name);
 }
 
-/** Every listener has a certificate with the right name and authority that does not expire soon. */
+/** Every listener has a certificate with the right name and CA that does not expire soon. */
 export const certificate: Rule = {
   name: "certificate",
   evaluate: (exam) => {
@@ -89,7 +89,9 @@ export const identity: Rule = {
   name: "identity",
   evaluate: (exam) => {
     const found = reportProblems(exam, "identity");
-    const [said] = exam.evaluation.nodes.flatMap(({ status }) => (status === undefined ? [] : (claimOf(status) ?? [])));
+    const [said] = exam.evaluation.nodes.flatMap(({ status }) =>
+      status === undefined ? [] : (reportedClusterId(status) ?? []),
+    );
     if (found.length > 0 || said === undefined) return found;
     return [ok(exam.config.clusterId === undefined ? `cluster id ${said}` : `cluster id ${said}, as configured`)];
   },
@@ -99,15 +101,15 @@ export const identity: Rule = {
 export const leader: Rule = {
   name: "leader",
   evaluate: (exam) => {
-    const { lead } = exam.evaluation;
+    const { leaderStatus } = exam.evaluation;
     const found = [...reportProblems(exam, "leader"), ...evaluateUnlistedLeader(exam)];
-    return found.length > 0 || lead.by !== "itself" ? found : [ok(`${lead.node} is active`)];
+    return found.length > 0 || leaderStatus.by !== "itself" ? found : [ok(`${leaderStatus.node} is active`)];
   },
 };
 
 /** Warns if the nodes name a leader that is not configured. */
-function evaluateUnlistedLeader({ evaluation: { lead, nodes, topology } }: ClusterExam): readonly Verdict[] {
-  if (lead.by === "itself" || topology.entry !== undefined) return [];
+function evaluateUnlistedLeader({ evaluation: { leaderStatus, nodes, topology } }: ClusterExam): readonly Verdict[] {
+  if (leaderStatus.by === "itself" || topology.entry !== undefined) return [];
   const elsewhere = nodes
     .flatMap(({ status }) => status?.leader?.leaderAddress ?? [])
     .find((address) => address !== "");
@@ -127,11 +129,11 @@ export const members: Rule = {
 };
 
 function evaluateNodeList(exam: ClusterExam): readonly Verdict[] {
-  const { entry, seats } = exam.evaluation.topology;
+  const { entry, members: known } = exam.evaluation.topology;
   const [unseen] = singleAddressGaps(exam.evaluation).map(formatGap);
   if (unseen !== undefined) return [warning(...splitAdvice(unseen, ""))];
   if (entry !== undefined)
-    return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];
+    return [ok(`${known.length} nodes were found through ${entry.name}, which alone gets the token`)];
   const failure = failureOf(exam.token?.raft);
   if (failure !== undefined && isTimeout(failure)) return [notChecked("raft's members", failure)];
   const servers = valueOf(exam.token?.raft)?.servers;
@@ -199,7 +201,7 @@ const COVERED: ReadonlySet<string> = new Set(
 export const problems: Rule = {
   name: "problems",
   evaluate: (exam) => {
-    const unknown = unknownWorthSaying(exam.evaluation).filter(({ name }) => !COVERED.has(name));
+    const unknown = relevantUnknowns(exam.evaluation).filter(({ name }) => !COVERED.has(name));
     const doubts = unknownLines(unknown).map((line) => warning(...splitAdvice(line, "try again in a moment")));
     const { firing = [], upgrade, notChecked: skipped = "" } = buildStatusView(exam.evaluation);
     const alerts = firing.map(({ says, runbook }) =>

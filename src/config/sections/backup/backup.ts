@@ -18,7 +18,7 @@ export const DESTINATION_KINDS = [
 ] as const satisfies readonly (keyof Backup)[];
 
 /** One backup destination. */
-const WrittenBackup = z.strictObject({
+const RawBackup = z.strictObject({
   name: z.string().min(1).describe("Value of the label `destination`."),
   directory: z.string().min(1).optional().describe("Directory of backups. An entry names exactly one destination."),
   prefix: z
@@ -57,7 +57,7 @@ const WrittenBackup = z.strictObject({
 
 const DAY_MS = 86_400_000;
 
-export const Backup = WrittenBackup.superRefine(refuseFileSettings).transform((backup) => ({
+export const Backup = RawBackup.superRefine(refuseFileSettings).transform((backup) => ({
   ...backup,
   suffix: backup.suffix ?? ".snap",
   // OpenBao's snapshot agent names its files so.

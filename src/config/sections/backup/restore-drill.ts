@@ -5,7 +5,7 @@ import { Auth } from "../auth.ts";
 import { SecretSource } from "../values.ts";
 import { ScratchPod, VariableName } from "./scratch-pod.ts";
 
-const KeyServiceAddress = z.string().refine((text) => {
+const KmsAddress = z.string().refine((text) => {
   const { host = "", port = 0 } = readListen(text) ?? {};
   return /^[\w.:-]+$/u.test(host) && port > 0;
 }, "one host and its port, without a scheme or a wildcard, like kms.eu-west-1.amazonaws.com:443");
@@ -47,7 +47,7 @@ export const RestoreDrill = z.strictObject({
     .default([])
     .describe("Files that the scratch server may read, such as the seal's CA or credentials. It sees no others."),
   allow: z
-    .array(KeyServiceAddress)
+    .array(KmsAddress)
     .default([])
     .describe("The KMS, as `host:port`. The scratch server reaches nothing else; NEVER list a database."),
   canary: Canary.optional().describe("A secret that every backup must hold. Only its metadata is read."),

@@ -26,7 +26,7 @@ const SecretFiles = z.strictObject({
   mountPath: PathInPod.describe("The folder of these files."),
 });
 
-const KeyServicePods = z.strictObject({
+const KmsPods = z.strictObject({
   namespace: KubernetesName.describe("Namespace of the KMS's pods."),
   labels: Labels.refine((labels) => Object.keys(labels).length > 0, "at least one label").describe(
     "Labels that only those pods have.",
@@ -57,7 +57,7 @@ export const ScratchPod = z.strictObject({
   env: z.array(Variable).default([]).describe("Variables that the seal reads."),
   files: z.array(SecretFiles).default([]).describe("Files that the seal reads, such as its CA or credentials."),
   allowPods: z
-    .array(KeyServicePods)
+    .array(KmsPods)
     .default([])
     .describe("A KMS inside Kubernetes. List its Service in `allow` too, so that the copy knows the name."),
   serviceAccount: KubernetesName.optional().describe(

@@ -3,7 +3,7 @@
  * would accept it: to send a new one, add it here, to the page (page/blocks.js) and to src/slack/render/limits.ts.
  */
 import { LIMITS } from "../limits.ts";
-import { isPart, listAt, type Part } from "../part.ts";
+import { isJsonObject, listAt, type JsonObject } from "../json-object.ts";
 import { bool, int, kinds, list, required, object, oneOf, pattern, text, textOrNone, type Check } from "./shape.ts";
 
 const MANY = 1000;
@@ -19,7 +19,7 @@ function eitherText(max: number): Check {
 }
 
 /** Lists the options of an element, including those in its groups. */
-export function optionsOf(element: Part): readonly Part[] {
+export function optionsOf(element: JsonObject): readonly JsonObject[] {
   return [
     ...listAt(element, "options"),
     ...listAt(element, "option_groups").flatMap((group) => listAt(group, "options")),
@@ -51,11 +51,11 @@ const options = list(1, LIMITS.select.options, option);
 const optionGroup = object({ label: required(plain(LIMITS.select.optionText)), options: required(options) });
 
 const optionsFit: Check = (value, at, { report }) => {
-  if (!isPart(value)) return;
+  if (!isJsonObject(value)) return;
   if ((value["options"] === undefined) === (value["option_groups"] === undefined))
     report(at, "must have either options or option_groups");
   const known = new Set(optionsOf(value).map((one) => JSON.stringify(one)));
-  const initial = isPart(value["initial_option"]) ? [value["initial_option"]] : listAt(value, "initial_options");
+  const initial = isJsonObject(value["initial_option"]) ? [value["initial_option"]] : listAt(value, "initial_options");
   if (initial.some((one) => !known.has(JSON.stringify(one))))
     report(`${at}/initial_option`, "is not one of the options");
 };
@@ -68,7 +68,7 @@ const SELECTS = {
 const actionElement = kinds("element", { button, ...SELECTS });
 
 const initialValueFits: Check = (value, at, { report }) => {
-  if (!isPart(value)) return;
+  if (!isJsonObject(value)) return;
   const { max_length: max = LIMITS.plainTextInput.maxLength, initial_value: initial } = value;
   if (typeof initial === "string" && initial.length > Number(max))
     report(`${at}/initial_value`, "is longer than what may be typed");
@@ -98,7 +98,7 @@ const inputElement = kinds("element", {
 
 /** A block can only show an image whose upload is complete and which Slack has processed. */
 const slackFile = object({ id: required(pattern(/^F[A-Z0-9]{8,}$/u, "a file id")) }, (file, at, { files, report }) => {
-  if (files === undefined || !isPart(file)) return;
+  if (files === undefined || !isJsonObject(file)) return;
   const found = files.find(({ id }) => id === file["id"]);
   if (found === undefined || !found.ready || !/\.(?:png|jpe?g|gif)$/iu.test(found.name))
     report(at, "invalid slack file");
@@ -125,7 +125,7 @@ const task = object({
 
 function unique(key: string, id: string, problem: string): Check {
   return (value, at, { report }) => {
-    const ids = listAt(isPart(value) ? value : {}, key).flatMap((item) => item[id] ?? []);
+    const ids = listAt(isJsonObject(value) ? value : {}, key).flatMap((item) => item[id] ?? []);
     if (new Set(ids).size !== ids.length) report(`${at}/${key}`, problem);
   };
 }

@@ -1,5 +1,5 @@
 import { LIMITS } from "../limits.ts";
-import { isPart, listAt, textAt, type Part } from "../part.ts";
+import { isJsonObject, listAt, textAt, type JsonObject } from "../json-object.ts";
 import type { Workspace } from "../workspace.ts";
 import { anyBlock, plain, SURFACES } from "./blocks.ts";
 import type { CheckContext } from "./shape.ts";
@@ -7,7 +7,7 @@ import type { CheckContext } from "./shape.ts";
 /** Slack's error code, with the details that Slack gives for some errors. */
 export type Refusal = { readonly error: string; readonly details: readonly string[] };
 
-export function checkMessage(message: Part, kind: "post" | "update", known?: KnownFiles): Refusal | undefined {
+export function checkMessage(message: JsonObject, kind: "post" | "update", known?: KnownFiles): Refusal | undefined {
   const text = typeof message["text"] === "string" ? message["text"] : "";
   const blocks = message["blocks"] === undefined ? [] : message["blocks"];
   if (!Array.isArray(blocks)) return refusal("invalid_blocks_format");
@@ -25,7 +25,8 @@ export function checkMessage(message: Part, kind: "post" | "update", known?: Kno
 
 function checkMetadata(metadata: unknown): Refusal | undefined {
   if (metadata === undefined) return undefined;
-  const good = isPart(metadata) && typeof metadata["event_type"] === "string" && isPart(metadata["event_payload"]);
+  const good =
+    isJsonObject(metadata) && typeof metadata["event_type"] === "string" && isJsonObject(metadata["event_payload"]);
   if (!good) return refusal("invalid_metadata_format");
   return Buffer.byteLength(JSON.stringify(metadata)) > LIMITS.message.metadataBytes
     ? refusal("metadata_too_large")
@@ -33,7 +34,7 @@ function checkMetadata(metadata: unknown): Refusal | undefined {
 }
 
 export function checkView(view: unknown, type?: "modal" | "home", known?: KnownFiles): Refusal | undefined {
-  if (!isPart(view)) return refusal("invalid_arguments", ["/view: is not an object"]);
+  if (!isJsonObject(view)) return refusal("invalid_arguments", ["/view: is not an object"]);
   if (Buffer.byteLength(JSON.stringify(view)) > LIMITS.view.bytes) return refusal("view_too_large");
   const problems = [
     ...(type !== undefined && view["type"] !== type ? [`/view/type: must be ${type}`] : []),
@@ -49,7 +50,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   modal: [...COMMON, "title", "submit", "close", "clear_on_close", "notify_on_close", "submit_disabled"],
 };
 
-function checkFrame(view: Part): readonly string[] {
+function checkFrame(view: JsonObject): readonly string[] {
   const fields = FIELDS[String(view["type"])];
   if (fields === undefined) return ["/view/type: must be modal or home"];
   const problems = Object.keys(view)
@@ -69,7 +70,7 @@ const LENGTHS = [
   ["external_id", LIMITS.view.externalId],
 ] as const;
 
-function checkModalFrame(view: Part, blocks: readonly Part[]): readonly string[] {
+function checkModalFrame(view: JsonObject, blocks: readonly JsonObject[]): readonly string[] {
   const problems: string[] = [];
   const context = {
     report: (at: string, problem: string) => void problems.push(`${at}: ${problem}`),
@@ -83,7 +84,7 @@ function checkModalFrame(view: Part, blocks: readonly Part[]): readonly string[]
   return problems;
 }
 
-export function checkOptionsResponse(response: Part): readonly string[] {
+export function checkOptionsResponse(response: JsonObject): readonly string[] {
   const element = { ...response, type: "static_select" };
   const none = [...listAt(response, "options"), ...listAt(response, "option_groups")].length === 0;
   return none ? [] : checkBlocks([{ type: "actions", elements: [element] }], "message");
@@ -111,8 +112,8 @@ export function checkBlocks(blocks: readonly unknown[], surface: Surface, known?
   for (const [index, block] of blocks.entries()) {
     const at = `/blocks/${index}`;
     anyBlock(block, at, context);
-    if (isPart(block)) checkPosition(block, { at, surface, seen, report });
-    if (isPart(block)) checkSupported(block, at, { unsupported: known?.unsupported ?? [], report });
+    if (isJsonObject(block)) checkPosition(block, { at, surface, seen, report });
+    if (isJsonObject(block)) checkSupported(block, at, { unsupported: known?.unsupported ?? [], report });
   }
   return problems;
 }
@@ -120,7 +121,7 @@ export function checkBlocks(blocks: readonly unknown[], surface: Surface, known?
 /** Counts the characters that Slack adds up for `msg_blocks_too_long`. */
 export function textSum(value: unknown): number {
   if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + textSum(item), 0);
-  if (!isPart(value)) return 0;
+  if (!isJsonObject(value)) return 0;
   return Object.entries(value).reduce((sum, [key, item]) => {
     const counts = (key === "text" || key === "title") && typeof item === "string";
     return sum + (counts ? item.length : textSum(item));
@@ -134,7 +135,7 @@ type BlockPosition = {
   readonly report: CheckContext["report"];
 };
 
-function checkPosition(block: Part, { at, surface, seen, report }: BlockPosition): void {
+function checkPosition(block: JsonObject, { at, surface, seen, report }: BlockPosition): void {
   const type = textAt(block, "type") ?? "";
   if (SURFACES[type]?.includes(surface) === false) report(at, `${type} blocks are not taken in a ${surface}`);
   const id = block["block_id"];
@@ -143,12 +144,12 @@ function checkPosition(block: Part, { at, surface, seen, report }: BlockPosition
 }
 
 function checkSupported(
-  block: Part,
+  block: JsonObject,
   at: string,
   { unsupported, report }: { readonly unsupported: readonly string[]; readonly report: CheckContext["report"] },
 ): void {
   for (const [part, pointer] of [[block, at] as const, [block["element"], `${at}/element`] as const]) {
-    const type = isPart(part) ? textAt(part, "type") : undefined;
+    const type = isJsonObject(part) ? textAt(part, "type") : undefined;
     if (type !== undefined && unsupported.includes(type)) report(`${pointer}/type`, `unsupported type: ${type}`);
   }
 }

@@ -1,4 +1,4 @@
-import { isPart, type Part } from "../part.ts";
+import { isJsonObject, type JsonObject } from "../json-object.ts";
 import type { StandInFile } from "../workspace.ts";
 
 export type CheckContext = {
@@ -62,7 +62,7 @@ export function required(check: Check): Field {
 /** Like Slack, refuses fields that are not listed. `also` checks rules that span several fields. */
 export function object(fields: Readonly<Record<string, Field>>, also: Check = () => {}): Check {
   return (value, at, context) => {
-    if (!isPart(value)) return context.report(at, "is not an object");
+    if (!isJsonObject(value)) return context.report(at, "is not an object");
     for (const key of Object.keys(value))
       if (!Object.hasOwn(fields, key)) context.report(at, `invalid additional property: ${key}`);
     for (const [key, field] of Object.entries(fields)) checkField(value, key, field, { at, context });
@@ -72,7 +72,7 @@ export function object(fields: Readonly<Record<string, Field>>, also: Check = ()
 
 type Where = { readonly at: string; readonly context: CheckContext };
 
-function checkField(part: Part, key: string, field: Field, { at, context }: Where): void {
+function checkField(part: JsonObject, key: string, field: Field, { at, context }: Where): void {
   const value = part[key];
   if (typeof field === "function") {
     if (value !== undefined) field(value, `${at}/${key}`, context);
@@ -83,7 +83,7 @@ function checkField(part: Part, key: string, field: Field, { at, context }: Wher
 /** Chooses the check by the value's `type`, and refuses other types. */
 export function kinds(what: string, table: Readonly<Record<string, Check>>): Check {
   return (value, at, context) => {
-    if (!isPart(value)) return context.report(at, "is not an object");
+    if (!isJsonObject(value)) return context.report(at, "is not an object");
     const type = String(value["type"]);
     const check = Object.hasOwn(table, type) ? table[type] : undefined;
     if (check === undefined) return context.report(`${at}/type`, `unsupported ${what} type ${type}`);

@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
 import { parseJson } from "../../../lib/json.ts";
-import { isPart, textAt, type Part } from "../part.ts";
+import { isJsonObject, textAt, type JsonObject } from "../json-object.ts";
 import { failed, firstAcked, type Attempt, type Envelope, type Retry, type Transport } from "./delivery.ts";
 
 export type SentRequest = {
@@ -85,13 +85,13 @@ async function send({ url, headers, body }: SentRequest, ackMs: number): Promise
 }
 
 /** The body of an ack is empty, JSON, or the text of a message. */
-function readAck(text: string): Part {
+function readAck(text: string): JsonObject {
   if (text.trim() === "") return {};
   const parsed = parseJson(text);
-  return isPart(parsed) ? parsed : { text };
+  return isJsonObject(parsed) ? parsed : { text };
 }
 
-export function holdsMessage(ack: Part): boolean {
+export function holdsMessage(ack: JsonObject): boolean {
   return textAt(ack, "text") !== undefined || ack["blocks"] !== undefined;
 }
 

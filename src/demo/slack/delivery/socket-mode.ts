@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { IncomingMessage, Server } from "node:http";
 import type { Duplex } from "node:stream";
 import { WebSocketServer, type WebSocket } from "ws";
-import { isPart } from "../part.ts";
+import { isJsonObject } from "../json-object.ts";
 import type { Workspace } from "../workspace.ts";
 import { failed, firstAcked, type Attempt, type Envelope, type Transport } from "./delivery.ts";
 
@@ -209,8 +209,8 @@ function greet(hub: Hub, socket: WebSocket): void {
 
 function takeAck({ workspace, waiting }: Hub, data: Buffer): void {
   const ack: unknown = JSON.parse(data.toString("utf8"));
-  if (!isPart(ack)) return;
+  if (!isJsonObject(ack)) return;
   workspace.payloads.push({ via: "ack", body: ack["payload"] });
-  const payload = isPart(ack["payload"]) ? ack["payload"] : {};
+  const payload = isJsonObject(ack["payload"]) ? ack["payload"] : {};
   waiting.get(String(ack["envelope_id"]))?.({ outcome: "acked", payload });
 }

@@ -1,6 +1,6 @@
 import { checkMessage } from "../check/payload.ts";
 import { LIMITS } from "../limits.ts";
-import { isPart, listAt, textAt, type Part } from "../part.ts";
+import { isJsonObject, listAt, textAt, type JsonObject } from "../json-object.ts";
 import { wireMessage } from "../wire.ts";
 import {
   directMessages,
@@ -12,13 +12,21 @@ import {
   type StandInMessage,
   type Workspace,
 } from "../workspace.ts";
-import { isRefused, ok, refuse, refuseWith, type Method, type MethodContext, type Refused } from "./method.ts";
+import {
+  isErrorResponse,
+  ok,
+  refuse,
+  refuseWith,
+  type Method,
+  type MethodContext,
+  type ErrorResponse,
+} from "./method.ts";
 
 /** `channel` may be a member id, for a direct message. */
 export const postMessage: Method = (context, args) => {
   const { workspace, app } = context;
   const channel = destination(context, textAt(args, "channel"));
-  if (isRefused(channel)) return channel;
+  if (isErrorResponse(channel)) return channel;
   const refused = checkMessage(args, "post", workspace);
   if (refused !== undefined) return refuseWith(refused);
   const threadTs = textAt(args, "thread_ts");
@@ -29,7 +37,7 @@ export const postMessage: Method = (context, args) => {
     threadTs: root?.ts,
     text: (textAt(args, "text") ?? "").slice(0, LIMITS.message.text),
     blocks: listAt(args, "blocks"),
-    metadata: isPart(args["metadata"]) ? args["metadata"] : undefined,
+    metadata: isJsonObject(args["metadata"]) ? args["metadata"] : undefined,
     broadcast: String(args["reply_broadcast"]) === "true",
   });
   return ok({
@@ -57,7 +65,10 @@ export function findRoot(
   return found?.threadTs === undefined ? found : messages.find(({ ts }) => ts === found.threadTs);
 }
 
-export function destination({ workspace, scopes }: MethodContext, id: string | undefined): StandInChannel | Refused {
+export function destination(
+  { workspace, scopes }: MethodContext,
+  id: string | undefined,
+): StandInChannel | ErrorResponse {
   const person = workspace.users.find((user) => user.id === id);
   if (person?.account === "deactivated") return refuse("channel_not_found");
   const channel = person === undefined ? findChannel(workspace, id) : directMessages(workspace, person.id);
@@ -67,7 +78,7 @@ export function destination({ workspace, scopes }: MethodContext, id: string | u
   return channel;
 }
 
-function warning(args: Part): Part {
+function warning(args: JsonObject): JsonObject {
   return (textAt(args, "text") ?? "").length > LIMITS.message.text ? { warning: "message_truncated" } : {};
 }
 
@@ -97,7 +108,7 @@ export const postEphemeral: Method = (context, args) => {
 /** The app can edit only its own messages. Omitted blocks are removed; omitted metadata is kept. */
 export const updateMessage: Method = ({ workspace, app }, args) => {
   const message = find(workspace, args);
-  if (isRefused(message)) return message;
+  if (isErrorResponse(message)) return message;
   if (findChannel(workspace, message.channel)?.archived === true) return refuse("is_inactive");
   if (message.userId !== undefined) return refuse("cant_update_message");
   const refused = checkMessage(args, "update", workspace);
@@ -106,7 +117,7 @@ export const updateMessage: Method = ({ workspace, app }, args) => {
     ...message,
     text: textAt(args, "text") ?? "",
     blocks: listAt(args, "blocks"),
-    metadata: isPart(args["metadata"]) ? args["metadata"] : message.metadata,
+    metadata: isJsonObject(args["metadata"]) ? args["metadata"] : message.metadata,
     edits: message.edits + 1,
   };
   replaceItem(workspace.messages, message, next);
@@ -117,7 +128,7 @@ export const updateMessage: Method = ({ workspace, app }, args) => {
 /** The bot token deletes only the app's own messages; the user token deletes any. */
 export const deleteMessage: Method = ({ workspace }, args, token) => {
   const message = find(workspace, args);
-  if (isRefused(message)) return message;
+  if (isErrorResponse(message)) return message;
   if (token === "bot" && message.userId !== undefined) return refuse("cant_delete_message");
   removeMessage(workspace, message, token === "bot" ? "app" : "user token");
   return ok({ channel: message.channel, ts: message.ts });
@@ -125,7 +136,7 @@ export const deleteMessage: Method = ({ workspace }, args, token) => {
 
 export const getPermalink: Method = ({ workspace, base }, args) => {
   const message = find(workspace, args, "message_ts");
-  if (isRefused(message)) return message;
+  if (isErrorResponse(message)) return message;
   const thread = message.threadTs === undefined ? "" : `?thread_ts=${message.threadTs}&cid=${message.channel}`;
   return ok({
     channel: message.channel,
@@ -133,7 +144,7 @@ export const getPermalink: Method = ({ workspace, base }, args) => {
   });
 };
 
-function find(workspace: Workspace, args: Part, key = "ts"): StandInMessage | Refused {
+function find(workspace: Workspace, args: JsonObject, key = "ts"): StandInMessage | ErrorResponse {
   const channel = findChannel(workspace, textAt(args, "channel"));
   if (channel === undefined) return refuse("channel_not_found");
   const ts = textAt(args, key);

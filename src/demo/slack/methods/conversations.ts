@@ -1,4 +1,4 @@
-import { textAt, type Part } from "../part.ts";
+import { textAt, type JsonObject } from "../json-object.ts";
 import { wireMessage } from "../wire.ts";
 import {
   directMessages,
@@ -8,12 +8,12 @@ import {
   type StandInMessage,
   type Workspace,
 } from "../workspace.ts";
-import { isRefused, ok, refuse, type Method, type MethodContext, type Refused } from "./method.ts";
+import { isErrorResponse, ok, refuse, type Method, type MethodContext, type ErrorResponse } from "./method.ts";
 
 /** Newest first, without replies unless they were also sent to the channel. */
 export const history: Method = (context, args) => {
   const channel = readable(context.workspace, args);
-  if (isRefused(channel)) return channel;
+  if (isErrorResponse(channel)) return channel;
   const oldest = Number(textAt(args, "oldest") ?? 0);
   const roots = context.workspace.messages.filter(
     (message) => message.channel === channel.id && (message.threadTs === undefined || message.broadcast),
@@ -24,7 +24,7 @@ export const history: Method = (context, args) => {
 /** Oldest first, including the root. */
 export const replies: Method = (context, args) => {
   const channel = readable(context.workspace, args);
-  if (isRefused(channel)) return channel;
+  if (isErrorResponse(channel)) return channel;
   const ts = textAt(args, "ts");
   const oldest = Number(textAt(args, "oldest") ?? 0);
   const thread = context.workspace.messages.filter(
@@ -74,7 +74,7 @@ function typeOf(channel: StandInChannel): string {
   return channel.private === true ? "private_channel" : "public_channel";
 }
 
-function wireChannel(channel: StandInChannel): Part {
+function wireChannel(channel: StandInChannel): JsonObject {
   if (channel.im !== undefined) return { id: channel.id, is_im: true, user: channel.im, is_archived: false };
   return {
     id: channel.id,
@@ -86,13 +86,17 @@ function wireChannel(channel: StandInChannel): Part {
   };
 }
 
-function readable(workspace: Workspace, args: Part): StandInChannel | Refused {
+function readable(workspace: Workspace, args: JsonObject): StandInChannel | ErrorResponse {
   const channel = findChannel(workspace, textAt(args, "channel"));
   if (channel === undefined) return refuse("channel_not_found");
   return channel.member === false ? refuse("not_in_channel") : channel;
 }
 
-function messagesOf({ workspace, app }: MethodContext, args: Part, messages: readonly StandInMessage[]): Part {
+function messagesOf(
+  { workspace, app }: MethodContext,
+  args: JsonObject,
+  messages: readonly StandInMessage[],
+): JsonObject {
   const withMetadata = textAt(args, "include_all_metadata") === "true";
   const { items, cursor, more } = pageOf(messages, args);
   return ok({
@@ -102,9 +106,9 @@ function messagesOf({ workspace, app }: MethodContext, args: Part, messages: rea
   });
 }
 
-type Page<T> = { readonly items: readonly T[]; readonly cursor: Part; readonly more: boolean };
+type Page<T> = { readonly items: readonly T[]; readonly cursor: JsonObject; readonly more: boolean };
 
-function pageOf<T>(list: readonly T[], args: Part): Page<T> {
+function pageOf<T>(list: readonly T[], args: JsonObject): Page<T> {
   const limit = Math.min(Number(textAt(args, "limit") ?? 100), 999);
   const start = Number(textAt(args, "cursor") ?? 0);
   const more = start + limit < list.length;

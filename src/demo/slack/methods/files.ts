@@ -1,6 +1,6 @@
 import { checkBlocks } from "../check/payload.ts";
 import { LIMITS } from "../limits.ts";
-import { listAt, textAt, type Part } from "../part.ts";
+import { listAt, textAt, type JsonObject } from "../json-object.ts";
 import { wireFile } from "../wire.ts";
 import {
   replaceItem,
@@ -10,7 +10,7 @@ import {
   type Workspace,
 } from "../workspace.ts";
 import { addMessage, destination, findRoot } from "./chat.ts";
-import { isRefused, ok, refuse, type Method, type MethodContext, type Refused } from "./method.ts";
+import { isErrorResponse, ok, refuse, type Method, type MethodContext, type ErrorResponse } from "./method.ts";
 
 /** The first step of an upload: returns the URL to send the bytes to. */
 export const getUploadUrl: Method = ({ workspace, base }, args) => {
@@ -34,7 +34,7 @@ export const completeUpload: Method = (context, args) => {
   const pending = requested.map((file) => workspace.uploads.get(textAt(file, "id") ?? ""));
   if (pending.some((upload) => upload?.bytes === undefined)) return refuse("file_not_found");
   const shares = destinations(context, args);
-  if (isRefused(shares)) return shares;
+  if (isErrorResponse(shares)) return shares;
   const problems = checkBlocks(listAt(args, "blocks"), "message", workspace);
   if (problems.length > 0) return refuse("invalid_blocks", problems);
   const done = pending.flatMap((upload, index) =>
@@ -46,7 +46,7 @@ export const completeUpload: Method = (context, args) => {
 
 type Share = { readonly channel: StandInChannel; readonly threadTs: string | undefined };
 
-function destinations(context: MethodContext, args: Part): readonly Share[] | Refused {
+function destinations(context: MethodContext, args: JsonObject): readonly Share[] | ErrorResponse {
   const ids = [textAt(args, "channel_id"), ...(textAt(args, "channels") ?? "").split(",")].filter(
     (id): id is string => id !== undefined && id !== "",
   );
@@ -56,7 +56,7 @@ function destinations(context: MethodContext, args: Part): readonly Share[] | Re
   const shares: Share[] = [];
   for (const id of ids) {
     const channel = destination(context, id);
-    if (isRefused(channel)) return channel;
+    if (isErrorResponse(channel)) return channel;
     const root = findRoot(context.workspace, channel, threadTs);
     if (threadTs !== undefined && root === undefined) return refuse("invalid_thread_ts");
     shares.push({ channel, threadTs: root?.ts });
@@ -82,7 +82,12 @@ function keep(workspace: Workspace, upload: StandInUpload, bytes: Uint8Array, ti
   return file;
 }
 
-function share(workspace: Workspace, args: Part, done: readonly StandInFile[], { channel, threadTs }: Share): void {
+function share(
+  workspace: Workspace,
+  args: JsonObject,
+  done: readonly StandInFile[],
+  { channel, threadTs }: Share,
+): void {
   for (const { id } of done) {
     const file = findFile(workspace, id);
     if (file !== undefined)

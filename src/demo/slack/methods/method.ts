@@ -1,5 +1,5 @@
 import type { Refusal } from "../check/payload.ts";
-import type { Part } from "../part.ts";
+import type { JsonObject } from "../json-object.ts";
 import type { Triggers } from "../triggers.ts";
 import type { StandInApp, Workspace } from "../workspace.ts";
 
@@ -18,30 +18,30 @@ export type MethodContext = {
 };
 
 /** Handles one Web API call. In `args`, the form fields that hold JSON are already parsed. */
-export type Method = (context: MethodContext, args: Part, token: TokenKind) => Part;
+export type Method = (context: MethodContext, args: JsonObject, token: TokenKind) => JsonObject;
 
-export function ok(fields: Part = {}): Part {
+export function ok(fields: JsonObject = {}): JsonObject {
   return { ok: true, ...fields };
 }
 
 /** Slack's response to a call that it refuses. */
-export type Refused = {
+export type ErrorResponse = {
   readonly ok: false;
   readonly error: string;
   readonly errors?: readonly string[];
   readonly response_metadata?: { readonly messages: readonly string[] };
 };
 
-export function refuse(error: string, details: readonly string[] = []): Refused {
+export function refuse(error: string, details: readonly string[] = []): ErrorResponse {
   if (details.length === 0) return { ok: false, error };
   const errors = details.map((detail) => detail.replace(/^(\/\S*): (.*)$/u, "$2 [json-pointer:$1]"));
   return { ok: false, error, errors, response_metadata: { messages: errors.map((one) => `[ERROR] ${one}`) } };
 }
 
-export function refuseWith(refusal: Refusal): Refused {
+export function refuseWith(refusal: Refusal): ErrorResponse {
   return refuse(refusal.error, refusal.details);
 }
 
-export function isRefused(value: object): value is Refused {
+export function isErrorResponse(value: object): value is ErrorResponse {
   return "ok" in value && value.ok === false;
 }

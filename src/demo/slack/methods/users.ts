@@ -1,6 +1,6 @@
-import { textAt, type Part } from "../part.ts";
+import { textAt, type JsonObject } from "../json-object.ts";
 import type { StandInApp, StandInUser, StandInUserGroup } from "../workspace.ts";
-import { isRefused, ok, refuse, type Method, type MethodContext, type Refused } from "./method.ts";
+import { isErrorResponse, ok, refuse, type Method, type MethodContext, type ErrorResponse } from "./method.ts";
 
 export const userInfo: Method = ({ workspace, app }, args) => {
   const user = workspace.users.find((held) => held.id === textAt(args, "user"));
@@ -9,7 +9,7 @@ export const userInfo: Method = ({ workspace, app }, args) => {
 };
 
 /** Slack omits the guest flags for a deactivated account. */
-function wireAccount(user: StandInUser, app: StandInApp): Part {
+function wireAccount(user: StandInUser, app: StandInApp): JsonObject {
   const enterpriseId = user.teamId === undefined ? app.enterpriseId : user.enterpriseId;
   const base = {
     id: user.id,
@@ -34,7 +34,7 @@ function wireAccount(user: StandInUser, app: StandInApp): Part {
 export const listUserGroups: Method = (context, args) => {
   const { workspace, app } = context;
   const groups = groupsOf(context, args);
-  if (isRefused(groups)) return groups;
+  if (isErrorResponse(groups)) return groups;
   const withDisabled = textAt(args, "include_disabled") === "true";
   const shown = groups.filter((group) => withDisabled || group.disabled !== true);
   return ok({
@@ -55,7 +55,7 @@ export const listUserGroups: Method = (context, args) => {
 /** Includes deactivated accounts. */
 export const listUsersOfGroup: Method = (context, args) => {
   const groups = groupsOf(context, args);
-  if (isRefused(groups)) return groups;
+  if (isErrorResponse(groups)) return groups;
   const found = groups.find(({ id }) => id === textAt(args, "usergroup"));
   if (found === undefined) return refuse("no_such_subteam");
   if (found.disabled === true && textAt(args, "include_disabled") !== "true") return refuse("no_such_subteam");
@@ -63,7 +63,7 @@ export const listUsersOfGroup: Method = (context, args) => {
 };
 
 /** An organisation-wide token must name a workspace; for any other token Slack ignores `team_id`. */
-function groupsOf({ workspace, app }: MethodContext, args: Part): readonly StandInUserGroup[] | Refused {
+function groupsOf({ workspace, app }: MethodContext, args: JsonObject): readonly StandInUserGroup[] | ErrorResponse {
   if (workspace.plan === "free") return refuse("plan_upgrade_required");
   const team = app.orgTeams === undefined ? app.teamId : textAt(args, "team_id");
   if (team === undefined) return refuse("missing_argument");

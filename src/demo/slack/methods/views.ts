@@ -1,6 +1,6 @@
 import { checkView } from "../check/payload.ts";
 import { LIMITS } from "../limits.ts";
-import { textAt, type Part } from "../part.ts";
+import { textAt, type JsonObject } from "../json-object.ts";
 import { wireView } from "../wire.ts";
 import { changeView, openOver, viewsOf } from "../workspace.ts";
 import { ok, refuse, refuseWith, type Method, type MethodContext } from "./method.ts";
@@ -11,7 +11,7 @@ export const openView: Method = (context, args) => showModal(context, args, "ope
 /** Stacks a modal on the one in which the trigger was issued. */
 export const pushView: Method = (context, args) => showModal(context, args, "push");
 
-function showModal({ workspace, triggers, app }: MethodContext, args: Part, how: "open" | "push"): Part {
+function showModal({ workspace, triggers, app }: MethodContext, args: JsonObject, how: "open" | "push"): JsonObject {
   const refused = checkView(args["view"], "modal", workspace);
   if (refused !== undefined) return refuseWith(refused);
   const redeemed = triggers.redeem(textAt(args, "trigger_id") ?? "");
@@ -19,7 +19,7 @@ function showModal({ workspace, triggers, app }: MethodContext, args: Part, how:
   const open = viewsOf(workspace, redeemed.userId);
   if (how === "push" && !open.some(({ id }) => id === redeemed.viewId)) return refuse("not_found");
   if (open.length >= LIMITS.modalStack) return refuse("push_limit_reached");
-  return ok({ view: wireView(workspace, openOver(workspace, redeemed.userId, args["view"] as Part), app) });
+  return ok({ view: wireView(workspace, openOver(workspace, redeemed.userId, args["view"] as JsonObject), app) });
 }
 
 export const updateView: Method = ({ workspace, app }, args) => {
@@ -33,7 +33,7 @@ export const updateView: Method = ({ workspace, app }, args) => {
   if (held === undefined) return refuse("not_found");
   const hash = textAt(args, "hash");
   if (hash !== undefined && hash !== held.hash) return refuse("hash_conflict");
-  const changed = changeView(workspace, held, { view: args["view"] as Part, errors: {} });
+  const changed = changeView(workspace, held, { view: args["view"] as JsonObject, errors: {} });
   return ok({ view: wireView(workspace, changed, app) });
 };
 
@@ -49,7 +49,7 @@ export const publishView: Method = ({ workspace, app }, args) => {
     id: held?.id ?? workspace.nextId("VH"),
     userId,
     hash: workspace.nextId("h"),
-    view: args["view"] as Part,
+    view: args["view"] as JsonObject,
     errors: {},
   };
   workspace.homes.set(userId, next);

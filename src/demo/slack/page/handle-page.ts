@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { z } from "zod";
 import { exhaustive } from "../../../lib/exhaustive.ts";
 import { programFile } from "../../../lib/package/files.ts";
-import type { Part } from "../part.ts";
+import type { JsonObject } from "../json-object.ts";
 import { actAs } from "../people/act-as.ts";
 import type { PeopleContext } from "../people/target.ts";
 import { readBody } from "../read-body.ts";
@@ -42,7 +42,7 @@ export async function handlePage(
   const url = new URL(request.url ?? "/", "http://stand-in");
   if (!isLocal(request)) return send(response, 403, "text/plain", "the page is for browsers on this machine");
   if (request.method === "POST" && url.pathname === "/page/act") {
-    const action = Act.parse(JSON.parse((await readBody(request)).toString("utf8")));
+    const action = UserAction.parse(JSON.parse((await readBody(request)).toString("utf8")));
     return send(response, 200, "application/json", JSON.stringify(await perform(people, action)));
   }
   if (request.method !== "GET") return send(response, 405, "text/plain", "GET only");
@@ -93,8 +93,8 @@ function headers(type: string): Record<string, string> {
   };
 }
 
-/** What one person sees: their channels with the messages in them, and their ephemeral messages, modals and Home. */
-function pageState({ workspace, app, courier }: PeopleContext, userId: string): Part {
+/** One person's view: their channels with the messages in them, and their ephemeral messages, modals and Home. */
+function pageState({ workspace, app, dispatcher }: PeopleContext, userId: string): JsonObject {
   const channels = workspace.channels.filter((channel) =>
     channel.im === undefined ? membersOf(workspace, channel).includes(userId) : channel.im === userId,
   );
@@ -106,7 +106,7 @@ function pageState({ workspace, app, courier }: PeopleContext, userId: string): 
     channels,
     users: workspace.users,
     groups: workspace.userGroups.map(({ id, handle }) => ({ id, handle })),
-    connected: courier.reaches(),
+    connected: dispatcher.reaches(),
     messages: workspace.messages.filter(({ channel }) => seen.has(channel)),
     ephemerals: workspace.ephemerals.filter((ephemeral) => ephemeral.userId === userId),
     views: workspace.views.filter((view) => view.userId === userId),
@@ -132,8 +132,8 @@ function preview(bytes: Uint8Array): string {
 const as = z.string();
 const value = z.union([z.string(), z.array(z.string())]);
 
-/** What the page sends when a person acts. `target` is a message's ts, a view's id or "home". */
-const Act = z.discriminatedUnion("act", [
+/** The request that the page sends when a person acts. `target` is a message's ts, a view's id or "home". */
+const UserAction = z.discriminatedUnion("act", [
   z.strictObject({
     act: z.literal("slash"),
     as,
@@ -155,9 +155,9 @@ const Act = z.discriminatedUnion("act", [
   z.strictObject({ act: z.literal("close"), as, view: z.string() }),
   z.strictObject({ act: z.literal("home"), as }),
 ]);
-type Act = z.infer<typeof Act>;
+type UserAction = z.infer<typeof UserAction>;
 
-async function perform(people: PeopleContext, action: Act): Promise<unknown> {
+async function perform(people: PeopleContext, action: UserAction): Promise<unknown> {
   const person = actAs(people, action.as);
   switch (action.act) {
     case "slash":
@@ -185,6 +185,9 @@ async function perform(people: PeopleContext, action: Act): Promise<unknown> {
   }
 }
 
-function locationOf({ channel, threadTs }: Extract<Act, { act: "say" }>): { channel: string; threadTs?: string } {
+function locationOf({ channel, threadTs }: Extract<UserAction, { act: "say" }>): {
+  channel: string;
+  threadTs?: string;
+} {
   return { channel, ...(threadTs === undefined ? {} : { threadTs }) };
 }

@@ -12,11 +12,11 @@ const shell = createShell({ render, toast, openThread });
 let latestRequest = 0;
 
 async function refresh() {
-  const turn = ++latestRequest;
+  const requestNumber = ++latestRequest;
   const response = await fetch(`/page/state?as=${encodeURIComponent(here.as)}`);
   const state = await response.json();
   // An older response must not overwrite a newer one.
-  if (turn !== latestRequest) return;
+  if (requestNumber !== latestRequest) return;
   here.state = state;
   if (!state.users.some((user) => user.id === here.as)) {
     here.as = state.users[0].id;

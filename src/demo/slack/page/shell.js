@@ -1,4 +1,4 @@
-/* What all parts of the page share: the state, the person who is viewing it, and a way to act as them. */
+/* Shared by all parts of the page: the state, the person who is viewing it, and a way to act as them. */
 
 const params = new URLSearchParams(location.search);
 

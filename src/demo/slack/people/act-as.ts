@@ -1,13 +1,13 @@
 import type { Delivery } from "../delivery/delivery.ts";
 import { holdsMessage } from "../delivery/http-mode.ts";
-import { listAt, textAt, type Part } from "../part.ts";
+import { listAt, textAt, type JsonObject } from "../json-object.ts";
 import { findChannel, type StandInChannel, type StandInUser } from "../workspace.ts";
 import { closeModal, submit, type Submission, type Values } from "./modals.ts";
-import { deleteMessage, editMessage, openHome, say, type SayOptions } from "./speak.ts";
+import { deleteMessage, editMessage, openHome, say, type SayOptions } from "./messages.ts";
 import type { MessageTarget, PeopleContext } from "./target.ts";
 import { act, suggest } from "./use-element.ts";
 
-/** What one person can do in Slack. Anything impossible, such as pressing a button that is not there, throws. */
+/** The actions of one person in Slack. Anything impossible, such as pressing a button that is not there, throws. */
 export type StandInPerson = {
   /** Types a slash command; by default in the first channel. */
   readonly slash: (command: string, text: string, options?: SlashOptions) => Promise<Delivery>;
@@ -16,7 +16,7 @@ export type StandInPerson = {
   /** Chooses an option of a select by its value, or several checkboxes by theirs. */
   readonly select: (target: MessageTarget, actionId: string, value: string | readonly string[]) => Promise<Delivery>;
   /** Types into an external select (`block_suggestion`) and returns the options. Throws if the app does not respond. */
-  readonly suggest: (target: MessageTarget, actionId: string, typed: string) => Promise<readonly Part[]>;
+  readonly suggest: (target: MessageTarget, actionId: string, typed: string) => Promise<readonly JsonObject[]>;
   /** Submits an open modal, named by its view id or `callback_id`. */
   readonly submit: (view: string, values: Values) => Promise<Submission>;
   /** Closes a modal without submitting it. Delivers `view_closed` if the modal has `notify_on_close`. */
@@ -52,15 +52,15 @@ export function actAs(context: PeopleContext, userId: string): StandInPerson {
 /** Default: the first channel. */
 type SlashOptions = { readonly channel?: string };
 
-type Typed = SlashOptions & { readonly command: string; readonly text: string };
+type SlashInput = SlashOptions & { readonly command: string; readonly text: string };
 
-async function slash(context: PeopleContext, user: StandInUser, typed: Typed): Promise<Delivery> {
-  const { workspace, app, triggers, responseUrls, courier } = context;
+async function slash(context: PeopleContext, user: StandInUser, typed: SlashInput): Promise<Delivery> {
+  const { workspace, app, triggers, responseUrls, dispatcher } = context;
   const channel = findChannel(workspace, typed.channel ?? workspace.channel.id);
   if (channel === undefined) throw new Error(`cannot type a command in ${typed.channel}: there is no such channel`);
   const location = { userId: user.id, channel: channel.id, messageTs: undefined, threadTs: undefined };
   const enterpriseId = user.teamId === undefined ? app.enterpriseId : user.enterpriseId;
-  const delivery = await courier.deliver("slash_commands", {
+  const delivery = await dispatcher.deliver("slash_commands", {
     token: "stand-in-verification-token",
     team_id: user.teamId ?? app.teamId,
     team_domain: "stand-in",
@@ -81,7 +81,7 @@ async function slash(context: PeopleContext, user: StandInUser, typed: Typed): P
 }
 
 /** A command's ack may carry a message. It is ephemeral unless it says `in_channel`. */
-function showAck({ workspace }: PeopleContext, user: StandInUser, channel: StandInChannel, payload: Part): void {
+function showAck({ workspace }: PeopleContext, user: StandInUser, channel: StandInChannel, payload: JsonObject): void {
   const content = { text: textAt(payload, "text") ?? "", blocks: listAt(payload, "blocks") };
   const location = { ts: workspace.nextTs(), channel: channel.id, threadTs: undefined };
   if (payload["response_type"] === "in_channel")

@@ -1,11 +1,11 @@
 import { optionsOf } from "../check/blocks.ts";
 import { checkView } from "../check/payload.ts";
 import type { Delivery } from "../delivery/delivery.ts";
-import { isPart, listAt, type Part } from "../part.ts";
+import { isJsonObject, listAt, type JsonObject } from "../json-object.ts";
 import { wireView } from "../wire.ts";
 import { changeView, clearViews, closeView, openOver, type StandInUser, type StandInView } from "../workspace.ts";
 import { elementsOf, findView, wireActor, type FoundElement, type PeopleContext } from "./target.ts";
-import { stateOf, suggest, suggestedFor, type Given } from "./use-element.ts";
+import { stateOf, suggest, suggestedFor, type InputValue } from "./use-element.ts";
 
 /** Values for the input blocks of a modal, by block id. */
 export type Values = Readonly<Record<string, string | readonly string[]>>;
@@ -21,10 +21,10 @@ export async function submit(
   view: string,
   values: Values,
 ): Promise<Submission> {
-  const { workspace, app, courier, triggers } = context;
+  const { workspace, app, dispatcher, triggers } = context;
   const held = findView(context, user, view);
   const state = await stateValues(context, user, held, values);
-  const delivery = await courier.deliver("interactive", {
+  const delivery = await dispatcher.deliver("interactive", {
     type: "view_submission",
     ...wireActor(context, user),
     trigger_id: triggers.issue({ userId: user.id, viewId: held.id }),
@@ -35,12 +35,12 @@ export async function submit(
   return applyResponse(context, held, delivery.payload);
 }
 
-function applyResponse({ workspace }: PeopleContext, held: StandInView, payload: Part): Submission {
+function applyResponse({ workspace }: PeopleContext, held: StandInView, payload: JsonObject): Submission {
   const now = workspace.views.find(({ id }) => id === held.id) ?? held;
   const errors = payload["errors"];
   switch (payload["response_action"]) {
     case "errors":
-      return showErrors(workspace, now, isPart(errors) ? (errors as Record<string, string>) : {});
+      return showErrors(workspace, now, isJsonObject(errors) ? (errors as Record<string, string>) : {});
     case "update":
       changeView(workspace, now, { view: goodView(workspace, payload), errors: {} });
       return { outcome: "updated" };
@@ -58,9 +58,9 @@ function applyResponse({ workspace }: PeopleContext, held: StandInView, payload:
 
 type Workspace = PeopleContext["workspace"];
 
-function goodView(workspace: Workspace, payload: Part): Part {
+function goodView(workspace: Workspace, payload: JsonObject): JsonObject {
   const refused = checkView(payload["view"], "modal", workspace);
-  if (refused === undefined) return payload["view"] as Part;
+  if (refused === undefined) return payload["view"] as JsonObject;
   throw new Error(
     `the app answered a submission with a view that Slack refuses: ${refused.error} ${refused.details.join(", ")}`,
   );
@@ -77,7 +77,7 @@ function showErrors(workspace: Workspace, held: StandInView, errors: Readonly<Re
   return { outcome: "errors", errors };
 }
 
-function inputsOf(view: Part): readonly FoundElement[] {
+function inputsOf(view: JsonObject): readonly FoundElement[] {
   return elementsOf(listAt(view, "blocks")).filter(({ block }) => block["type"] === "input");
 }
 
@@ -87,7 +87,7 @@ async function stateValues(
   user: StandInUser,
   held: StandInView,
   values: Values,
-): Promise<Part> {
+): Promise<JsonObject> {
   const inputs = inputsOf(held.view);
   const stray = Object.keys(values).find((id) => !inputs.some(({ blockId }) => blockId === id));
   if (stray !== undefined)
@@ -96,21 +96,21 @@ async function stateValues(
   for (const input of inputs) {
     const { element, blockId } = input;
     const given = values[blockId];
-    const previous = isPart(all[blockId]) && given === undefined ? all[blockId] : {};
+    const previous = isJsonObject(all[blockId]) && given === undefined ? all[blockId] : {};
     const options = await optionsFor(context, user, { held, input, given });
     all[blockId] = { [String(element["action_id"])]: stateOf(element, options, given), ...previous };
   }
   return all;
 }
 
-type Filling = { readonly held: StandInView; readonly input: FoundElement; readonly given: Given };
+type FormInput = { readonly held: StandInView; readonly input: FoundElement; readonly given: InputValue };
 
 /** For an external select, types the wanted value as a person would, so that the app suggests it. */
 async function optionsFor(
   context: PeopleContext,
   user: StandInUser,
-  { held, input: { element }, given }: Filling,
-): Promise<readonly Part[]> {
+  { held, input: { element }, given }: FormInput,
+): Promise<readonly JsonObject[]> {
   const own = optionsOf(element);
   if (given === undefined || element["type"] !== "external_select") return own;
   const actionId = String(element["action_id"]);
@@ -127,14 +127,14 @@ export async function closeModal(
   user: StandInUser,
   view: string,
 ): Promise<Delivery | undefined> {
-  const { workspace, app, courier } = context;
+  const { workspace, app, dispatcher } = context;
   const held = findView(context, user, view);
   const wire = wireView(workspace, held, app);
   const clears = held.view["clear_on_close"] === true;
   if (clears) clearViews(workspace, user.id);
   else closeView(workspace, held);
   if (held.view["notify_on_close"] !== true) return undefined;
-  return await courier.deliver("interactive", {
+  return await dispatcher.deliver("interactive", {
     type: "view_closed",
     ...wireActor(context, user),
     view: wire,

@@ -1,5 +1,5 @@
-import type { Courier, EventFeed } from "../delivery/courier.ts";
-import { isPart, listAt, textAt, type Part } from "../part.ts";
+import type { Dispatcher, EventFeed } from "../delivery/dispatcher.ts";
+import { isJsonObject, listAt, textAt, type JsonObject } from "../json-object.ts";
 import type { ResponseUrls } from "../response-urls.ts";
 import type { Triggers } from "../triggers.ts";
 import { wireMessage, wireView, withIds } from "../wire.ts";
@@ -18,7 +18,7 @@ export type PeopleContext = {
   readonly app: StandInApp;
   readonly triggers: Triggers;
   readonly responseUrls: ResponseUrls;
-  readonly courier: Courier;
+  readonly dispatcher: Dispatcher;
   readonly events: EventFeed;
   readonly scopes: ReadonlySet<string>;
 };
@@ -63,12 +63,12 @@ export function keyOf(target: Target): string {
   return target.kind === "view" ? target.view.id : target.message.ts;
 }
 
-export function blocksOf(target: Target): readonly Part[] {
+export function blocksOf(target: Target): readonly JsonObject[] {
   return target.kind === "view" ? listAt(target.view.view, "blocks") : target.message.blocks;
 }
 
 /** The fields of an interaction's payload that say where it happened. */
-export function wireTarget({ workspace, app }: PeopleContext, target: Target): Part {
+export function wireTarget({ workspace, app }: PeopleContext, target: Target): JsonObject {
   if (target.kind === "view")
     return { container: { type: "view", view_id: target.view.id }, view: wireView(workspace, target.view, app) };
   const { channel, ts, threadTs } = target.message;
@@ -90,18 +90,18 @@ export function wireTarget({ workspace, app }: PeopleContext, target: Target): P
 }
 
 /** An interactive element and its block. */
-export type FoundElement = { readonly element: Part; readonly blockId: string; readonly block: Part };
+export type FoundElement = { readonly element: JsonObject; readonly blockId: string; readonly block: JsonObject };
 
-export function elementsOf(blocks: readonly Part[]): readonly FoundElement[] {
+export function elementsOf(blocks: readonly JsonObject[]): readonly FoundElement[] {
   return withIds(blocks).flatMap((block) => {
-    const elements = [...listAt(block, "elements"), block["accessory"], block["element"]].filter(isPart);
+    const elements = [...listAt(block, "elements"), block["accessory"], block["element"]].filter(isJsonObject);
     return elements.map((element) => ({ element, block, blockId: textAt(block, "block_id") ?? "" }));
   });
 }
 
 /** `value` distinguishes buttons with the same `action_id`. */
 export function findElement(
-  blocks: readonly Part[],
+  blocks: readonly JsonObject[],
   actionId: string,
   isKind: (type: string) => boolean,
   value?: string,
@@ -118,7 +118,7 @@ export function findElement(
  * The fields that every interaction's payload has: who acted, in which workspace, for which app. `team` and
  * `enterprise` are the app's, even when a visitor acts.
  */
-export function wireActor({ app }: PeopleContext, user: StandInUser): Part {
+export function wireActor({ app }: PeopleContext, user: StandInUser): JsonObject {
   return {
     user: { id: user.id, username: user.name, name: user.name, team_id: user.teamId ?? app.teamId },
     team: app.orgTeams === undefined ? { id: app.teamId, domain: "stand-in", ...enterpriseOf(app.enterpriseId) } : null,
@@ -129,6 +129,6 @@ export function wireActor({ app }: PeopleContext, user: StandInUser): Part {
   };
 }
 
-function enterpriseOf(id: string | undefined): Part {
+function enterpriseOf(id: string | undefined): JsonObject {
   return id === undefined ? {} : { enterprise_id: id, enterprise_name: "Stand-in organisation" };
 }

@@ -1,7 +1,7 @@
 import { optionsOf } from "../check/blocks.ts";
 import { checkOptionsResponse } from "../check/payload.ts";
 import type { Delivery } from "../delivery/delivery.ts";
-import { isPart, listAt, textAt, type Part } from "../part.ts";
+import { isJsonObject, listAt, textAt, type JsonObject } from "../json-object.ts";
 import type { StandInUser } from "../workspace.ts";
 import {
   blocksOf,
@@ -16,14 +16,14 @@ import {
   type Target,
 } from "./target.ts";
 
-type Act = { readonly target: MessageTarget; readonly actionId: string } & (
+type ElementAction = { readonly target: MessageTarget; readonly actionId: string } & (
   | { readonly kind: "click"; readonly value: string | undefined }
   | { readonly kind: "select"; readonly value: string | readonly string[] }
 );
 
 /** Clicks or chooses in a message, a modal or a Home (`block_actions`). */
-export async function act(context: PeopleContext, user: StandInUser, done: Act): Promise<Delivery> {
-  const { workspace, triggers, responseUrls, courier } = context;
+export async function act(context: PeopleContext, user: StandInUser, done: ElementAction): Promise<Delivery> {
+  const { workspace, triggers, responseUrls, dispatcher } = context;
   const target = findTarget(context, user, done.target);
   const used = done.kind === "click" ? press(target, done) : choose(context, user, target, done);
   const { message } = target.kind === "view" ? { message: undefined } : target;
@@ -39,7 +39,7 @@ export async function act(context: PeopleContext, user: StandInUser, done: Act):
           }),
         };
   const viewId = target.kind === "view" ? { viewId: target.view.id } : {};
-  return await courier.deliver("interactive", {
+  return await dispatcher.deliver("interactive", {
     type: "block_actions",
     ...wireActor(context, user),
     ...wireTarget(context, target),
@@ -49,7 +49,7 @@ export async function act(context: PeopleContext, user: StandInUser, done: Act):
   });
 }
 
-function press(target: Target, { actionId, value }: { actionId: string; value: string | undefined }): Part {
+function press(target: Target, { actionId, value }: { actionId: string; value: string | undefined }): JsonObject {
   const found = findElement(blocksOf(target), actionId, (type) => type === "button", value);
   if (found === undefined) throw new Error(`cannot click "${actionId}": ${nameOf(target)} has no such button`);
   return { ...found.element, block_id: found.blockId };
@@ -60,7 +60,7 @@ function choose(
   user: StandInUser,
   target: Target,
   { actionId, value }: { actionId: string; value: string | readonly string[] },
-): Part {
+): JsonObject {
   const found = findElement(blocksOf(target), actionId, isChoice);
   if (found === undefined) throw new Error(`cannot choose in "${actionId}": ${nameOf(target)} has no such select`);
   const { element, blockId } = found;
@@ -71,10 +71,10 @@ function choose(
 }
 
 /** Slack keeps the choice for `state.values` as long as the message or view exists. */
-function remember(context: PeopleContext, target: Target, { element, blockId }: FoundElement, state: Part): void {
+function remember(context: PeopleContext, target: Target, { element, blockId }: FoundElement, state: JsonObject): void {
   const { chosen } = context.workspace;
   const all = chosen.get(keyOf(target)) ?? {};
-  const block = isPart(all[blockId]) ? all[blockId] : {};
+  const block = isJsonObject(all[blockId]) ? all[blockId] : {};
   chosen.set(keyOf(target), { ...all, [blockId]: { ...block, [String(element["action_id"])]: state } });
 }
 
@@ -83,13 +83,17 @@ function nameOf(target: Target): string {
   return `view ${textAt(target.view.view, "callback_id") ?? target.view.id}`;
 }
 
-type Typing = { readonly target: MessageTarget; readonly actionId: string; readonly typed: string };
+type SearchInput = { readonly target: MessageTarget; readonly actionId: string; readonly typed: string };
 
 /** Slack's default for `min_query_length`. */
 const MIN_QUERY = 3;
 
-export async function suggest(context: PeopleContext, user: StandInUser, typing: Typing): Promise<readonly Part[]> {
-  const { courier, workspace } = context;
+export async function suggest(
+  context: PeopleContext,
+  user: StandInUser,
+  typing: SearchInput,
+): Promise<readonly JsonObject[]> {
+  const { dispatcher, workspace } = context;
   const { actionId, typed } = typing;
   const target = findTarget(context, user, typing.target);
   const found = findElement(blocksOf(target), actionId, (type) => type === "external_select");
@@ -97,7 +101,7 @@ export async function suggest(context: PeopleContext, user: StandInUser, typing:
   const least = Number(textAt(found.element, "min_query_length") ?? MIN_QUERY);
   if (typed.length < least)
     throw new Error(`cannot ask for options of "${actionId}": slack asks the app after ${least} characters`);
-  const delivery = await courier.deliver("interactive", {
+  const delivery = await dispatcher.deliver("interactive", {
     type: "block_suggestion",
     ...wireActor(context, user),
     ...wireTarget(context, target),
@@ -113,19 +117,19 @@ export async function suggest(context: PeopleContext, user: StandInUser, typing:
   return options;
 }
 
-export function suggestedFor({ workspace }: PeopleContext, user: StandInUser, actionId: string): readonly Part[] {
+export function suggestedFor({ workspace }: PeopleContext, user: StandInUser, actionId: string): readonly JsonObject[] {
   return workspace.suggested.get(`${user.id} ${actionId}`) ?? [];
 }
 
-/** What a person enters: a text, an option's value, or the values of several checkboxes. */
-export type Given = string | readonly string[] | undefined;
+/** A person's input: a text, an option's value, or the values of several checkboxes. */
+export type InputValue = string | readonly string[] | undefined;
 
 function isChoice(type: string): boolean {
   return type === "static_select" || type === "external_select" || type === "checkboxes";
 }
 
 /** Builds an element's state as Slack sends it. Throws for a value that is not among `options`. */
-export function stateOf(element: Part, options: readonly Part[], given: Given): Part {
+export function stateOf(element: JsonObject, options: readonly JsonObject[], given: InputValue): JsonObject {
   const type = textAt(element, "type") ?? "";
   if (type === "checkboxes") return { type, selected_options: severalOf(element, options, given) };
   if (isChoice(type))
@@ -136,13 +140,13 @@ export function stateOf(element: Part, options: readonly Part[], given: Given): 
   return { type, value: given ?? element["initial_value"] ?? null };
 }
 
-function severalOf(element: Part, options: readonly Part[], given: Given): readonly Part[] {
+function severalOf(element: JsonObject, options: readonly JsonObject[], given: InputValue): readonly JsonObject[] {
   if (given === undefined) return listAt(element, "initial_options");
   const values = typeof given === "string" ? [given] : given;
   return values.map((value) => optionNamed(options, value));
 }
 
-function optionNamed(options: readonly Part[], given: Given): Part {
+function optionNamed(options: readonly JsonObject[], given: InputValue): JsonObject {
   const found = options.find((option) => option["value"] === given);
   if (found !== undefined) return found;
   const known = options.map((option) => String(option["value"])).join(", ");

@@ -1,19 +1,19 @@
 import type { AuditDevice } from "../../../vault/endpoints/audit.ts";
-import { bad, counted, good, unknown, type Point, type Step } from "../point.ts";
+import { bad, counted, good, unknown, type HardeningPoint, type FixStep } from "../point.ts";
 
 /** The server refuses every request that no device can log, so a single device is a single point of failure. */
 const WANTED = 2;
 
-export const auditDevices: Point = {
+export const auditDevices: HardeningPoint = {
   name: "audit-devices",
   evaluate: ({ auditDevices: devices, product }) => {
     if ("why" in devices) return unknown(devices.why);
-    const whole = devices.value.filter((device) => whyNotCounted(device) === undefined);
+    const effective = devices.value.filter((device) => whyNotCounted(device) === undefined);
     const names = devices.value.map((device) => `${device.path} (${whyNotCounted(device) ?? device.type})`);
-    const count = `${counted(whole.length, "device logs", "devices log")} every request`;
+    const count = `${counted(effective.length, "device logs", "devices log")} every request`;
     const seen = names.length === 0 ? "there is no audit device" : `${count}: ${names.join(", ")}`;
-    if (whole.length >= WANTED) return good(seen);
-    const missing = freeNumbers(devices.value).slice(0, WANTED - whole.length);
+    if (effective.length >= WANTED) return good(seen);
+    const missing = freeNumbers(devices.value).slice(0, WANTED - effective.length);
     return bad(seen, product === "openbao" ? declare(missing) : missing.map(enable));
   },
 };
@@ -31,7 +31,7 @@ function freeNumbers(devices: readonly AuditDevice[]): readonly number[] {
 
 const WHERE = "a file that every node can write, on another disk than any other device's, or stdout";
 
-function enable(number: number): Step {
+function enable(number: number): FixStep {
   return {
     text: `Set AUDIT_FILE_${number} to ${WHERE}:`,
     command: `vault audit enable -path=audit-${number} file file_path="\${AUDIT_FILE_${number}:?}"`,
@@ -39,7 +39,7 @@ function enable(number: number): Step {
 }
 
 /** OpenBao refuses to enable a device through its API. */
-function declare(numbers: readonly number[]): readonly Step[] {
+function declare(numbers: readonly number[]): readonly FixStep[] {
   return [
     ...numbers.map((number) => ({
       text: `Add this to every node's configuration, the same everywhere, with ${WHERE}:`,

@@ -1,10 +1,17 @@
-import { evaluateNodes, programOf, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
+import {
+  evaluateNodes,
+  binaryOf,
+  type Evidence,
+  type NodeAssessment,
+  type HardeningPoint,
+  type FixStep,
+} from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
 /** A restarted node unseals without people. */
-export const autoUnseal: Point = {
+export const autoUnseal: HardeningPoint = {
   name: "auto-unseal",
-  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, mend(evidence)),
+  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, fixSteps(evidence)),
 };
 
 function evaluateNode({ seal }: NodeReading): NodeAssessment {
@@ -24,7 +31,7 @@ const TRANSIT = `seal "transit" {
   key_name = "<TRANSIT_KEY>"
 }`;
 
-function mend(evidence: Evidence): readonly Step[] {
+function fixSteps(evidence: Evidence): readonly FixStep[] {
   return [
     {
       text: "Follow the runbook seal-migration, which takes a snapshot first and watches each node. Afterwards the cluster and its new snapshots are lost if the key is.",
@@ -35,7 +42,7 @@ function mend(evidence: Evidence): readonly Step[] {
     },
     {
       text: "Then the key holders each run this against that node:",
-      command: `${programOf(evidence)} operator unseal -migrate`,
+      command: `${binaryOf(evidence)} operator unseal -migrate`,
     },
   ];
 }

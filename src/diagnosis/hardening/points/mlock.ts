@@ -1,14 +1,14 @@
 import { formatBytes } from "../../../lib/bytes.ts";
-import { evaluateNodes, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
+import { evaluateNodes, type Evidence, type NodeAssessment, type HardeningPoint, type FixStep } from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
 /**
  * Keys cannot be written to swap. mlock is only one way to that: OpenBao has none, and with raft it would hold the whole
  * database in memory, so there the swap goes instead.
  */
-export const mlock: Point = {
+export const mlock: HardeningPoint = {
   name: "mlock",
-  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, mend(evidence)),
+  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, fixSteps(evidence)),
 };
 
 function evaluateNode({ settings, swapBytes }: NodeReading): NodeAssessment {
@@ -21,7 +21,7 @@ function evaluateNode({ settings, swapBytes }: NodeReading): NodeAssessment {
     : ["bad", `its memory is not locked, and ${swap}`];
 }
 
-function mend(evidence: Evidence): readonly Step[] {
+function fixSteps(evidence: Evidence): readonly FixStep[] {
   return [
     {
       text: "Check that each of these machines has the memory for it, turn swap off, and remove it from /etc/fstab:",
@@ -32,7 +32,7 @@ function mend(evidence: Evidence): readonly Step[] {
   ];
 }
 
-function aboutMlock({ product, nodes }: Evidence): Step {
+function aboutMlock({ product, nodes }: Evidence): FixStep {
   if (product === "openbao") return { text: "OpenBao has no mlock to switch on." };
   if (nodes.some(({ seal }) => "value" in seal && seal.value.storageType === "raft"))
     return { text: "Leave disable_mlock = true: with raft, mlock holds the whole database in memory." };

@@ -2,7 +2,7 @@ import { selects } from "../../../lib/label-selector.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
 import type { PodNetwork } from "../../../vault/discovery/network-policies.ts";
 import { bad, counted, good, listed, notApplicable, unknown } from "../point.ts";
-import type { Assessment, Evidence, Point, Step } from "../point.ts";
+import type { Assessment, Evidence, HardeningPoint, FixStep } from "../point.ts";
 
 type Pod = PodNetwork["pods"][number];
 type Policy = PodNetwork["policies"][number];
@@ -12,7 +12,7 @@ type Peer = NonNullable<Rule["_from"]>[number];
 type Discovery = Extract<Evidence["config"]["discovery"], { type: "kubernetes" }>;
 
 /** A NetworkPolicy limits who reaches each pod, and none opens the API's port or raft's, the next one, to everyone. */
-export const networkPolicy: Point = {
+export const networkPolicy: HardeningPoint = {
   name: "network-policy",
   evaluate: ({ config: { discovery }, network, nodes }) => {
     if (discovery?.type !== "kubernetes" || network === undefined) {
@@ -79,16 +79,18 @@ function covers(ports: NonNullable<Rule["ports"]>, { spec }: Pod, wanted: number
   return ports.length === 0 || ports.filter(({ protocol = "TCP" }) => protocol === "TCP").some(fits);
 }
 
-const LEAVE_HOST_NETWORK: Step = { text: "Take the pods off hostNetwork, where a NetworkPolicy is not sure to apply." };
+const LEAVE_HOST_NETWORK: FixStep = {
+  text: "Take the pods off hostNetwork, where a NetworkPolicy is not sure to apply.",
+};
 
-function narrow({ metadata }: Policy, namespace: string): Step {
+function narrow({ metadata }: Policy, namespace: string): FixStep {
   return {
     text: "Policies add up, so name the clients in each `from` of this one:",
     command: `kubectl --namespace ${shellWord(namespace)} edit networkpolicy ${shellWord(metadata?.name ?? "")}`,
   };
 }
 
-function create({ namespace, labelSelector, port }: Discovery): readonly Step[] {
+function create({ namespace, labelSelector, port }: Discovery): readonly FixStep[] {
   const servers = JSON.stringify(selectorOf(labelSelector));
   const command = `kubectl --namespace ${shellWord(namespace)} create --filename - <<'EOF'
 apiVersion: networking.k8s.io/v1

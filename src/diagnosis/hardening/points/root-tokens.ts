@@ -1,9 +1,19 @@
 import { shellWord } from "../../../lib/shell-word.ts";
-import { bad, counted, good, listed, MOST_NAMED, programOf, unknown, type Point, type Step } from "../point.ts";
+import {
+  bad,
+  counted,
+  good,
+  listed,
+  MAX_NAMED,
+  binaryOf,
+  unknown,
+  type HardeningPoint,
+  type FixStep,
+} from "../point.ts";
 import type { RootToken } from "../read.ts";
 
 /** No token has the policy `root`, not even one that will expire. */
-export const rootTokens: Point = {
+export const rootTokens: HardeningPoint = {
   name: "root-tokens",
   evaluate: (evidence) => {
     if ("why" in evidence.rootTokens) return unknown(evidence.rootTokens.why);
@@ -12,7 +22,7 @@ export const rootTokens: Point = {
     const rest = cutShort === undefined ? "" : `; the others were not read: ${cutShort}`;
     if (found.length === 0) return (cutShort === undefined ? good : unknown)(`no root token among ${among}${rest}`);
     const seen = `${counted(found.length, "root token")} among ${among}: ${listed(found.map(describe))}${rest}`;
-    return bad(seen, mend(programOf(evidence), found.slice(0, MOST_NAMED)));
+    return bad(seen, fixSteps(binaryOf(evidence), found.slice(0, MAX_NAMED)));
   },
 };
 
@@ -20,7 +30,7 @@ function describe({ accessorStart, path, expires }: RootToken): string {
   return `accessor ${accessorStart}… (from ${path}, ${expires === "" ? "never expires" : `expires ${expires}`})`;
 }
 
-function mend(program: string, tokens: readonly RootToken[]): readonly Step[] {
+function fixSteps(binary: string, tokens: readonly RootToken[]): readonly FixStep[] {
   const patterns = tokens.map(({ accessorStart }) => `-e ${shellWord(`^${accessorStart}`)}`).join(" ");
   return [
     {
@@ -31,7 +41,7 @@ function mend(program: string, tokens: readonly RootToken[]): readonly Step[] {
     },
     {
       text: "Then revoke it:",
-      command: `${program} list -format=table auth/token/accessors | grep ${patterns} | xargs -n 1 ${program} token revoke -accessor`,
+      command: `${binary} list -format=table auth/token/accessors | grep ${patterns} | xargs -n 1 ${binary} token revoke -accessor`,
     },
   ];
 }

@@ -3,22 +3,22 @@ import { shellWord } from "../../../lib/shell-word.ts";
 import { whyStale } from "../../problems/stale-backup.ts";
 import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown } from "../point.ts";
-import type { Assessment, Destination, Evidence, Point, Step } from "../point.ts";
+import type { Assessment, Destination, Evidence, HardeningPoint, FixStep } from "../point.ts";
 
 /** A bucket has a backup that is recent by the measure of VaultBackupStale. */
-export const snapshotsElsewhere: Point = {
+export const snapshotsElsewhere: HardeningPoint = {
   name: "snapshots-elsewhere",
   evaluate: (evidence) => {
     const { destinations, now } = evidence;
     const storage = otherStorage(evidence);
     if (destinations.length === 0)
       return storage === undefined
-        ? unknown("clusters[].backups names no destination, so sealwatch knows of no snapshot", mend(evidence))
+        ? unknown("clusters[].backups names no destination, so sealwatch knows of no snapshot", fixSteps(evidence))
         : notApplicable(`the storage is ${storage}, which has no raft snapshots; back it up with its own tools`);
     const results = destinations.map((destination) => evaluateDestination(destination, now));
     const seen = results.map((each) => each.seen).join("; ");
     if (results.some(({ state }) => state === "good")) return good(seen);
-    return (results.some(({ state }) => state === "unknown") ? unknown : bad)(seen, mend(evidence));
+    return (results.some(({ state }) => state === "unknown") ? unknown : bad)(seen, fixSteps(evidence));
   },
 };
 
@@ -41,12 +41,12 @@ const OFFSITE = `- name: offsite
   s3: { bucket: <BUCKET>, region: <REGION> }
   take: { every: 1h }`;
 
-function mend({ config, destinations }: Evidence): readonly Step[] {
+function fixSteps({ config, destinations }: Evidence): readonly FixStep[] {
   const bucket = destinations.find(({ kind }) => kind === "bucket");
-  const save: Step = {
+  const save: FixStep = {
     text: "With the rights of `sealwatch policy snapshots`, take one now, and see that more follow:",
     command: `sealwatch snapshot save --cluster ${config.name} --to ${shellWord(bucket?.destination ?? "offsite")}`,
   };
-  const add: Step = { text: "Add a bucket (s3, gcs or azure) to clusters[].backups of sealwatch:", config: OFFSITE };
+  const add: FixStep = { text: "Add a bucket (s3, gcs or azure) to clusters[].backups of sealwatch:", config: OFFSITE };
   return bucket === undefined ? [add, save] : [save];
 }

@@ -2,13 +2,13 @@ import { formatDuration } from "../../../lib/duration.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
 import { isDrillOverdue, describeLastDrill } from "../../describe-backup.ts";
 import { otherStorage } from "../other-storage.ts";
-import { bad, good, notApplicable, unknown, type Destination, type Point, type Step } from "../point.ts";
+import { bad, good, notApplicable, unknown, type Destination, type HardeningPoint, type FixStep } from "../point.ts";
 
 /** Unless `restoreDrill.every` says otherwise. */
 const EVERY_MS = 90 * 86_400_000;
 
 /** A restore drill has passed lately, and the last one of no destination has failed. */
-export const testedRestores: Point = {
+export const testedRestores: HardeningPoint = {
   name: "tested-restores",
   evaluate: (evidence) => {
     const { config, now } = evidence;
@@ -30,7 +30,7 @@ export const testedRestores: Point = {
   },
 };
 
-function drill(cluster: string, { destination }: Destination): readonly Step[] {
+function drill(cluster: string, { destination }: Destination): readonly FixStep[] {
   return [
     {
       text: "Run the runbook restore-drill, or this with the server's configuration and user:",

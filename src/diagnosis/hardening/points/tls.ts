@@ -1,7 +1,7 @@
-import { evaluateNodes, type NodeAssessment, type Point, type Step } from "../point.ts";
+import { evaluateNodes, type NodeAssessment, type HardeningPoint, type FixStep } from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
-const MEND: readonly Step[] = [
+const FIX_STEPS: readonly FixStep[] = [
   {
     text: "In each of these listeners, replace tls_disable with a certificate and its key:",
     config: 'tls_cert_file = "<CERT_FILE>"\ntls_key_file = "<KEY_FILE>"',
@@ -11,7 +11,10 @@ const MEND: readonly Step[] = [
 ];
 
 /** Every TCP listener has TLS. One on loopback counts too, because other processes of the machine reach it. */
-export const tls: Point = { name: "tls", evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, MEND) };
+export const tls: HardeningPoint = {
+  name: "tls",
+  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, FIX_STEPS),
+};
 
 function evaluateNode({ address, seal, settings }: NodeReading): NodeAssessment {
   const tcp = "value" in settings ? settings.value.listeners.filter(({ type }) => type === "tcp") : [];

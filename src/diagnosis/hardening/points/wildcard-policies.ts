@@ -1,7 +1,7 @@
 import { plain } from "../../../lib/plain-text.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
-import { bad, counted, good, listed, MOST_NAMED, programOf, unknown } from "../point.ts";
-import type { Evidence, Point, Step } from "../point.ts";
+import { bad, counted, good, listed, MAX_NAMED, binaryOf, unknown } from "../point.ts";
+import type { Evidence, HardeningPoint, FixStep } from "../point.ts";
 import type { Grant } from "../policy-grants.ts";
 import type { Policy } from "../read.ts";
 import type { Walk } from "../walk.ts";
@@ -15,7 +15,7 @@ const ALL_OF_SYS = /^(?:\+\/)*(?:sys\/(?:\+\/)*[*+]|(?:s|sy|sys)\*)$/u;
 const CHANGING = new Set(["create", "update", "patch", "delete", "sudo"]);
 
 /** No policy may change all of `sys/`, nor read or change every mount. A wildcard within one mount is ordinary. */
-export const wildcardPolicies: Point = {
+export const wildcardPolicies: HardeningPoint = {
   name: "wildcard-policies",
   evaluate: (evidence) => {
     if ("why" in evidence.policies) return unknown(evidence.policies.why);
@@ -26,7 +26,7 @@ export const wildcardPolicies: Point = {
     const among = `${counted(walked.read, "policy", "policies")}${namespace === undefined ? "" : ` of namespace ${namespace}`}`;
     if (broad.length === 0)
       return (gaps.length === 0 ? good : unknown)([`no rule for everything in ${among}`, ...gaps].join("; "));
-    const steps = broad.slice(0, MOST_NAMED).flatMap((policy, index) => narrow(policy, index + 1, evidence));
+    const steps = broad.slice(0, MAX_NAMED).flatMap((policy, index) => narrow(policy, index + 1, evidence));
     return bad([`${broad.length} of ${among}: ${listed(broad.map(describe))}`, ...gaps].join("; "), steps);
   },
 };
@@ -52,15 +52,15 @@ function gapsIn({ listed: all, read, found, cutShort }: Walk<Policy>, { namespac
   ];
 }
 
-function narrow({ name }: Policy, number: number, evidence: Evidence): readonly Step[] {
+function narrow({ name }: Policy, number: number, evidence: Evidence): readonly FixStep[] {
   const { namespace } = evidence.config;
   const target = `${namespace === undefined ? "" : `-namespace=${shellWord(namespace)} `}-- ${shellWord(plain(name))}`;
-  const [program, file] = [programOf(evidence), `policy-${number}.hcl`];
+  const [binary, file] = [binaryOf(evidence), `policy-${number}.hcl`];
   return [
-    { text: "Save the policy:", command: `${program} policy read ${target} > ${file}` },
+    { text: "Save the policy:", command: `${binary} policy read ${target} > ${file}` },
     {
       text: "Replace that rule with the paths that its holders use, which the audit log shows, and write it back:",
-      command: `${program} policy write ${target} ${file}`,
+      command: `${binary} policy write ${target} ${file}`,
     },
   ];
 }

@@ -24,7 +24,7 @@ type ChangeWatch = {
 };
 
 const FIRST_PAUSE_MS = 100;
-const LONGEST_PAUSE_MS = 5000;
+const MAX_PAUSE_MS = 5000;
 /** How long a connection may have been dead before we noticed, with a margin. */
 const UNNOTICED_MS = 60_000;
 
@@ -87,7 +87,7 @@ async function listenForever(deps: ChangeWatchDeps, report: Report, closing: Abo
       isLogged = true;
     }
     await client.end().catch(() => {});
-    await wait(backoffMs(failures, FIRST_PAUSE_MS, LONGEST_PAUSE_MS), deps.timers, closing);
+    await wait(backoffMs(failures, FIRST_PAUSE_MS, MAX_PAUSE_MS), deps.timers, closing);
   }
 }
 
@@ -114,8 +114,8 @@ async function lossOf(client: Client, closing: AbortSignal): Promise<void> {
   closing.removeEventListener("abort", settle);
 }
 
-async function readMissed(client: Client, awayMs: number): Promise<readonly string[]> {
-  const { rows } = await client.query(MISSED, [Math.round(awayMs + UNNOTICED_MS)]);
+async function readMissed(client: Client, disconnectedMs: number): Promise<readonly string[]> {
+  const { rows } = await client.query(MISSED, [Math.round(disconnectedMs + UNNOTICED_MS)]);
   return rows.map((row) => Missed.parse(row).id);
 }
 

@@ -5,7 +5,7 @@ import { toFailure } from "../../../lib/failure.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../../vault/cluster.ts";
 import { DiagnosisRow } from "../rows.ts";
-import type { SeenClusters } from "../store.ts";
+import type { StoredClusters } from "../store.ts";
 import type { PostgresOptions } from "./connection.ts";
 import { openDatabase, type Database } from "./database.ts";
 
@@ -106,7 +106,7 @@ export function createPostgresDiagnoses(database: Database): DiagnosisStore {
 }
 
 /** Changes nothing. Throws if there is no store, or its schema is older. */
-export async function peekPostgres(options: PostgresOptions): Promise<SeenClusters> {
+export async function peekPostgres(options: PostgresOptions): Promise<StoredClusters> {
   const database = openDatabase(options);
   try {
     const [identities, memories] = await Promise.all([

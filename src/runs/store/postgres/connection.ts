@@ -1,7 +1,7 @@
 import { checkServerIdentity, type ConnectionOptions } from "node:tls";
 import type { ClientConfig } from "pg";
 import type { Timers } from "../../../lib/clock.ts";
-import { followTlsFiles } from "../../../lib/files/tls-files.ts";
+import { createReloadingTls } from "../../../lib/files/tls-files.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { Secret } from "../../../lib/secret.ts";
 import type { Machine } from "../holder.ts";
@@ -77,7 +77,7 @@ export type PostgresTls = {
 function tlsOptions(tls: PostgresTls, logger: Logger | undefined): ConnectionOptions | false {
   const { mode, serverName } = tls;
   if (mode === "disable") return false;
-  const current = followTlsFiles(tls, { section: "store.postgres.tls", logger });
+  const current = createReloadingTls(tls, { section: "store.postgres.tls", logger });
   // Fail here: pg reads the getter inside a socket listener, where a throw would end the process.
   current();
   return {

@@ -11,10 +11,10 @@ export type Statement = { readonly text: string; readonly values?: readonly unkn
  * When to retry after a broken connection. `unsent`: only if the statement was never sent. `once`: once, on a new
  * connection, because running it twice is harmless. `settle`: like `once`, and then until its outcome is known.
  */
-type Again = "unsent" | "once" | "settle";
+type RetryPolicy = "unsent" | "once" | "settle";
 
 /** `what` describes the statement in error messages. */
-type QueryOptions = { readonly what: string; readonly again: Again };
+type QueryOptions = { readonly what: string; readonly again: RetryPolicy };
 
 /** A small connection pool that replaces broken connections. */
 export type Database = {
@@ -41,10 +41,10 @@ export function openDatabase(options: PostgresOptions): Database {
 
 type Outcome =
   | { readonly ok: true; readonly rows: readonly unknown[] }
-  | { readonly ok: false; readonly error: unknown; readonly fate: Fate };
+  | { readonly ok: false; readonly error: unknown; readonly fate: FailureKind };
 
 /** `refused`: the server rejected it. `again`: it did nothing, and a retry may work. `unknown`: sent, but without a response. */
-type Fate = "refused" | "again" | "unknown";
+type FailureKind = "refused" | "again" | "unknown";
 
 class PooledDatabase implements Database {
   readonly where: string;
@@ -82,7 +82,7 @@ class PooledDatabase implements Database {
     return new FailureError({ reason: "unreachable", retryable: true, message }, { cause: why });
   }
 
-  #mayRepeat(again: Again, tries: number, fate: Fate, unknown: boolean): boolean {
+  #mayRepeat(again: RetryPolicy, tries: number, fate: FailureKind, unknown: boolean): boolean {
     if (this.#closing.signal.aborted) return false;
     if (again === "settle" && unknown) return true;
     if (tries > 0) return false;
@@ -102,7 +102,7 @@ class PooledDatabase implements Database {
       client.release();
       return { ok: true, rows };
     } catch (error) {
-      const fate = fateOf(error);
+      const fate = classifyFailure(error);
       client.release(fate !== "refused");
       if (fate !== "refused") this.#replace(pool);
       return { ok: false, error, fate };
@@ -158,19 +158,19 @@ class PooledDatabase implements Database {
   }
 }
 
-/** SQLSTATEs for a server or a connection that is going away. A commit may or may not have happened. */
-const GOING_AWAY = new Set(["57P01", "57P02", "08000", "08003", "08006"]);
+/** SQLSTATEs for a server or a connection that is shutting down or lost. A commit may or may not have happened. */
+const DISCONNECT_CODES = new Set(["57P01", "57P02", "08000", "08003", "08006"]);
 /** SQLSTATEs that guarantee that nothing was done, and after which a retry may work. */
-const NOTHING_DONE = new Set(["57P03", "53300", "25006", "40001", "40P01", "08001", "08004"]);
+const RETRYABLE_CODES = new Set(["57P03", "53300", "25006", "40001", "40P01", "08001", "08004"]);
 
-function fateOf(error: unknown): Fate {
+function classifyFailure(error: unknown): FailureKind {
   if (!(error instanceof DatabaseError)) return "unknown";
   const code = codeOf(error) ?? "";
-  if (GOING_AWAY.has(code)) return "unknown";
-  return NOTHING_DONE.has(code) ? "again" : "refused";
+  if (DISCONNECT_CODES.has(code)) return "unknown";
+  return RETRYABLE_CODES.has(code) ? "again" : "refused";
 }
 
 /** Whether connecting again would fail the same way. */
 function isFinal(error: unknown): boolean {
-  return error instanceof DatabaseError && fateOf(error) === "refused";
+  return error instanceof DatabaseError && classifyFailure(error) === "refused";
 }

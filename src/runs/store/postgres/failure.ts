@@ -2,7 +2,7 @@ import { DatabaseError } from "pg";
 import { explainConnection } from "../../../lib/connection-error.ts";
 import { FailureError, type FailureReason } from "../../../lib/failure.ts";
 
-type Attempted = { readonly what: string; readonly where: string };
+type FailedOperation = { readonly what: string; readonly where: string };
 
 type Explanation = {
   readonly codes: readonly string[];
@@ -87,7 +87,7 @@ const EXPLANATIONS: readonly Explanation[] = [
 ];
 
 /** The message names the host and the database, and never the password. */
-export function postgresFailure({ what, where }: Attempted, error: unknown): FailureError {
+export function postgresFailure({ what, where }: FailedOperation, error: unknown): FailureError {
   if (error instanceof FailureError) return error;
   const code = codeOf(error);
   const explained = EXPLANATIONS.find(({ codes }) => codes.includes(code ?? ""));

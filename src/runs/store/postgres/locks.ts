@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { TimedLock } from "../../../lib/timed-lock.ts";
-import type { ClusterLocks, Holders } from "../../runner/ports.ts";
-import { holderLives, type Machine } from "../holder.ts";
+import type { ClusterLocks, InstanceRegistry } from "../../runner/ports.ts";
+import { isHolderAlive, type Machine } from "../holder.ts";
 import { finishedRunLockError } from "../store.ts";
 import type { Database } from "./database.ts";
 
@@ -83,7 +83,7 @@ export function createPostgresTimedLock(database: Database): TimedLock {
 }
 
 /** Also deletes, after a day, the rows of instances that died without leaving. */
-const BEAT = `
+const HEARTBEAT = `
   WITH forgotten AS (
     DELETE FROM sealwatch.holders WHERE holder <> $1 AND beat_at < clock_timestamp() - interval '1 day'
   )
@@ -96,17 +96,17 @@ const HEARTBEAT_AGE = `
 const HeartbeatAgeRow = z.object({ ms: z.number() }).optional();
 
 /** Uses the database's clock, because replicas' clocks may differ. */
-export function createPostgresHolders(database: Database, machine: Machine): Holders {
+export function createPostgresHolders(database: Database, machine: Machine): InstanceRegistry {
   return {
     async beat(holder) {
       const queryOptions = { what: "record that this instance lives", again: "once" } as const;
-      await database.execute(queryOptions, { text: BEAT, values: [holder] });
+      await database.execute(queryOptions, { text: HEARTBEAT, values: [holder] });
     },
     async isAlive(holder) {
       const queryOptions = { what: "read which instances live", again: "once" } as const;
       const [row] = await database.execute(queryOptions, { text: HEARTBEAT_AGE, values: [holder] });
       const heartbeatAge = HeartbeatAgeRow.parse(row);
-      return holderLives(
+      return isHolderAlive(
         holder,
         { beatAt: heartbeatAge === undefined ? undefined : 0, at: heartbeatAge?.ms ?? 0 },
         machine,

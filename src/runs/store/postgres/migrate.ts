@@ -45,7 +45,7 @@ async function apply(
   logger: Logger,
 ): Promise<void> {
   const applied = await readApplied(client, where);
-  refuseForeign(applied, migrations, where);
+  refuseIncompatible(applied, migrations, where);
   if (applied.length > 0 && applied.length < migrations.length)
     logger.warn("migrating the store; an older sealwatch cannot open it afterwards", { where, schema: applied.length });
   for (const { number, name, sql } of migrations.slice(applied.length)) {
@@ -61,7 +61,7 @@ async function readApplied(client: PoolClient, where: string): Promise<z.infer<t
     throw cannotOpen(where, `its encoding is ${header.encoding}`, "make the database with ENCODING 'UTF8'");
   if (header.is_ours)
     return Applied.parse((await client.query("SELECT number, name FROM sealwatch.migrations ORDER BY number")).rows);
-  if (header.relations > 0) throw foreign(where);
+  if (header.relations > 0) throw incompatibleSchemaError(where);
   if (!header.has_schema) await client.query("CREATE SCHEMA sealwatch");
   await client.query(CREATE_MIGRATIONS);
   return [];
@@ -84,17 +84,17 @@ const CREATE_MIGRATIONS = `
     applied_at TIMESTAMPTZ NOT NULL DEFAULT clock_timestamp()
   )`;
 
-function refuseForeign(applied: z.infer<typeof Applied>, migrations: readonly Migration[], where: string): void {
+function refuseIncompatible(applied: z.infer<typeof Applied>, migrations: readonly Migration[], where: string): void {
   if (applied.length > migrations.length)
     throw cannotOpen(
       where,
       `its schema ${applied.length} is newer than this sealwatch knows (${migrations.length})`,
       "run the version that wrote it, or a later one",
     );
-  if (applied.some(({ name }, index) => name !== migrations[index]?.name)) throw foreign(where);
+  if (applied.some(({ name }, index) => name !== migrations[index]?.name)) throw incompatibleSchemaError(where);
 }
 
-function foreign(where: string): FailureError {
+function incompatibleSchemaError(where: string): FailureError {
   return cannotOpen(
     where,
     "its schema sealwatch belongs to another application",

@@ -22,7 +22,7 @@ const DUE = `
   SELECT subject, revision, changed_at FROM sealwatch.outbox WHERE due_at <= $1 ORDER BY changed_at, revision LIMIT $2`;
 const NEXT = "SELECT min(due_at) AS next FROM sealwatch.outbox WHERE due_at > $1";
 const REMOVE = "DELETE FROM sealwatch.outbox WHERE subject = $1 AND revision = $2 RETURNING subject";
-const PUT_ASIDE = "UPDATE sealwatch.outbox SET due_at = $3 WHERE subject = $1 AND revision = $2 RETURNING subject";
+const POSTPONE = "UPDATE sealwatch.outbox SET due_at = $3 WHERE subject = $1 AND revision = $2 RETURNING subject";
 const BACKLOG = "SELECT count(*) AS count, min(changed_at) AS oldest FROM sealwatch.outbox WHERE due_at <= $1";
 
 /** `instance` identifies our own notifications. */
@@ -53,7 +53,7 @@ export function createPostgresOutbox({ database, instance, notifier }: PostgresO
       const statement =
         againAt === undefined
           ? { text: REMOVE, values: [subject, revision] }
-          : { text: PUT_ASIDE, values: [subject, revision, againAt] };
+          : { text: POSTPONE, values: [subject, revision, againAt] };
       // A retry may return false for a row that the first try removed. That is harmless: the caller checks again.
       return (await database.execute({ what: "record what Slack shows", again: "once" }, statement)).length === 1;
     },

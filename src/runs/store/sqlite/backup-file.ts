@@ -8,7 +8,7 @@ import { attempt, DatabaseSync, hasTable, transact, type Database } from "./data
 export type PendingFile = Disposable & { readonly path: string; readonly publish: () => void };
 
 /** The file is empty, and only its owner may read it. `publish` NEVER replaces another. Throws `FailureError`. */
-export function beginFile(file: string): PendingFile {
+export function createPendingFile(file: string): PendingFile {
   const path = `${file}.${randomUUID()}.tmp`;
   const remove = (): void => {
     for (const ending of ["", "-journal", "-wal", "-shm"]) rmSync(`${path}${ending}`, { force: true });

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 import { copyDatabase, freeName, type PendingFile } from "./backup-file.ts";
 import { attempt, DatabaseSync, hasTable, openReadOnly } from "./database.ts";
-import { migrate, refuseDamaged, refuseForeign } from "./migrate.ts";
+import { migrate, refuseDamaged, refuseIncompatible } from "./migrate.ts";
 
 /** Copies a store that may be in use, in the schema that it has. Throws `FailureError`. */
 export function backUpSqlite(path: string, target: PendingFile): void {
@@ -12,7 +12,7 @@ export function backUpSqlite(path: string, target: PendingFile): void {
   attempt("back up the store", path, () => {
     // Not `openReadOnly`, which takes no lock on an idle file: a server may start during the copy.
     using sqlite = new DatabaseSync(path, { timeout: 5000 });
-    refuseForeign({ path, sqlite });
+    refuseIncompatible({ path, sqlite });
     refuseDamaged({ path, sqlite });
     copyDatabase({ path, sqlite }, target);
   });
@@ -27,7 +27,7 @@ export function unpackBackup(path: string, target: PendingFile): void {
     attempt("read the backup", path, () => {
       using sqlite = openReadOnly(path);
       if (!hasTable(sqlite, "events")) throw unusable("it holds no store");
-      refuseForeign({ path, sqlite });
+      refuseIncompatible({ path, sqlite });
       refuseDamaged({ path, sqlite });
       copyDatabase({ path, sqlite }, target);
     });

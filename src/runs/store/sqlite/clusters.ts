@@ -2,9 +2,9 @@ import { z } from "zod";
 import type { DiagnosisStore } from "../../../diagnosis/stored-memory.ts";
 import type { IdentityMemory } from "../../../vault/cluster.ts";
 import { DiagnosisRow } from "../rows.ts";
-import type { SeenClusters } from "../store.ts";
+import type { StoredClusters } from "../store.ts";
 import { attempt, openReadOnly, type Database } from "./database.ts";
-import { refuseForeign } from "./migrate.ts";
+import { refuseIncompatible } from "./migrate.ts";
 
 const IdentityRow = z.object({ clusterId: z.string(), clusterName: z.string() });
 
@@ -45,7 +45,7 @@ export function createSqliteDiagnoses({ path, sqlite }: Database): DiagnosisStor
 }
 
 /** Works with or without a running server, and creates and changes no file. Throws if the store is missing or older. */
-export async function peekSqlite(path: string, clusters: readonly string[]): Promise<SeenClusters> {
+export async function peekSqlite(path: string, clusters: readonly string[]): Promise<StoredClusters> {
   const sqlite = openReadOnly(path);
   try {
     const identities = createSqliteIdentities({ path, sqlite });
@@ -61,7 +61,7 @@ export function recognizeSqlite(path: string): void {
   attempt("open the store", path, () => {
     const sqlite = openReadOnly(path);
     try {
-      refuseForeign({ path, sqlite });
+      refuseIncompatible({ path, sqlite });
     } finally {
       sqlite.close();
     }

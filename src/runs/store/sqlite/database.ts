@@ -37,30 +37,32 @@ export function hasTable(sqlite: Connection, name: string): boolean {
 }
 
 /** Primary result codes (https://www.sqlite.org/rescode.html) that an operator can act on. */
-const WHY: ReadonlyMap<number, { readonly reason: FailureReason; readonly why: string; readonly advice: string }> =
-  new Map([
-    [5, { reason: "timeout", why: "another process keeps it locked", advice: "end that process or wait for it" }],
-    [8, { reason: "denied", why: "it is read-only", advice: "make the file and its directory writable for sealwatch" }],
-    [10, { reason: "server-error", why: "the disk failed", advice: "look at the kernel's log and the volume" }],
-    [11, { reason: "invalid-answer", why: "it is corrupt", advice: "restore a backup with sealwatch store restore" }],
-    [13, { reason: "server-error", why: "the disk is full", advice: "make room on the volume" }],
-    [
-      14,
-      {
-        reason: "denied",
-        why: "it cannot be opened",
-        advice: "create its directory and make both writable for sealwatch",
-      },
-    ],
-    [
-      26,
-      {
-        reason: "invalid-answer",
-        why: "it is not an SQLite database",
-        advice: "check store.path in the configuration",
-      },
-    ],
-  ]);
+const EXPLANATIONS: ReadonlyMap<
+  number,
+  { readonly reason: FailureReason; readonly why: string; readonly advice: string }
+> = new Map([
+  [5, { reason: "timeout", why: "another process keeps it locked", advice: "end that process or wait for it" }],
+  [8, { reason: "denied", why: "it is read-only", advice: "make the file and its directory writable for sealwatch" }],
+  [10, { reason: "server-error", why: "the disk failed", advice: "look at the kernel's log and the volume" }],
+  [11, { reason: "invalid-answer", why: "it is corrupt", advice: "restore a backup with sealwatch store restore" }],
+  [13, { reason: "server-error", why: "the disk is full", advice: "make room on the volume" }],
+  [
+    14,
+    {
+      reason: "denied",
+      why: "it cannot be opened",
+      advice: "create its directory and make both writable for sealwatch",
+    },
+  ],
+  [
+    26,
+    {
+      reason: "invalid-answer",
+      why: "it is not an SQLite database",
+      advice: "check store.path in the configuration",
+    },
+  ],
+]);
 
 /** Turns SQLite's errors into `FailureError`s that say what was tried and what to do. */
 export function attempt<T>(what: string, path: string, work: () => T): T {
@@ -69,7 +71,7 @@ export function attempt<T>(what: string, path: string, work: () => T): T {
   } catch (error) {
     if (!isNativeError(error) || !("errcode" in error) || typeof error.errcode !== "number") throw error;
     const primary = error.errcode & 0xff;
-    const { reason, why, advice } = WHY.get(primary) ?? {
+    const { reason, why, advice } = EXPLANATIONS.get(primary) ?? {
       reason: "server-error" as const,
       why: error.message,
       advice: "look this message up in SQLite's documentation",

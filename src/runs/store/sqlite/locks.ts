@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { TimedLock } from "../../../lib/timed-lock.ts";
-import type { ClusterLocks, Holders } from "../../runner/ports.ts";
-import { holderLives, type Machine } from "../holder.ts";
+import type { ClusterLocks, InstanceRegistry } from "../../runner/ports.ts";
+import { isHolderAlive, type Machine } from "../holder.ts";
 import { finishedRunLockError } from "../store.ts";
 import { attempt, transact, type Database } from "./database.ts";
 
@@ -65,7 +65,7 @@ const FORGET_AFTER_MS = 86_400_000;
 
 const BeatRow = z.object({ beat_at: z.number() }).optional();
 
-export function createSqliteHolders(database: Database, machine: Machine): Holders {
+export function createSqliteHolders(database: Database, machine: Machine): InstanceRegistry {
   const { path, sqlite } = database;
   const beat = sqlite.prepare(
     "INSERT INTO holders (holder, beat_at) VALUES (?, ?) ON CONFLICT (holder) DO UPDATE SET beat_at = excluded.beat_at",
@@ -82,7 +82,7 @@ export function createSqliteHolders(database: Database, machine: Machine): Holde
     },
     async isAlive(holder, at) {
       const row = attempt("read which instances live", path, () => lastBeat.get(holder));
-      return holderLives(holder, { beatAt: BeatRow.parse(row)?.beat_at, at }, machine);
+      return isHolderAlive(holder, { beatAt: BeatRow.parse(row)?.beat_at, at }, machine);
     },
     async leave(holder) {
       attempt("record that this instance leaves", path, () => leave.run(holder));

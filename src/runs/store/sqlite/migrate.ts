@@ -26,7 +26,7 @@ export function migrate(
   beforeChange: (schema: number) => void = () => {},
 ): number {
   const latest = migrations.length;
-  refuseForeign(database, latest);
+  refuseIncompatible(database, latest);
   const { user_version: held, tables } = readHeader(database);
   if (held === latest) return latest;
   if (tables > 0) refuseDamaged(database);
@@ -68,7 +68,7 @@ export function refuseDamaged(database: Database): void {
 }
 
 /** Throws `FailureError` for a file of another program or a newer version. Only reads. */
-export function refuseForeign(database: Database, latest = sqliteMigrations().length): void {
+export function refuseIncompatible(database: Database, latest = sqliteMigrations().length): void {
   const { application_id: application, user_version: version, tables } = readHeader(database);
   if (application !== APPLICATION_ID && tables > 0)
     throw cannotOpen(database.path, "it belongs to another application", "check store.path in the configuration");

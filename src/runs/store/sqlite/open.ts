@@ -4,7 +4,7 @@ import { silentLogger, type Logger } from "../../../lib/logger.ts";
 import type { RunStore } from "../../runner/ports.ts";
 import { thisMachine, type Machine } from "../holder.ts";
 import { createNotifier, RESTORED, type LocalStore } from "../store.ts";
-import { beginFile, copyDatabase, freeName, takeBackupMark } from "./backup-file.ts";
+import { createPendingFile, copyDatabase, freeName, takeBackupMark } from "./backup-file.ts";
 import { createSqliteDiagnoses, createSqliteIdentities } from "./clusters.ts";
 import { attempt, DatabaseSync, type Database } from "./database.ts";
 import { createSqliteHolders, createSqliteLocks, createSqliteTimedLock } from "./locks.ts";
@@ -130,7 +130,7 @@ function migrateWithCopy(database: Database, logger: Logger): number {
   try {
     return migrate(database, undefined, (schema) => {
       const name = freeName(`${path}.schema-${schema}`);
-      using target = beginFile(name);
+      using target = createPendingFile(name);
       using sqlite = new DatabaseSync(path, { readOnly: true });
       copyDatabase({ path, sqlite }, target);
       target.publish();

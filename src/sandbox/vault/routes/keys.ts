@@ -12,7 +12,7 @@ import {
   type SimulatedResponse,
   type VaultOnly,
 } from "../route.ts";
-import type { ClusterState } from "../state.ts";
+import type { SimulatedClusterState } from "../state.ts";
 import { unsealsItself } from "../transitions.ts";
 
 const OTP_LENGTH = 26;
@@ -65,7 +65,7 @@ function handleRotate({ state, now }: RouteContext): SimulatedResponse {
   return NO_CONTENT;
 }
 
-export function rotateKeyring({ system }: ClusterState, now: Timestamp): void {
+export function rotateKeyring({ system }: SimulatedClusterState, now: Timestamp): void {
   system.keyring = { term: system.keyring.term + 1, installedAt: now, encryptions: 1 };
 }
 

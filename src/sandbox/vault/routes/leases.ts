@@ -10,7 +10,7 @@ import {
   type RouteContext,
   type SimulatedResponse,
 } from "../route.ts";
-import type { ClusterState } from "../state.ts";
+import type { SimulatedClusterState } from "../state.ts";
 
 const LOOKUP = "sys/leases/lookup/";
 
@@ -63,7 +63,7 @@ function handleLeaseList({ state, path, query, namespace = "" }: RouteContext): 
 
 /** A namespace neither lists nor revokes the leases of its children. */
 function isBelow(
-  state: ClusterState,
+  state: SimulatedClusterState,
   id: string,
   at: { readonly namespace: string; readonly prefix: string },
 ): boolean {
@@ -98,7 +98,7 @@ function handleIrrevocable({ state, query, namespace = "" }: RouteContext): Simu
 }
 
 /** The state has only counts, so the ids count down: revoking them in this order leaves the others as they are. */
-function irrevocableOf({ leases }: ClusterState) {
+function irrevocableOf({ leases }: SimulatedClusterState) {
   return Object.entries(leases.irrevocable).flatMap(([accessor, count]) =>
     Array.from({ length: count }, (_, index) => ({
       lease_id: `${accessor.replace(/_[^_]*$/u, "")}/creds/stuck/${count - index}`,
@@ -148,14 +148,14 @@ function mountTableResponse(
   return doubled(table);
 }
 
-export function isMounted(state: ClusterState, whole: string): boolean {
+export function isMounted(state: SimulatedClusterState, whole: string): boolean {
   const { namespace, path } = splitNamespace(state, whole);
   const { authMethods } = tablesOf(state, namespace);
   const [root = "", method = ""] = path.split("/");
   return root === "auth" ? authMethods.includes(method) : enginesOf(state).includes(root);
 }
 
-function enginesOf({ system }: ClusterState): readonly string[] {
+function enginesOf({ system }: SimulatedClusterState): readonly string[] {
   return system.pki === undefined ? SECRETS_ENGINES : [...SECRETS_ENGINES, "pki"];
 }
 

@@ -3,7 +3,7 @@ import { metricsPage } from "../metrics-page.ts";
 import { enveloped, raw, type Route, type RouteContext, type SimulatedResponse } from "../route.ts";
 
 /** How many requests a noisy client has in flight. */
-const CROWD = 20;
+const NOISY_CLIENT_REQUESTS = 20;
 
 /** The requests that wait for a database that does not respond. */
 const HANGING = Array.from({ length: 12 }, () => "database/creds/app");
@@ -32,7 +32,10 @@ function handleMetrics({ state, node, query, now }: RouteContext): SimulatedResp
 /** Has no envelope, and includes this very request. */
 function handleInFlight({ state, node, token, now }: RouteContext): SimulatedResponse {
   const crowded = state.system.slowness === "client" && state.leader === node.name;
-  const paths = [OWN_PATH, ...Array.from({ length: crowded ? CROWD : 0 }, (_, index) => `secret/app/${index}`)];
+  const paths = [
+    OWN_PATH,
+    ...Array.from({ length: crowded ? NOISY_CLIENT_REQUESTS : 0 }, (_, index) => `secret/app/${index}`),
+  ];
   const hanging = state.system.backend === "hangs" && state.leader === node.name ? HANGING : [];
   return raw(
     Object.fromEntries(

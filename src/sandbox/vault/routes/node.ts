@@ -11,7 +11,7 @@ import {
   type RouteContext,
   type SimulatedResponse,
 } from "../route.ts";
-import { hasHa, leaderSeenBy, takesPart, type ClusterState, type NodeState } from "../state.ts";
+import { hasHa, leaderSeenBy, participatesInRaft, type SimulatedClusterState, type NodeState } from "../state.ts";
 import { forgetShares, giveShare, sealNode, unsealsItself } from "../transitions.ts";
 
 const PERFORMANCE_MODE = { openbao: "primary", vault: "disabled" } as const;
@@ -51,7 +51,7 @@ export const NODE_ROUTES: readonly Route[] = [
 ];
 
 /** The status codes are checked in Vault's order. */
-function handleHealth(state: ClusterState, node: NodeState, now: Timestamp): SimulatedResponse {
+function handleHealth(state: SimulatedClusterState, node: NodeState, now: Timestamp): SimulatedResponse {
   const { product } = state.settings;
   const active = state.leader === node.name;
   const led = !node.sealed && leaderSeenBy(state, node) !== undefined;
@@ -71,7 +71,7 @@ function handleHealth(state: ClusterState, node: NodeState, now: Timestamp): Sim
   );
 }
 
-function healthCode(state: ClusterState, node: NodeState, now: Timestamp): number {
+function healthCode(state: SimulatedClusterState, node: NodeState, now: Timestamp): number {
   const vault = state.settings.product === "vault";
   if (!node.initialized) return 501;
   if (vault && node.removed) return 530;
@@ -85,7 +85,7 @@ function timeSinceLeaderContact({ follows }: NodeState, now: Timestamp): number 
   return follows?.heardAt === undefined ? undefined : now - follows.heardAt;
 }
 
-function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Record<string, unknown> {
+function vaultHealth(state: SimulatedClusterState, node: NodeState, now: Timestamp): Record<string, unknown> {
   const sinceContactMs = timeSinceLeaderContact(node, now);
   return {
     performance_standby: false,
@@ -104,7 +104,7 @@ function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Reco
 }
 
 /** Returns 200 in every state. */
-function handleSealStatus(state: ClusterState, node: NodeState): SimulatedResponse {
+function handleSealStatus(state: SimulatedClusterState, node: NodeState): SimulatedResponse {
   const { sealType, shares, threshold, product } = state.settings;
   return raw({
     type: sealType,
@@ -124,12 +124,12 @@ function handleSealStatus(state: ClusterState, node: NodeState): SimulatedRespon
   });
 }
 
-function clusterNames({ settings, clusterId }: ClusterState): Record<string, string> {
+function clusterNames({ settings, clusterId }: SimulatedClusterState): Record<string, string> {
   return { cluster_name: settings.clusterName, cluster_id: clusterId };
 }
 
 /** Without high availability the response is the same, sealed or not. */
-function handleLeader(state: ClusterState, node: NodeState): SimulatedResponse {
+function handleLeader(state: SimulatedClusterState, node: NodeState): SimulatedResponse {
   if (!hasHa(state.settings.storage)) return raw({ ha_enabled: false, ...vaultAlone(state) });
   if (node.sealed) return RESPONSES.sealed;
   const isSelf = state.leader === node.name;
@@ -142,22 +142,22 @@ function handleLeader(state: ClusterState, node: NodeState): SimulatedResponse {
       ? vaultNobody(state)
       : { leader_address: leader.address, leader_cluster_address: `https://${leader.clusterAddress}` }),
     ...(state.settings.storage === "raft" && {
-      raft_committed_index: takesPart(state, node) ? state.index : node.appliedIndex,
+      raft_committed_index: participatesInRaft(state, node) ? state.index : node.appliedIndex,
       raft_applied_index: node.appliedIndex,
     }),
   });
 }
 
-function vaultAlone(state: ClusterState): Record<string, unknown> {
+function vaultAlone(state: SimulatedClusterState): Record<string, unknown> {
   if (state.settings.product !== "vault") return {};
   return { is_self: false, ...vaultNobody(state), ...vaultNeverActive(state) };
 }
 
-function vaultNobody({ settings }: ClusterState): Record<string, unknown> {
+function vaultNobody({ settings }: SimulatedClusterState): Record<string, unknown> {
   return settings.product === "vault" ? { leader_address: "", leader_cluster_address: "" } : {};
 }
 
-function vaultNeverActive(state: ClusterState): Record<string, unknown> {
+function vaultNeverActive(state: SimulatedClusterState): Record<string, unknown> {
   if (state.settings.product !== "vault") return {};
   return { active_time: "0001-01-01T00:00:00Z", performance_standby: false };
 }

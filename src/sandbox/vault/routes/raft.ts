@@ -10,7 +10,15 @@ import {
   type RouteContext,
   type SimulatedResponse,
 } from "../route.ts";
-import { hasHa, isVoter, nodeOf, takesPart, type ClusterState, type Member, type NodeState } from "../state.ts";
+import {
+  hasHa,
+  isVoter,
+  nodeOf,
+  participatesInRaft,
+  type SimulatedClusterState,
+  type Member,
+  type NodeState,
+} from "../state.ts";
 import { quorumOf, removeMember, stepDown } from "../transitions.ts";
 
 const RAFT = "sys/storage/raft";
@@ -57,7 +65,7 @@ export const RAFT_ROUTES: readonly Route[] = [
 ];
 
 /** Lists all members, dead ones too. Without a leader, none is marked as one. */
-function handleConfiguration(state: ClusterState, now: Timestamp): SimulatedResponse {
+function handleConfiguration(state: SimulatedClusterState, now: Timestamp): SimulatedResponse {
   const servers = state.members.map((member) => {
     const node = memberNode(state, member);
     return {
@@ -72,7 +80,7 @@ function handleConfiguration(state: ClusterState, now: Timestamp): SimulatedResp
 }
 
 /** The active node's view: an unreachable server stays healthy for a while. */
-function handleAutopilot(state: ClusterState, now: Timestamp): SimulatedResponse {
+function handleAutopilot(state: SimulatedClusterState, now: Timestamp): SimulatedResponse {
   if (state.leader === undefined) return RESPONSES.noLeader;
   const servers = state.members.map((member) => autopilotServerState(state, member, now));
   const voters = state.members.filter((member) => isVoter(state, member, now));
@@ -87,7 +95,7 @@ function handleAutopilot(state: ClusterState, now: Timestamp): SimulatedResponse
 }
 
 function autopilotServerState(
-  state: ClusterState,
+  state: SimulatedClusterState,
   member: Member,
   now: Timestamp,
 ): { readonly id: string; readonly healthy: boolean; readonly status: string } & Record<string, unknown> {
@@ -110,16 +118,16 @@ function autopilotServerState(
   };
 }
 
-function memberNode(state: ClusterState, { raftNodeId }: Member): NodeState {
+function memberNode(state: SimulatedClusterState, { raftNodeId }: Member): NodeState {
   const node = state.nodes.find((each) => each.raftNodeId === raftNodeId);
   if (node === undefined) throw new Error(`no simulated node has the raft id ${raftNodeId}`);
   return node;
 }
 
 /** The leader, and the standbys that it hears from. */
-function handleHaStatus(state: ClusterState): SimulatedResponse {
+function handleHaStatus(state: SimulatedClusterState): SimulatedResponse {
   const nodes = state.nodes
-    .filter((node) => takesPart(state, node))
+    .filter((node) => participatesInRaft(state, node))
     .map((node) => ({
       hostname: node.name,
       api_address: node.address,
@@ -156,20 +164,20 @@ export function snapshotArchive(index: number): Buffer {
   );
   const sums = Buffer.from(`${sum(meta)}  meta.json\n${sum(state)}  state.bin\n`);
   const parts = [
-    ...part("meta.json", meta),
-    ...part("state.bin", state),
-    ...part("SHA256SUMS", sums),
-    ...part("SHA256SUMS.sealed", Buffer.from("sealed")),
+    ...tarEntry("meta.json", meta),
+    ...tarEntry("state.bin", state),
+    ...tarEntry("SHA256SUMS", sums),
+    ...tarEntry("SHA256SUMS.sealed", Buffer.from("sealed")),
   ];
   return gzipSync(Buffer.concat([...parts, Buffer.alloc(2 * BLOCK)]));
 }
 
-function part(name: string, content: Buffer): readonly Buffer[] {
-  return [head(name, content.length), content, Buffer.alloc((BLOCK - (content.length % BLOCK)) % BLOCK)];
+function tarEntry(name: string, content: Buffer): readonly Buffer[] {
+  return [tarHeader(name, content.length), content, Buffer.alloc((BLOCK - (content.length % BLOCK)) % BLOCK)];
 }
 
 /** A tar header. Its checksum counts its own eight bytes as spaces. */
-function head(name: string, size: number): Buffer {
+function tarHeader(name: string, size: number): Buffer {
   const header = Buffer.alloc(BLOCK);
   header.write(name, 0);
   header.write("0000600\0", 100);

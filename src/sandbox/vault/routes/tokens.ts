@@ -9,7 +9,7 @@ import {
   type RouteContext,
   type SimulatedResponse,
 } from "../route.ts";
-import type { Issued } from "../token-access.ts";
+import type { IssuedToken } from "../token-access.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -91,7 +91,7 @@ function handleLogin(mount: keyof typeof METHODS, { access, body, now }: RouteCo
   return issued === undefined ? refusal : authResponse(issued);
 }
 
-function authResponse({ token, role, ttlSeconds }: Issued): SimulatedResponse {
+function authResponse({ token, role, ttlSeconds }: IssuedToken): SimulatedResponse {
   return raw({
     auth: { client_token: token, lease_duration: ttlSeconds, renewable: role.renewable ?? true, token_type: "service" },
   });

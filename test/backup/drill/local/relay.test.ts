@@ -52,7 +52,7 @@ async function get(socket: Socket): Promise<string> {
   return (await text(socket)).split("\r\n").at(-1) ?? "";
 }
 
-describe("the relay to the key service", () => {
+describe("the relay to the KMS", () => {
   it("passes tunnels and plain requests to an allowed address", async () => {
     await using kms = await startService("kms");
     await using relay = await relayFor([kms.address]);

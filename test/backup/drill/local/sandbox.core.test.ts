@@ -3,13 +3,13 @@ import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
-import { startSandbox, type Sandbox } from "../../../../src/backup/drill/local/sandbox.ts";
+import { startSandbox, type SandboxOptions } from "../../../../src/backup/drill/local/sandbox.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 
 /** Runs a script with Node in place of a server, and returns what it prints. */
-async function inSandbox(script: string, more: Partial<Sandbox> = {}): Promise<string> {
+async function inSandbox(script: string, more: Partial<SandboxOptions> = {}): Promise<string> {
   const lines: string[] = [];
   const onLine = (line: string): void => void lines.push(line);
   const program = { program: process.execPath, args: ["--eval", script] };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { LOCAL_NAMES } from "../../../../src/backup/drill/local/local-server.ts";
 import { followPodLog } from "../../../../src/backup/drill/pod/pod-log.ts";
-import { MARKS } from "../../../../src/backup/drill/pod/scripts.ts";
+import { LOG_MARKERS } from "../../../../src/backup/drill/pod/scripts.ts";
 import { createServerLog } from "../../../../src/backup/drill/server-log.ts";
 import { silentLogger } from "../../../../src/lib/logger.ts";
 
@@ -28,7 +28,7 @@ async function read(starts: number, ...connections: readonly (readonly string[])
 
 describe("the log of a scratch Pod", () => {
   it("is taken up again where the connection broke, and no line counts twice", async () => {
-    const before = [at("01.5", MARKS.started), at("02.1", FAILED), at("02.2", FAILED)];
+    const before = [at("01.5", LOG_MARKERS.started), at("02.1", FAILED), at("02.2", FAILED)];
     const after = [at("02.1", FAILED), at("02.2", FAILED), at("02.3", FAILED), at("03.0", FAILED)];
 
     expect(await read(1, before, after)).toMatchObject({
@@ -38,7 +38,7 @@ describe("the log of a scratch Pod", () => {
   });
 
   it("does not take the end of the last server for that of the next", async () => {
-    const lines = [at("01", MARKS.started), at("02", "Error parsing the seal"), at("03", MARKS.ended)];
+    const lines = [at("01", LOG_MARKERS.started), at("02", "Error parsing the seal"), at("03", LOG_MARKERS.ended)];
 
     expect(await read(1, lines)).toMatchObject({ hasExited: true, error: expect.stringContaining("Error parsing") });
     expect(await read(2, lines)).toMatchObject({ hasExited: false, error: undefined });

@@ -29,7 +29,7 @@ describe("the stand-in's socket mode", () => {
     opened.terminate();
   });
 
-  it("sends the eleventh connection away with too_many_websockets", async () => {
+  it("refuses the eleventh connection with too_many_websockets", async () => {
     await using slack = await openStandIn();
     const ten: Connection[] = [];
     for (let index = 0; index < 10; index++) ten.push(await connect(slack));

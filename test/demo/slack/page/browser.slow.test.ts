@@ -89,7 +89,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
     await page.close();
   });
 
-  it("asks before a click that wants that, and sends it then", async () => {
+  it("asks for confirmation if a button needs it, and then sends the click", async () => {
     await using slack = await openStandIn();
     const connection = await connect(slack);
     await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: FULL });

@@ -76,7 +76,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     expect(await texts()).toEqual(["one", "mine", "behind"]);
   });
 
-  it("keeps the lock of a run away from it that ended, although nobody heard of its end", async () => {
+  it("holds no lock for a finished run, although its end was never acknowledged", async () => {
     await store.locks.acquire("prod", "R1", 5);
     proxy.cut({ ...APPEND, of: "answer" });
     await store.runs.append("R1", 1, [finished()], finishedSummary());

@@ -25,7 +25,7 @@ async function appendSurely({ runs }: Store, runId: string, position: number): P
   }
 }
 
-describeWith(["postgresql"], "a PostgreSQL that goes away and comes back", () => {
+describeWith(["postgresql"], "a PostgreSQL that goes down and comes back", () => {
   const { server, open } = testServer({ durable: true });
 
   it("loses nothing and doubles nothing when it is killed and stopped in the middle of appends", async () => {

@@ -4,7 +4,7 @@ import type { Chart } from "../../../../src/lib/chart.ts";
 import { renderPng } from "../../../../src/slack/render/chart/render-png.ts";
 import { chartOf, latency, T0, wave } from "../../../lib/chart/charts.ts";
 
-const MOST_BYTES = 300_000;
+const MAX_BYTES = 300_000;
 
 /** Width and height in a PNG's first chunk; throws when it is none. */
 function sizeOf(png: Uint8Array): { readonly width: number; readonly height: number } {
@@ -20,7 +20,7 @@ async function sound(chart: Chart, width = 1200): Promise<void> {
   expect(size.width).toBe(width);
   expect(size.height).toBeGreaterThanOrEqual(width * 0.4);
   expect(size.height).toBeLessThanOrEqual(width * 1.25);
-  expect(png.byteLength).toBeLessThanOrEqual(MOST_BYTES);
+  expect(png.byteLength).toBeLessThanOrEqual(MAX_BYTES);
 }
 
 describe("drawing a PNG", () => {

@@ -1,0 +1,157 @@
+import type { AgentState } from "../backup/take/agent.ts";
+import { snapshotFamilies } from "../backup/take/snapshot-metrics.ts";
+import type { Config } from "../config/schema.ts";
+import type { Collector } from "../exporter/collector.ts";
+import { createCallRecorder } from "../exporter/probe-history.ts";
+import { createCollectors } from "../exporter/registry.ts";
+import { createVitals, type Vitals } from "../exporter/vitals.ts";
+import type { Logger } from "../lib/logger.ts";
+import type { RunMetrics } from "../runs/metrics/run-metrics.ts";
+import { scheduleFamilies, type ScheduleState } from "../runs/metrics/schedule-metrics.ts";
+import { createDrillRecords } from "../runs/store/drill-records.ts";
+import { createDeferredStore, type DeferredStore } from "../runs/store/deferred-store.ts";
+import type { SlackMetrics } from "../slack/metrics.ts";
+import type { SlackBot } from "../slack/start-bot.ts";
+import { createBackupWatches, type BackupWatches } from "./backups.ts";
+import { loginDependencies, openClusters, type Clusters } from "./clusters.ts";
+import { hardeningOptions } from "./hardening.ts";
+import { createKeyWatches, type KeyWatches } from "./kms-keys.ts";
+import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
+import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
+import { createSubsystems, subsystemFamily, whyNoStore, type Subsystems } from "./subsystems.ts";
+import type { Reloadable } from "./reload.ts";
+import { systemClock, systemTimers } from "./system.ts";
+
+/** Flags of `serve`; they take precedence over the configuration. */
+export type ServeFlags = {
+  /** Instead of `exporter.webConfigFile`. */
+  readonly webConfigFile?: string | undefined;
+  /** A second address or Unix socket that serves only `/-/healthy` and `/-/ready`, without TLS or login. */
+  readonly healthListen?: string | undefined;
+  /** Turns `exporter.compatMetrics` on, whatever the file says. */
+  readonly compatMetrics?: boolean | undefined;
+};
+
+type MonitoringOptions = {
+  /** The configuration at the start; `reloadable` has the current one. */
+  readonly config: Config;
+  readonly reloadable: Reloadable;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly logger: Logger;
+  readonly flags?: ServeFlags | undefined;
+};
+
+/** Everything that `/metrics` needs. The other subsystems build on it. */
+export type MonitoringContext = MonitoringOptions & {
+  readonly parts: Subsystems;
+  readonly store: DeferredStore;
+  readonly clusters: Clusters;
+  readonly watches: BackupWatches;
+  readonly kmsKeys: KeyWatches;
+  readonly collectors: readonly Collector[];
+  /** The one diagnosis that metrics, runs, Slack and the web pages share. */
+  readonly diagnosis: Diagnoses;
+  readonly runMetrics: RunMetrics;
+  readonly slackMetrics: SlackMetrics | undefined;
+  /** `slack` is undefined until the bot has started. */
+  readonly bot: { slack: SlackBot | undefined };
+  /** As the subsystem `schedule` last saw them. */
+  readonly schedules: { states: readonly ScheduleState[] };
+  /** `agents` is undefined unless the subsystem `snapshots` runs. */
+  readonly snapshots: {
+    agents?: { readonly states: () => readonly AgentState[]; readonly follow: () => void } | undefined;
+  };
+  readonly exporter: Exporter;
+  /** Scrape results, for the web UI. */
+  readonly vitals: Vitals;
+};
+
+/** Only wires the objects: it opens no store or connection and starts nothing. */
+export function openMonitoring(options: MonitoringOptions): MonitoringContext {
+  const { config, reloadable, env, logger, flags } = options;
+  const parts = createSubsystems({ clock: systemClock, timers: systemTimers, logger });
+  const store = createDeferredStore(() => whyNoStore(parts.status()));
+  const recorder = createCallRecorder(systemClock);
+  const clusters = openClusters(config.clusters, {
+    identityMemory: store.store.identities,
+    env,
+    login: loginDependencies(env, logger),
+    logger,
+    observe: recorder.observe,
+    readIntervalMs: () => reloadable.config.current().exporter.readInterval,
+  });
+  const drills = createDrillRecords(store.store.records);
+  const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);
+  const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
+  const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all });
+  // All collectors, because a reload may enable any of them.
+  const collectors = createCollectors({
+    backups: watches.all,
+    kmsKeys: kmsKeys.all,
+    diagnosis: diagnosis.forScrapes,
+    leaseWalk: {
+      clusters: clusters.all,
+      settings: config.exporter.leaseWalk,
+      lock: store.store.timedLock,
+      clock: systemClock,
+      timers: systemTimers,
+      logger,
+    },
+    hardening: hardeningOptions(options, clusters.all, watches.all),
+  });
+  const runMetrics = openRunMetrics(reloadable, logger);
+  const slackMetrics = openSlackMetrics(config, logger);
+  const bot: MonitoringContext["bot"] = { slack: undefined };
+  const schedules: MonitoringContext["schedules"] = { states: [] };
+  const snapshots: MonitoringContext["snapshots"] = {};
+  const vitals = createVitals(systemClock);
+  const exporter = createExporter({
+    observe: vitals.note,
+    config: reloadable.config.current,
+    compatMetrics: flags?.compatMetrics === true,
+    clusters: () => clusters.all,
+    collectors,
+    recorder,
+    gauges: selfGauges(reloadable, schedules),
+    families: async () => {
+      const collected = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
+      const taken = snapshotFamilies(snapshots.agents?.states() ?? []);
+      return [subsystemFamily(parts.status()), ...scheduleFamilies(schedules.states), ...taken, ...collected.flat()];
+    },
+    logger,
+  });
+  const metrics = { runMetrics, slackMetrics, schedules, snapshots, exporter, vitals };
+  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, bot };
+}
+
+function diagnosisOf(
+  { reloadable, env, logger }: MonitoringOptions,
+  { store }: DeferredStore,
+  watches: Required<DiagnosisOptions>["watches"],
+): Diagnoses {
+  const config = reloadable.config.current;
+  return openDiagnosis({
+    config,
+    env,
+    logger,
+    watches,
+    memories: store.diagnoses,
+    view: async (read) => await read(store),
+  });
+}
+
+/** Applies a reloaded configuration to the watches of backups and keys, the clusters and the collectors. */
+export async function applyConfig({
+  reloadable,
+  clusters,
+  watches,
+  kmsKeys,
+  exporter,
+}: MonitoringContext): Promise<void> {
+  const { clusters: configured } = reloadable.config.current();
+  watches.follow(configured);
+  kmsKeys.follow(configured);
+  const following = clusters.follow(configured);
+  exporter.follow();
+  await following;
+}

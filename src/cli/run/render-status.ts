@@ -1,0 +1,153 @@
+import { shellWord } from "../../lib/shell-word.ts";
+import { allSteps } from "../../runbook/steps.ts";
+import {
+  LAST_LINES,
+  currentProgramOutput,
+  viewProgramOutput,
+  type ProgramOutputView,
+} from "../../runs/engine/program-output.ts";
+import type { FinishedRun, LockHolder, ManualPhase, OpenRun } from "../../runs/engine/run.ts";
+import { REOPEN_RUNBOOK, shownState } from "../../runs/engine/sealed-outcome.ts";
+import { choiceCommand, expectedAnswer, viewRun } from "../../runs/engine/view.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { answerOptions, exitLabels, skipConsequence, taskOf } from "../../runs/screen/request.ts";
+import { nextOf, outcomeOf, screenOf } from "../../runs/screen/screen.ts";
+
+/** `key` identifies the lines, so that they are printed only once. */
+export type RunLine = { readonly key: string; readonly lines: readonly string[] };
+
+/** Renders a step's text, or else the run's outcome, as lines. */
+export type RenderText = (text: string, step: string | undefined, indent?: string) => readonly string[];
+
+/** What the run waits for, or how it ended. */
+export function renderRunStatus(run: OpenRun | FinishedRun, render: RenderText): readonly RunLine[] {
+  if (run.status === "finished") return [endLine(run, render)];
+  const { phase, cancelling } = run;
+  const view = viewRun(run);
+  const { stateText } = view;
+  if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
+  switch (phase.name) {
+    case "manual":
+      return manualLines(run, phase, render);
+    case "asking":
+      return [
+        {
+          key: `prompt:${view.prompt}`,
+          lines: [
+            ...titleLines(run, render),
+            ...render(phase.text, phase.step, "    "),
+            ...answerOptions(run).flatMap(({ value, label }) =>
+              label.toLowerCase() === value.toLowerCase() ? [] : render(`${value}: ${label}`, phase.step, "      "),
+            ),
+            `    answer with ${expectedAnswer(view)}: ${choiceCommand("answer", view)}`,
+          ],
+        },
+      ];
+    case "locking":
+      return phase.heldBy === undefined ? [] : [lockLine(phase.heldBy, nextActionLines(run))];
+    case "held":
+    case "stuck":
+    case "unknown": {
+      // The key includes the attempt, so that a retry that fails with the same message is printed again.
+      const key = `${phase.name}:${phase.step}:${attemptsOf(run, phase.step)}.${run.gates.length}:${stateText}`;
+      const printed = currentProgramOutput(run);
+      const wrote = printedLines(printed && viewProgramOutput(printed, LAST_LINES), "    ");
+      return [
+        {
+          key,
+          lines: [
+            ...titleLines(run, render),
+            `  ${render(`! ${stateText}`, phase.step).join("\n")}`,
+            ...wrote,
+            ...nextActionLines(run),
+          ],
+        },
+      ];
+    }
+    case "waiting":
+    case "attempted":
+    case "probing":
+      return workLines(run, phase, render);
+    default:
+      return [];
+  }
+}
+
+function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], render: RenderText): readonly RunLine[] {
+  if (phase.progress === undefined) return [];
+  return [{ key: `working:${phase.step}`, lines: titleLines(run, render) }, ...progressLines(phase, render)];
+}
+
+function endLine(run: FinishedRun, render: RenderText): RunLine {
+  const { heading: word, text } = outcomeOf(run);
+  const heading = shownState(run) === "sealed" ? word : word.toUpperCase();
+  return { key: "finished", lines: [render(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
+}
+
+/** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */
+function offerLines(run: AnyRun): readonly string[] {
+  const offered = new Set(allSteps(run).map(({ step }) => step.offer));
+  if (shownState(run) === "sealed") offered.add(REOPEN_RUNBOOK);
+  const { offers } = screenOf(run, { now: run.startedAt, titleOf: (id) => (offered.has(id) ? id : undefined) });
+  return offers.map(({ id }) => `    next: sealwatch run ${shellWord(id)} ${shellWord(`cluster=${run.cluster}`)}`);
+}
+
+function titleLines(run: OpenRun, render: RenderText): readonly string[] {
+  return render(`▸ ${nextOf(run).action}`, undefined, "  ");
+}
+
+function manualLines(run: OpenRun, phase: ManualPhase, render: RenderText): readonly RunLine[] {
+  const { step } = phase;
+  const task = taskOf(run, phase);
+  const text = render(task.text, step, "    ");
+  const commands = task.commands.map((command) => `    $ ${command}`);
+  const { skip } = exitLabels(run);
+  const view = viewRun(run);
+  const lines = [
+    ...titleLines(run, render),
+    ...(task.textLeads ? [...text, ...commands] : [...commands, ...text]),
+    ...(view.choices.includes("confirm-manual")
+      ? [`    when it is done: ${choiceCommand("confirm-manual", view)}`]
+      : []),
+    ...(skip === undefined
+      ? []
+      : [`    or: ${choiceCommand("skip", view, skip)}`, ...render(skipConsequence(run), step, "        ")]),
+    ...offerLines(run),
+  ];
+  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, render)];
+}
+
+function progressLines(
+  { step, progress }: { step: string; progress?: string | undefined },
+  render: RenderText,
+): readonly RunLine[] {
+  return progress === undefined
+    ? []
+    : [{ key: `progress:${step}:${progress}`, lines: render(`… ${progress}`, step, "    ") }];
+}
+
+/** Prints every choice as a full command, because the reader may be at another terminal than the prompt. */
+function nextActionLines(run: OpenRun): readonly string[] {
+  const view = viewRun(run);
+  return view.choices.map((choice) => `      ${choiceCommand(choice, view)}`);
+}
+
+function lockLine({ runId, since }: LockHolder, ways: readonly string[]): RunLine {
+  return {
+    key: `lock:${runId}:${since}`,
+    lines: [
+      `  ! waiting for the cluster: run ${runId} has held its lock since ${new Date(since).toISOString()}`,
+      ...ways,
+    ],
+  };
+}
+
+function attemptsOf(run: OpenRun, step: string): number {
+  return run.steps.find(({ id }) => id === step)?.attempts ?? 0;
+}
+
+/** The bar keeps a program's lines from passing for sealwatch's own. */
+export function printedLines(printed: ProgramOutputView | undefined, indent: string): readonly string[] {
+  if (printed === undefined) return [];
+  return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
+}

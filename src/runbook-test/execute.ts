@@ -1,0 +1,198 @@
+import type { RunEvent } from "../runs/engine/events.ts";
+import { initialRun, replay } from "../runs/engine/evolve.ts";
+import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
+import { getUser } from "./users.ts";
+import { withOutputRecording } from "./outputs.ts";
+import { createScriptedUsers, describeRunState, type UserDriver } from "./scripted-users.ts";
+import { createInstance, type Instance } from "./environment/instance.ts";
+import type { FinalClusterState } from "./environment/simulated-cluster.ts";
+import {
+  createTestEnvironment,
+  type Boundaries,
+  type CrashPoint,
+  type TestEnvironment,
+  type RecordedCall,
+} from "./environment/test-environment.ts";
+import { ALERT, type PreparedTest } from "./test-file.ts";
+
+/** The result of running a test once. */
+export type TestExecution = {
+  readonly events: readonly RunEvent[];
+  readonly run: OpenRun | FinishedRun | undefined;
+  readonly calls: readonly RecordedCall[];
+  /** The outputs of steps without a text of their own, as `name: value` pairs. `says` matches these too. */
+  readonly outputs: readonly string[];
+  readonly cluster: FinalClusterState;
+  /** Errors during the execution, as sentences. */
+  readonly problems: readonly string[];
+  /** The refusals that the test expects and that were never tried. */
+  readonly unchecked?: readonly string[] | undefined;
+  /** The events, in the batches in which they were stored. */
+  readonly appends: readonly (readonly RunEvent[])[];
+  readonly boundaries: Boundaries;
+  readonly crashed: boolean;
+  /** The type of the last event that was stored before the crash. */
+  readonly lastEvent: string | undefined;
+  /** The process died during a call, and the run then reported that its effect is unknown or only partial. */
+  readonly leftToPeople: boolean;
+  readonly holdsLock: boolean;
+  /** The sequence of the first event that breaks the hash chain. */
+  readonly brokenAt: number | undefined;
+};
+
+/** A run without an event for this long is taken to be stuck for good. */
+const MAX_IDLE_MS = 2 * 3_600_000;
+/** The time between a crash and the start of the next instance. */
+const RESTART_MS = 1000;
+/** A test takes a few hundred iterations; this many mean an endless loop. */
+const MAX_ITERATIONS = 50_000;
+
+/** Runs a test once. With `crash`, the process is killed at that point and a second instance takes over. */
+export async function executeTest(
+  prepared: PreparedTest,
+  crash?: CrashPoint,
+  peopleOf: typeof createScriptedUsers = createScriptedUsers,
+): Promise<TestExecution> {
+  const environment = await createTestEnvironment(prepared, crash);
+  const show = new TestExecutor(prepared, environment, peopleOf(prepared, environment));
+  try {
+    await show.start();
+    await show.run();
+    return await show.end();
+  } finally {
+    environment.store.close();
+  }
+}
+
+class TestExecutor {
+  readonly #prepared: PreparedTest;
+  readonly #environment: TestEnvironment;
+  readonly #people: UserDriver;
+  readonly #problems: string[] = [];
+  readonly #outputs = new Set<string>();
+  #instance: Instance;
+  #instances = 1;
+  #left = false;
+  #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
+
+  constructor(prepared: PreparedTest, environment: TestEnvironment, people: UserDriver) {
+    this.#prepared = { ...prepared, compile: withOutputRecording(prepared, this.#outputs) };
+    this.#environment = environment;
+    this.#people = people;
+    this.#instance = this.#open();
+  }
+
+  #open(): Instance {
+    return createInstance({ environment: this.#environment, prepared: this.#prepared, number: this.#instances });
+  }
+
+  async start(): Promise<void> {
+    const { test, inputs, users, entry } = this.#prepared;
+    void this.#instance.service.begin();
+    const started = this.#instance.service.start({
+      runbook: entry.runbook.id,
+      inputs,
+      by: getUser(users, test.by),
+      origin: { surface: "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
+      dryRun: test.dryRun,
+    });
+    const result = await Promise.race([started, this.#instance.died]);
+    if (result?.ok === false) this.#problems.push(`the run was not started: ${result.why}`);
+  }
+
+  async run(): Promise<void> {
+    for (let turn = 0; this.#problems.length === 0; turn++) {
+      await this.#settle();
+      if (this.#environment.crashed() && this.#instances === 1) await this.#restart();
+      this.#problems.push(...this.#environment.script.problems());
+      if (this.#problems.length > 0) return;
+      const run = this.#now();
+      if (run?.status !== "open") return;
+      if (turn > MAX_ITERATIONS) return void this.#problems.push(`${describeRunState(run)}; it is in an endless loop`);
+      const acted = await this.#people.act(run, this.#instance);
+      if (acted.did === "problem") return void this.#problems.push(acted.why);
+      if (acted.did === "ended") this.#left = true;
+      if (acted.did !== "nothing") continue;
+      if (
+        this.#environment.time.clock.now() - lastOf(this.#environment) > MAX_IDLE_MS ||
+        !this.#environment.time.jump()
+      )
+        return void this.#problems.push(`${describeRunState(run)}; nothing happened for two hours`);
+    }
+  }
+
+  async end(): Promise<TestExecution> {
+    const run = this.#now();
+    await this.#letGo();
+    this.#instance.end();
+    const { events, calls, cluster, store } = this.#environment;
+    return {
+      events,
+      run,
+      calls,
+      outputs: [...this.#outputs],
+      cluster: cluster.now(),
+      problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
+      unchecked: this.#people.unchecked?.(),
+      appends: this.#environment.appends(),
+      boundaries: { appends: this.#environment.appends().length, calls: this.#environment.leftCalls() },
+      crashed: this.#environment.crashed(),
+      lastEvent: this.#environment.lastEvent(),
+      leftToPeople: this.#left,
+      holdsLock: (await store.locks.list()).some(({ runId }) => runId === run?.id),
+      brokenAt: run === undefined ? undefined : await store.runs.verify(run.id),
+    };
+  }
+
+  /** Lets a dead process's late calls reach the cluster before the test is evaluated. */
+  async #letGo(): Promise<void> {
+    while (this.#environment.underWay() > 0 && this.#environment.time.jump()) await this.#settle();
+  }
+
+  async #restart(): Promise<void> {
+    this.#environment.time.pass(RESTART_MS);
+    this.#instances++;
+    this.#instance = this.#open();
+    void this.#instance.service.begin();
+    await this.#settle();
+  }
+
+  #now(): OpenRun | FinishedRun | undefined {
+    const { events } = this.#environment;
+    if (this.#known.count < events.length)
+      this.#known = { count: events.length, run: replay(events.slice(this.#known.count), this.#known.run) };
+    const { run } = this.#known;
+    return run.status === "none" ? undefined : run;
+  }
+
+  /**
+   * Resolves when nothing more can happen until virtual time moves on. Work that waits on the real clock is waited for,
+   * and virtual time advances by the same amount.
+   */
+  async #settle(): Promise<void> {
+    await this.#quiet();
+    const since = performance.now();
+    for (let waited = 0; this.#instance.busy() > 0 && this.#instance.hanging() === 0;) {
+      await new Promise((resolve) => void setTimeout(resolve, 1));
+      const passed = Math.round(performance.now() - since - LOADING_MS);
+      if (passed > waited) this.#environment.time.pass(passed - waited);
+      waited = Math.max(waited, passed);
+      await this.#quiet();
+    }
+  }
+
+  async #quiet(): Promise<void> {
+    for (let quiet = 0; quiet < 2;) {
+      const before = this.#environment.activity();
+      await new Promise((resolve) => void setImmediate(resolve));
+      quiet = this.#environment.activity() === before ? quiet + 1 : 0;
+    }
+  }
+}
+
+/** Modules are loaded on first use; this much real time is not counted as the test's time. */
+const LOADING_MS = 250;
+
+function lastOf({ events }: TestEnvironment): number {
+  return events.at(-1)?.at ?? 0;
+}

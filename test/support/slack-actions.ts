@@ -1,0 +1,220 @@
+import type { ReadyApp } from "../../src/app/app.ts";
+import type { SlackStandIn } from "../../src/demo/slack/stand-in.ts";
+import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
+import type { LoadedRun } from "../../src/runs/runner/ports.ts";
+import { answerOptions, exitLabels } from "../../src/runs/screen/request.ts";
+import { ACTIONS, BLOCKS, COMMAND, numbered, VIEWS } from "../../src/slack/ids.ts";
+import { PEOPLE, type PersonName } from "./slack-people.ts";
+
+const PATIENCE_MS = 30_000;
+
+/** sealwatch, the stand-in for Slack, and what says as Alertmanager that an alert fires. */
+export type SlackFixture = {
+  readonly app: ReadyApp;
+  readonly slack: SlackStandIn;
+  readonly alert: (status: "firing" | "resolved", labels: Readonly<Record<string, string>>) => Promise<void>;
+};
+
+/** How a run begins: an alert's card and its button, or a typed command. */
+export type StartOptions =
+  | { readonly alert: string; readonly labels?: Readonly<Record<string, string>>; readonly by?: PersonName }
+  | { readonly command: string; readonly by?: PersonName };
+
+/** Begins a run in Slack and gives its id. */
+export async function begin(fixture: SlackFixture, beginning: StartOptions): Promise<string> {
+  const { by = "alice" } = beginning;
+  if ("alert" in beginning) {
+    await fixture.alert("firing", { alertname: beginning.alert, ...beginning.labels });
+    return await openRunbook(fixture, by, [beginning.alert]);
+  }
+  return await newRunOf(fixture, async () => {
+    const { outcome } = await fixture.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
+    if (outcome !== "acked") throw new Error(`cannot type "${beginning.command}": Slack says ${outcome}`);
+  });
+}
+
+/** Presses "Open runbook" on the alert's card that holds these texts, fills in these inputs if the card asks for some, and gives the id of the run. */
+export async function openRunbook(
+  fixture: Pick<SlackFixture, "app" | "slack">,
+  person: PersonName,
+  texts: readonly string[],
+  inputs: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const values = Object.entries(inputs).map(([name, value]) => [BLOCKS.runInput(name), value] as const);
+  const actions = [ACTIONS.openRunbook, ...(values.length === 0 ? [] : [ACTIONS.openRunbookForm])];
+  const actionOf = (message: StandInMessage) => actions.find((id) => holds(message, ...texts, `"action_id":"${id}"`));
+  const card = await fixture.slack.waitForMessage(
+    (message) => message.threadTs === undefined && actionOf(message) !== undefined,
+    PATIENCE_MS,
+  );
+  const action = actionOf(card) ?? ACTIONS.openRunbook;
+  return await newRunOf(fixture, async () => {
+    await press(fixture, person, card, action);
+    if (action === ACTIONS.openRunbook) return;
+    await submit(fixture, person, VIEWS.startRun, Object.fromEntries(values), "started");
+  });
+}
+
+async function newRunOf({ app }: Pick<SlackFixture, "app">, action: () => Promise<unknown>): Promise<string> {
+  const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
+  await action();
+  return await waitFor(
+    "a new run",
+    async () => (await app.core.runs.list({ limit: 100 })).find(({ run }) => !before.has(run.id))?.run.id,
+    { timeoutMs: PATIENCE_MS },
+  );
+}
+
+/** Presses "Done" under a manual step. */
+export async function confirmWork(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
+  const message = await findPrompt(fixture, run.id, `manual:${stepOf(run)}:`);
+  await press(fixture, person, message, ACTIONS.manualDone);
+}
+
+/** Presses the answer under a question, or types it into the form; gives "answered" or what the person was told. */
+export async function answer(
+  fixture: SlackFixture,
+  { run }: LoadedRun,
+  person: PersonName,
+  value: string,
+): Promise<string> {
+  const message = await findPrompt(fixture, run.id, `asking:${stepOf(run)}:`);
+  const options = run.status === "open" ? answerOptions(run) : [];
+  if (options.length > 0) {
+    await press(
+      fixture,
+      person,
+      message,
+      numbered(
+        ACTIONS.choose,
+        options.findIndex((option) => option.value === value),
+      ),
+    );
+    return "answered";
+  }
+  await press(fixture, person, message, ACTIONS.answer);
+  return await submit(fixture, person, VIEWS.answer, { [BLOCKS.answer]: value }, "answered");
+}
+
+/** Approves the gate that stands open, typing the phrase if one is asked for; gives "approved" or what the person was told. */
+export async function approve(
+  fixture: SlackFixture,
+  { run }: LoadedRun,
+  person: PersonName,
+  phrase = "prod",
+): Promise<string> {
+  if (run.status !== "open" || run.phase.name !== "gate")
+    throw new Error(`the run stands at no gate: ${run.status === "open" ? JSON.stringify(run.phase) : "it is over"}`);
+  const { gate } = run.phase;
+  const action = gate.phrase === undefined ? ACTIONS.approve : ACTIONS.confirmGate;
+  const message = await fixture.slack.waitForMessage(
+    (candidate) => holds(candidate, `"action_id":"${action}"`, `${run.id}:${gate.id}`),
+    PATIENCE_MS,
+  );
+  await press(fixture, person, message, action);
+  if (gate.phrase === undefined) return "approved";
+  return await submit(fixture, person, VIEWS.confirmGate, { [BLOCKS.phrase]: phrase }, "approved");
+}
+
+/** Presses "Try again" where a step failed. */
+export async function retry(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
+  const message = await findPrompt(fixture, run.id, `stuck:${stepOf(run)}:`);
+  await press(fixture, person, message, ACTIONS.retry);
+}
+
+/** Presses "Skip", "Abort", or either answer to a call of unknown outcome, and gives the reason; gives the given word or what the person was told. */
+export async function giveUp(
+  fixture: SlackFixture,
+  { run }: LoadedRun,
+  person: PersonName,
+  how: { readonly what: "skip" | "abort" | "markDone" | "retry"; readonly reason: string },
+): Promise<string> {
+  if (how.what === "skip" && run.status === "open" && exitLabels(run).skip !== undefined) {
+    await press(fixture, person, await findPrompt(fixture, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
+    return how.what;
+  }
+  const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
+  // The message of an earlier question keeps its buttons until Slack has taken the edit.
+  const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
+  const message = await fixture.slack.waitForMessage(
+    (candidate) =>
+      JSON.stringify(candidate.metadata ?? {}).includes(question) &&
+      holds(candidate, `"action_id":"${action}"`, run.id),
+    PATIENCE_MS,
+  );
+  await press(fixture, person, message, action);
+  return await submit(fixture, person, VIEWS[how.what], { [BLOCKS.reason]: how.reason }, how.what);
+}
+
+/** Presses "Reject" at the gate that stands open and says why; gives "rejected" or what the person was told. */
+export async function reject(
+  fixture: SlackFixture,
+  { run }: LoadedRun,
+  person: PersonName,
+  reason: string,
+): Promise<string> {
+  const message = await fixture.slack.waitForMessage(
+    (candidate) => holds(candidate, `"action_id":"${ACTIONS.reject}"`, run.id),
+    PATIENCE_MS,
+  );
+  await press(fixture, person, message, ACTIONS.reject);
+  return await submit(fixture, person, VIEWS.rejectGate, { [BLOCKS.reason]: reason }, "rejected");
+}
+
+async function press(
+  { slack }: Pick<SlackFixture, "slack">,
+  person: PersonName,
+  { ts }: StandInMessage,
+  action: string,
+): Promise<void> {
+  const { outcome } = await slack.as(PEOPLE[person]).click(ts, action);
+  if (outcome !== "acked") throw new Error(`cannot press "${action}": Slack says ${outcome}`);
+}
+
+async function submit(
+  fixture: Pick<SlackFixture, "slack">,
+  person: PersonName,
+  form: string,
+  values: Readonly<Record<string, string>>,
+  successText: string,
+): Promise<string> {
+  const [block = ""] = Object.keys(values);
+  const view = await waitFor(
+    `${form} of ${person}`,
+    async () =>
+      fixture.slack
+        .views(PEOPLE[person])
+        .find(({ view: rendered, id }) => id !== "" && JSON.stringify(rendered).includes(`"${block}"`)),
+    { timeoutMs: PATIENCE_MS },
+  );
+  const hands = fixture.slack.as(PEOPLE[person]);
+  const outcome = await hands.submit(view.id, values);
+  if (outcome.outcome !== "errors") return successText;
+  await hands.close(view.id);
+  return Object.values(outcome.errors).join(" ");
+}
+
+async function findPrompt(fixture: SlackFixture, runId: string, key: string): Promise<StandInMessage> {
+  return await fixture.slack.waitForMessage(
+    (message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/${key}`) && holds(message, "action_id"),
+    PATIENCE_MS,
+  );
+}
+
+/** Whether a message's blocks hold all these texts. */
+export function holds(message: StandInMessage, ...texts: readonly string[]): boolean {
+  const json = JSON.stringify(message.blocks);
+  return texts.every((text) => json.includes(text));
+}
+
+/** The beginning of the key of the message that asks what the run waits for. */
+function questionOf(run: LoadedRun["run"]): string {
+  if (run.status !== "open") return "";
+  if (run.phase.name === "waiting") return "card";
+  return run.phase.name === "unknown" ? "unknown:" : `${run.phase.name}:${stepOf(run)}:`;
+}
+
+function stepOf(run: LoadedRun["run"]): string {
+  return run.status === "open" && "step" in run.phase ? run.phase.step : "";
+}
