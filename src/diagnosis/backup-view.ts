@@ -22,11 +22,11 @@ export type BackupFacts = {
   readonly verified?: string | undefined;
   /** A newer object that does not count. `isUnfinished`: it may still be being written. */
   readonly broken?: { readonly text: string; readonly isUnfinished: boolean } | undefined;
-  /** Absent if it is not known, or if the location has no files to restore. */
+  /** The last restore drill; absent if unknown or there are no files to restore. `isTrouble`: failed or overdue. */
   readonly drill?: { readonly text: string; readonly isTrouble: boolean } | undefined;
   /** Describes other files in the location that were not counted as backups. */
   readonly ignored?: string;
-  /** Set if the destination only reports backups; includes any error that it reports. */
+  /** Set if the destination only reports backups. `trouble` is the error that it reports, if any. */
   readonly report?: { readonly trouble: string | undefined };
 };
 

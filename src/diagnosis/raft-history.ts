@@ -47,7 +47,7 @@ type HistoryInput = RollbackInput & {
 /** A pod that discovery no longer finds can return with its volume, so its name is kept. Machines get new names for ever. */
 const MAX_NON_MEMBERS = 50;
 
-/** Adds one observation to the history in `seen.last`. */
+/** Adds one observation to the history in `state.last`. */
 export function updateRaftHistory(state: HistoryInput): RaftHistory {
   const stored = state.formerId === undefined ? state.last.raftHistory?.value : undefined;
   const before = stored ?? firstHistory(state);

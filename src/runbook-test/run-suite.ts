@@ -19,6 +19,7 @@ export type TestFailure = {
 
 type TestResult = {
   readonly name: string;
+  /** The test's failures; empty if it passed. */
   readonly flops: readonly TestFailure[];
   /** How often the process was killed. */
   readonly crashes: number;

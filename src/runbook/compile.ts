@@ -63,6 +63,7 @@ type IncludeContext = {
 };
 type Expansion = {
   readonly included: RunbookWithIncludes["included"];
+  /** Compiles a runbook's outputs. */
   readonly gives: OutputsCompiler;
   readonly steps: Map<string, CompiledStep>;
 };
@@ -91,6 +92,7 @@ function* expand(
 
 type CompileContext = {
   readonly declarations: Declarations;
+  /** Compiles a runbook's outputs. */
   readonly gives: OutputsCompiler;
   readonly isIncluded: boolean;
 };

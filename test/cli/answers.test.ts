@@ -37,7 +37,7 @@ const cases: readonly { name: string; at: readonly RunCommand[]; given?: object;
   },
 ];
 
-describe("answers", () => {
+describe("answerCommands", () => {
   it.each(cases)("$name makes $request", ({ name, at, given: more, request }) => {
     const { run } = play(at);
     if (run.status === "none") throw new Error("no run");

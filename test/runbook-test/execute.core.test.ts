@@ -6,7 +6,7 @@ import { handedOver } from "./hand-over.ts";
 const answer: Interaction = { at: "why", by: "starter", answer: "upgrade" };
 const approve: Interaction = { at: "let_go", by: "approver", approve: true };
 
-describe("play", () => {
+describe("executeTest", () => {
   it("comes to the same end each time, at the same moments", async () => {
     const [first, second] = [await executeTest(await handedOver()), await executeTest(await handedOver())];
     expect(first.problems).toEqual([]);

@@ -195,6 +195,7 @@ export type ReportRow = {
   readonly level: Level;
   /** Null: the whole cluster. */
   readonly node: string | null;
+  /** What the check observed. */
   readonly seen: string;
   /** Null if there is nothing to do. */
   readonly fix: string | null;

@@ -32,6 +32,7 @@ export type CheckRow = {
   readonly level: Level;
   /** A scope, a channel id or a person's name; null for the app as a whole. */
   readonly about: string | null;
+  /** What the check observed. */
   readonly seen: string;
   /** Null if there is nothing to do. */
   readonly fix: string | null;

@@ -40,6 +40,7 @@ export type Dependency = {
 
 export type Dependencies = {
   readonly all: readonly Dependency[];
+  /** When the next reads of the mounts are due. */
   readonly rota: ReadSchedule;
   /** When the mounts were listed, and `signal` at that time. */
   readonly listed: { readonly at: Timestamp; readonly signal: string };

@@ -160,6 +160,7 @@ type Addresses = {
   readonly own: Readonly<Record<string, string>>;
   /** All that the leader listed, also of nodes that we reach at another address and so cannot name. */
   readonly heard?: readonly string[];
+  /** When `sys/ha-status` was last read. */
   readonly askedAt: Timestamp;
 };
 

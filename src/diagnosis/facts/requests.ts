@@ -24,6 +24,7 @@ const CODES = "core_response_status_code";
 const SPAN_MS = 60_000;
 const RESPONSES_GAP_MS = 600_000;
 
+/** Counts of the leader's recent HTTP responses. */
 export const answers = defineFact<ResponseWindow>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [CODES],

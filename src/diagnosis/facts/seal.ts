@@ -66,7 +66,7 @@ type KmsStatus = {
 const DEADLINE_SHARE = 0.4;
 const UNREACHABLE = "seal_unreachable_time";
 
-/** A cluster with Shamir key shares has no KMS, and counts as usable. */
+/** The status of the auto-unseal KMS. A cluster with Shamir key shares has no KMS, and counts as usable. */
 export const keyService = defineFact<KmsStatus>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [UNREACHABLE],

@@ -11,6 +11,7 @@ export type PointState = (typeof POINT_STATES)[number];
 /** One step of a fix. The person sets the variables in `command`, and the values in angle brackets in `config`. */
 export type FixStep = { readonly text: string; readonly command?: string; readonly config?: string };
 
+/** `seen` is what the check observed, and `mend` has the steps of the fix. */
 export type Assessment = { readonly state: PointState; readonly seen: string; readonly mend: readonly FixStep[] };
 
 export type Destination = ListedDestination & {

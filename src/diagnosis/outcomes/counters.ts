@@ -25,7 +25,7 @@ export type Totals = Readonly<Record<string, number>>;
 /** The kind of thing that a mount issues on success. */
 export type MountOutput = "logins" | "credentials" | "certificates";
 
-/** A mount's properties according to the metrics. PKI's metrics lack its path. */
+/** A mount's properties according to the metrics. `gives` is what it issues. PKI's metrics lack its path. */
 export type MountKind = { readonly gives: MountOutput; readonly type: string; readonly path?: string | undefined };
 
 /** `ms` is the time of all `requests`. `tries` are the reads and updates. */

@@ -41,6 +41,7 @@ export type Actor = Person & {
   readonly role: Role | undefined;
   /** Names of groups in the configuration. */
   readonly groups: readonly string[];
+  /** Where the role comes from, and which lookups failed. */
   readonly standing?: RoleProvenance;
   /** The person's assistant acts, not the person. Whatever the role, it may only start runs that read. */
   readonly isAssistant?: true;

@@ -93,6 +93,7 @@ export function evaluate(roster: Roster, evidence: Evidence): Actor {
 const UNLISTED =
   "groups get members both from Slack and from ID tokens here, so only people listed under access.people with both ids belong to them: one human, one vote";
 
+/** `by` is the source of the membership, and `untold` describes a lookup that failed. */
 type Membership = { readonly by?: string; readonly untold?: string };
 
 function membership(group: ListedGroup, evidence: Evidence): Membership {

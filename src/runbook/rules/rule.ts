@@ -10,6 +10,7 @@ export type LintSubject = {
   readonly declarations: Declarations;
   /** Every step of the file in order, including those in loops and in `onCancel`. */
   readonly compilations: readonly StepCompilation[];
+  /** The outputs that the runbook returns to one that includes it. */
   readonly gives: CompiledOutputs;
   readonly library: Library;
   /** Undefined if no configuration is known. */

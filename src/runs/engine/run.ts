@@ -233,7 +233,7 @@ export type ProbeCause = "verify" | "interrupted" | "no-answer";
 
 /** `unexpected` is a check that took its `otherwise`; `planned` is a step that a dry run left out. */
 export type StepRecord = Annotated & {
-  /** Its path: `restart`, `rolling[2].restart`, `look.seal` (runbook/step-path.ts). */
+  /** Its path: `restart`, `rolling[2].restart`, `look.seal` (runbook/steps.ts). */
   readonly id: string;
   readonly kind: StepKind;
   readonly title: string;

@@ -20,7 +20,7 @@ const inDba = (fixture: PeopleFixture, ...members: readonly string[]): void =>
 
 const standingOf = ({ standing }: Actor): readonly string[] => standing?.untold ?? [];
 
-describe("createPeople with a list", () => {
+describe("looking up people in a list", () => {
   const { people } = openPeopleFixture(listed);
 
   it.each([
@@ -164,7 +164,7 @@ describe("one human, one id", () => {
   });
 });
 
-describe("createPeople with Slack user groups", () => {
+describe("looking up people in Slack user groups", () => {
   it("revokes a role within a minute of the removal, and never later, while Slack responds", async () => {
     const fixture = openPeopleFixture({ groups: [dba] });
     inDba(fixture, "U0BOB");

@@ -126,7 +126,7 @@ const cases: readonly { name: string; effect: Effect; outside?: Partial<External
   },
 ];
 
-describe("carryOut", () => {
+describe("executeEffect", () => {
   it.each(cases)("handles $name", async ({ effect, outside, answer }) => {
     expect(await carry(effect, outside)).toMatchObject({ ...answer, at: T0 });
   });

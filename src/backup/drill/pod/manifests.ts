@@ -14,6 +14,7 @@ export type ManifestOptions = {
   readonly image: string;
   /** Undefined where OpenShift chooses the user. */
   readonly user: number | undefined;
+  /** The KMS addresses that the pod may reach for auto-unseal. */
   readonly keyService: readonly KmsAddress[];
   readonly lifetimeMs: number;
 };

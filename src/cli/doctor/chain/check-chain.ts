@@ -11,7 +11,7 @@ export type ChainOptions = {
   readonly env: Env;
   /** The clusters that are examined. */
   readonly clusters: readonly string[];
-  /** Set if a test alert is wanted. `tell` says what doctor is waiting for. */
+  /** Set if a test alert is wanted. `report` says what doctor is waiting for. */
   readonly testAlert?: { readonly report: (line: string) => void; readonly signal: AbortSignal } | undefined;
 };
 
