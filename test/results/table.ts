@@ -51,7 +51,7 @@ export function resultsPage(rows: readonly string[][], commit: string): string {
 
 Every result is of commit \`${commit.slice(0, 8)}\`. Of ${rows.length} rows: ${totals.join(", ")}.
 "Not run" means that the tests exist, but did not run on that product at that commit.
-[test/README.md](../../test/README.md#drills-and-scenes) gives the method and its limits.
+[test/README.md](../../test/README.md#drills-and-alert-tests) gives the method and its limits.
 
 ${untested.join("\n")}
 
