@@ -5,7 +5,7 @@ groups:
       - alert: VaultBackupStale
         # Every configured destination, unless its newest object is younger than two intervals. So it fires when there never was an
         # object (the time is 0) and when the destination cannot be listed (the time is missing). The intervals are always there.
-        # An object from the future would be the newest until then, whatever came after it: a wrong clock must not end the watch.
+        # An object from the future would be the newest until then, whatever came after it: a wrong clock must not suppress the alert.
         expr: |
           max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)
             unless on (vault_cluster, destination) (
@@ -68,7 +68,7 @@ groups:
 
       - alert: VaultBackupShrunk
         # The loss as a share of the backup before, which is the newest size minus the change. Leases and tokens that
-        # end make a snapshot smaller every day, so only a large loss counts. The wait outlasts a file being written.
+        # expire make a snapshot smaller every day, so only a large loss counts. The wait outlasts a file being written.
         expr: |
           max by (vault_cluster, destination) (
             100 * sealwatch_backup_last_object_size_change_bytes
@@ -93,7 +93,7 @@ groups:
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/restore-drill?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
 
       - alert: VaultBackupUnverified
-        # A backup that is neither known to be whole nor known to be damaged; the latter is VaultBackupBroken's.
+        # A backup that is neither known to be intact nor known to be corrupt; the latter is VaultBackupBroken's.
         # `min`: one replica that could read the file is enough. The wait outlasts a file being written.
         expr: |
           min by (vault_cluster, destination) (sum without (reason) (sealwatch_backup_last_object_unverified)) > 0
@@ -154,7 +154,7 @@ groups:
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
 
       - alert: VaultSnapshotFailing
-        # Only with `take`. Each replica tells of its own last attempt, and the latest of them counts. A replica that
+        # Only with `take`. Each replica reports its own last attempt, and the latest of them counts. A replica that
         # restarts forgets its success, so a backup that landed after the failure refutes it too.
         expr: |
           max by (vault_cluster, destination) (
@@ -178,7 +178,7 @@ groups:
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSnapshotFailing"
 
       - alert: VaultRestoreDrillFailed
-        # The second part: a firing alert does not end because the store is away, which would read as "a drill passed".
+        # The second part: a firing alert does not resolve because the store is unavailable, which would read as "a drill passed".
         expr: |
           max by (vault_cluster, destination) (sealwatch_restore_drill_last_success) == 0
           or

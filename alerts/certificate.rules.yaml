@@ -1,4 +1,4 @@
-# The last two steps before a listener's certificate ends; VaultCertificateEndsSoon is the first, three weeks before.
+# The last two steps before a listener's certificate expires; VaultCertificateEndsSoon is the first, three weeks before.
 # Each step also waits for the last part of the certificate's life, so that a short-lived one that is renewed in time
 # never alerts. `last_over_time` keeps the alerts through a restart of the node or of sealwatch.
 # See seal.rules.yaml for what all files here have in common.

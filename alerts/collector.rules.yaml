@@ -3,7 +3,7 @@ groups:
   - name: sealwatch-collector
     rules:
       - alert: SealwatchCollectorFailing
-        # The other rules are silent about what is not read: without raft's numbers VaultQuorumAtRisk cannot fire. This says so.
+        # The other rules cannot fire on data that is not collected: without raft's numbers VaultQuorumAtRisk cannot fire. This says so.
         # The usual cause is sealwatch's token. The runbook says so if it is not.
         # A cluster without a token fires too: give it one, or leave the collectors that need one out of exporter.collectors.
         # One cause gives one alert:

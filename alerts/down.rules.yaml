@@ -1,4 +1,4 @@
-# sealwatch itself does not answer Prometheus, so every other alert of this folder is silent.
+# sealwatch itself does not answer Prometheus, so no other alert of this folder can fire.
 # See seal.rules.yaml for what all files here have in common.
 groups:
   - name: sealwatch-down

@@ -5,7 +5,7 @@ groups:
       - alert: VaultFollowerLagging
         # 1000 is autopilot's max_trailing_logs. The lag alone proves nothing: autopilot knows a follower's index from
         # up to 5 s ago, so above 200 writes a second all seem to lag. sealwatch_raft_peer_healthy corrects that by the
-        # node's own index, which only a configured node tells. So a threshold below autopilot's changes nothing.
+        # node's own index, which only a configured node reports. So a threshold below autopilot's changes nothing.
         # A node that the leader does not hear, or that gets no data at all, has an alert that says so.
         expr: |
           min by (vault_cluster, vault_node) (sealwatch_raft_peer_index_lag{vault_node!=""})
@@ -31,7 +31,7 @@ groups:
       - alert: VaultNonVoterStuck
         # Autopilot gives a new member its vote once it has been healthy for 10 s; the rest of the time is for copying a
         # large snapshot. A permanent non-voter has the value 0. If the missing vote leaves fewer than three voters,
-        # VaultTooFewVoters pages. The second part: a firing alert does not end because raft cannot be read.
+        # VaultTooFewVoters pages. The second part: a firing alert does not resolve because raft cannot be read.
         expr: |
           max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_awaits_vote) == 1
           or

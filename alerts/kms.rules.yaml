@@ -1,13 +1,13 @@
-# The key service of an auto-unsealed cluster, as the active node sees it: it tries every 10 minutes, and every minute while it fails. Nobody
-# notices, because unsealed nodes hold their key in memory; but every node that restarts now is lost until the service works.
+# The KMS of an auto-unsealed cluster, as the active node sees it: it tries every 10 minutes, and every minute while it fails. Nobody
+# notices, because unsealed nodes hold their key in memory; but every node that restarts now is lost until the KMS works.
 groups:
   - name: sealwatch-kms
     rules:
       - alert: VaultKmsUnavailable
         # With a prometheus_retention_time under a minute, OpenBao forgets each failure before the next; the short range
-        # bridges that. The second part: a new active node says nothing for its first 10 minutes (OpenBao), and a
-        # cluster without one says nothing at all, which would read as "repaired". An active node that is silent for
-        # longer ends the alert, because sealwatch may never see its good check.
+        # bridges that. The second part: a new active node reports nothing for its first 10 minutes (OpenBao), and a
+        # cluster without one reports nothing at all, which would read as "repaired". An active node that reports nothing for
+        # longer resolves the alert, because sealwatch may never see its good check.
         expr: |
           max by (vault_cluster) (sealwatch_kms_healthy or last_over_time(sealwatch_kms_healthy[90s])) == 0
           or
@@ -89,7 +89,7 @@ groups:
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultKmsKeyDisabled
-        # VaultKmsUnavailable needs an active node, which notices up to 10 minutes later; this also speaks when every
+        # VaultKmsUnavailable needs an active node, which notices up to 10 minutes later; this also fires when every
         # node is sealed, and names the cause. The second part is as above. The third: a transit key or an alias is
         # deleted without a warning. A key that was never found is a mistake in the configuration, and no page.
         expr: |

@@ -1,5 +1,5 @@
 # Mean times on the active node. Vault's quantiles cover only ten seconds and are NaN when it is idle, so the rules
-# divide sum by count. The thresholds are absolute, because a comparison with the past takes a lasting trouble for
+# divide sum by count. The thresholds are absolute, because a comparison with the past treats a lasting slowdown as
 # normal. Each `for` is longer than its range, so that one very slow operation fires nothing. See seal.rules.yaml for
 # what all files here have in common.
 groups:
@@ -13,7 +13,7 @@ groups:
           max by (vault_cluster) (
             rate(sealwatch_request_seconds_total[5m]) / rate(sealwatch_requests_total[5m])
               and rate(sealwatch_requests_total[5m])
-                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not judged.
+                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not evaluated.
           ) > 0.2 # threshold requestLatencySeconds: Mean time of a request.
         for: 10m
         labels:
@@ -35,7 +35,7 @@ groups:
           max by (vault_cluster) (
             rate(sealwatch_raft_commit_seconds_total[5m]) / rate(sealwatch_raft_commits_total[5m])
               and rate(sealwatch_raft_commits_total[5m])
-                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not judged.
+                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not evaluated.
           ) > 0.1 # threshold raftCommitSeconds: Mean time of a raft commit.
         for: 10m
         labels:
@@ -58,7 +58,7 @@ groups:
           max by (vault_cluster) (
             rate(sealwatch_audit_write_seconds_total[5m]) / rate(sealwatch_audit_writes_total[5m])
               and rate(sealwatch_audit_writes_total[5m])
-                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not judged.
+                >= 0.1 # threshold latencySamplesPerSecond: With fewer operations a mean time is not evaluated.
           ) > 0.05 # threshold auditWriteSeconds: Mean time to write a request to the audit devices.
         for: 10m
         labels:

@@ -1,6 +1,6 @@
 # A cluster without a steady leader. See seal.rules.yaml for what all files here have in common.
 #
-# The first two rules are cases of VaultNoActiveNode, and Alertmanager sends them in its place. They share its group and
+# The first two rules are cases of VaultNoActiveNode, and Alertmanager sends them instead. They share its group and
 # wait no longer, so that they never fire after it.
 groups:
   - name: sealwatch-leader
@@ -35,7 +35,7 @@ groups:
 
       - alert: VaultClusterSealed
         # The diagnosis knows the voters, and whether unsealing is enough. Without it, the second part counts nodes:
-        # with half of them sealed, the others are no majority.
+        # with half of them sealed, the others have no quorum.
         expr: |
           (
             max by (vault_cluster) (sealwatch_problem{problem=~"majority-sealed|waiting-pods"})
@@ -66,7 +66,7 @@ groups:
       - alert: VaultNoActiveNode
         # Not `active_nodes == 0`: the expected nodes come from sealwatch's configuration and are always there, so this also fires when
         # the count of active nodes is missing. Each cluster is compared with itself alone.
-        # The last part: the diagnosis has looked, and misses no leader. Then standbys follow one that only sealwatch cannot ask.
+        # The last part: the diagnosis has run, and finds a leader. Then standbys follow one that only sealwatch cannot reach.
         expr: |
           max by (vault_cluster) (sealwatch_cluster_expected_nodes)
             unless on (vault_cluster) max by (vault_cluster) (sealwatch_cluster_active_nodes) >= 1
@@ -92,7 +92,7 @@ groups:
 
       - alert: VaultLeaderFlapping
         # More than five in an hour is often published, and a rolling upgrade of five nodes makes five at most.
-        # round: increase() extrapolates, and would make 5.04 of five. The second part ends the alert once the leader
+        # round: increase() extrapolates, and would make 5.04 of five. The second part resolves the alert once the leader
         # stays. A ticket: each change costs seconds, and a cluster that stays without a leader is VaultNoActiveNode.
         expr: |
           round(max by (vault_cluster) (increase(sealwatch_cluster_leader_changes_total[1h])))

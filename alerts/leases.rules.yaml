@@ -1,5 +1,5 @@
 # Leases and the tokens that hold them. After a fail-over the new leader counts from 0 while it loads the leases, so the
-# rules take the highest count of some minutes: that dip neither ends an alert nor looks like growth. See
+# rules take the highest count of some minutes: that dip neither resolves an alert nor looks like growth. See
 # seal.rules.yaml for what all files here have in common.
 groups:
   - name: sealwatch-leases
@@ -25,8 +25,8 @@ groups:
 
       - alert: VaultLeasesGrowing
         # Compares with the highest count of the hour before last, because a slope would take the loading after a
-        # fail-over for growth. The share spares a large cluster its daily tide. It is needed only to begin: a steady
-        # leak becomes an ever smaller share, and has not ended for that.
+        # fail-over for growth. The share ignores a large cluster's daily fluctuation. It is needed only to begin: a steady
+        # leak becomes an ever smaller share, although it continues.
         expr: |
           max by (vault_cluster) (max_over_time(sealwatch_leases[10m]))
             - max by (vault_cluster) (max_over_time(sealwatch_leases[1h] offset 1h))

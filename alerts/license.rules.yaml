@@ -1,4 +1,4 @@
-# The licence of Vault Enterprise has two ends: its expiry, and its termination, after which no node starts or unseals.
+# The licence of Vault Enterprise has two deadlines: its expiry, and its termination, after which no node starts or unseals.
 # `last_over_time` keeps the alerts while no node is active.
 # See seal.rules.yaml for what all files here have in common.
 groups:

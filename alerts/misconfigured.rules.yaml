@@ -1,4 +1,4 @@
-# What people wrote for sealwatch is wrong in one part. See seal.rules.yaml for what all files here have in common.
+# A part of sealwatch's configuration, or a runbook, is invalid. See seal.rules.yaml for what all files here have in common.
 groups:
   - name: sealwatch-misconfigured
     rules:

@@ -23,7 +23,7 @@ tests:
               description: >-
                 sealwatch gets no valid response from vault-2: timeout.
                 Unsealed nodes: 2 of 3.
-                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address leads to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
+                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 
   - name: "fires: when the read token expired and a voter then dies, so that nothing is known of raft"
@@ -111,7 +111,7 @@ tests:
               description: >-
                 sealwatch gets no valid response from vault 0: the reason is unknown.
                 Unsealed nodes: unknown of unknown.
-                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address leads to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
+                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=the+lab&node=vault+0"
 
   - name: "does not fire: a node that runs, and whose certificate is not valid yet"

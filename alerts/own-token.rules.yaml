@@ -1,4 +1,4 @@
-# sealwatch's token for reading runs out.
+# sealwatch's read token is about to expire.
 # See seal.rules.yaml for what all files here have in common.
 groups:
   - name: sealwatch-own-token
@@ -6,7 +6,7 @@ groups:
       - alert: SealwatchTokenEndsSoon
         # sealwatch renews a token that it logged in for. An agent renews or replaces one with a tenth of its life left
         # at the latest, so only a token that nothing renews comes into its last twelfth.
-        # The second part: a token that has ended cannot be looked up. The alert stays until SealwatchCollectorFailing
+        # The second part: a token that has expired cannot be looked up. The alert stays until SealwatchCollectorFailing
         # fires.
         expr: |
           min by (vault_cluster) (

@@ -4,14 +4,14 @@ groups:
     rules:
       - alert: VaultQuorumAtRisk
         # The first part is one alert for each lost voter, so that the runbook knows which; the second part, without a node, is for a
-        # margin that no unhealthy voter explains. Both hold while:
-        # - margin <= 0: no voter may be lost any more.
-        # - expected margin > 0: three voters or more. One or two never have a margin, and that is no incident.
+        # failure tolerance that no unhealthy voter explains. Both hold while:
+        # - failure tolerance <= 0: no voter may be lost any more.
+        # - expected failure tolerance > 0: three voters or more. One or two never tolerate a failure, and that is not an incident.
         # - unless autopilot calls every server healthy: then it is sealwatch alone that cannot reach a node. Autopilot notices a
         #   really dead one within seconds.
-        # - unless the diagnosis has looked and misses no voter: one that only lags under many writes is not lost.
+        # - unless the diagnosis has run and finds no voter missing: one that only lags under many writes is not lost.
         # The third part is a voter that gets no data while autopilot calls it healthy.
-        # The last part: a firing alert does not end because raft cannot be read, while the cluster serves and the node is still away.
+        # The last part: a firing alert does not resolve because raft cannot be read, while the cluster is up and the node is still unreachable.
         # After an hour of that it leaves the node to VaultNodeUnreachable, because the node may have been replaced since.
         # sealwatch reads all this from the active node at every scrape, so an earlier leader's old numbers play no part.
         expr: |

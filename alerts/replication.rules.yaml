@@ -5,7 +5,7 @@ groups:
   - name: sealwatch-replication
     rules:
       - alert: VaultReplicationBroken
-        # Either side may be the only one that is watched, so each tells it. The value is the number of secondaries that
+        # Either side may be the only one that is watched, so each reports it. The value is the number of secondaries that
         # a primary misses, and 0 on a secondary. The wait covers an election or a rolling upgrade on the other side.
         expr: |
           max by (vault_cluster, replication) (last_over_time(sealwatch_replication_connected[5m])) == 0

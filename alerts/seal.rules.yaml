@@ -1,28 +1,28 @@
-# A sealed node, by its own word in sys/seal-status: Vault's gauge vault_core_unsealed disappears after a seal, or repeats an old 0.
+# A sealed node, as it reports in sys/seal-status: Vault's gauge vault_core_unsealed disappears after a seal, or repeats an old 0.
 #
 # In every file of this folder:
 # - `max by (vault_cluster, ...)` makes one series of several sealwatch replicas, and keeps an alert alive while their pods change.
-# - After `{{/* says */}}` and `{{/* helps */}}`, `npm run generate` writes the rest of the line: the words of the alert's problems
-#   (docs/reference/problems.md). The line below it is said when the diagnosis names none of them, as without the collector `problems`.
+# - After `{{/* says */}}` and `{{/* helps */}}`, `npm run generate` writes the rest of the line: the text of the alert's problems
+#   (docs/reference/problems.md). The line below it is shown when the diagnosis names none of them, as without the collector `problems`.
 # - Such a rule reads the same facts as its problems, from metrics of their own, so that it also fires without that collector. Where
 #   the diagnosis knows more, the rule yields to it.
 # - severity: critical wakes somebody, warning is for working hours.
-# - No page goes on for more than an hour on old knowledge. A ticket then says what is still known: VaultNodeUnreachable
+# - No page fires for more than an hour on stale data. A ticket then says what is still known: VaultNodeUnreachable
 #   or VaultProblemUnconfirmed.
 # - The links begin with Prometheus' external label `sealwatch_url`. `sealwatch alerts` and the chart write `externalUrl` in,
 #   for a Prometheus without that label.
 # - Evaluate them more often than every 5m: a rule that reads ALERTS must still find its last result.
 # - The label `runbook` names the runbook that answers the alert; only these alerts are routed to sealwatch. One without it is about
 #   sealwatch itself.
-# - Without sealwatch these rules say nothing. SealwatchDown tells of that.
+# - Without sealwatch these rules cannot fire. SealwatchDown reports that.
 groups:
   - name: sealwatch-seal
     rules:
       - alert: VaultNodeSealed
-        # The second part: a firing alert does not end because the node stopped answering, which would read as "repaired". One that was
-        # unsealed as another cluster's does answer, and VaultForeignNode tells of it. No key share opens one that was removed: VaultNodeRemoved.
+        # The second part: a firing alert does not resolve because the node stopped answering, which would read as "repaired". One that was
+        # unsealed as another cluster's does answer, and VaultForeignNode reports it. No key share unseals one that was removed: VaultNodeRemoved.
         # That part ends when the leader's list of members lacks the node, unless a member that matches no configured node could be it.
-        # It also ends an hour after the node's last word: that it is sealed is old knowledge then, and VaultNodeUnreachable goes on.
+        # It also ends an hour after the node's last response: its seal status is stale by then, and VaultNodeUnreachable goes on.
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_sealed) == 1
             unless on (vault_cluster, vault_node) sealwatch_problem{problem="removed-node"}

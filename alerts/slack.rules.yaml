@@ -4,7 +4,7 @@ groups:
   - name: sealwatch-slack
     rules:
       - alert: SealwatchSlackDisconnected
-        # `max`: one replica that is connected serves all; SealwatchPartDown tells of the others. Slack renews its
+        # `max`: one replica that is connected serves all; SealwatchPartDown reports the others. Slack renews its
         # connections every few hours, which takes seconds.
         expr: |
           max(sealwatch_slack_connected) == 0

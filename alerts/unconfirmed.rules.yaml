@@ -1,11 +1,11 @@
-# What is left of a page that sealwatch can neither confirm nor end. See seal.rules.yaml for what all files here have
+# The ticket that follows a page that sealwatch can neither confirm nor resolve. See seal.rules.yaml for what all files here have
 # in common.
 groups:
   - name: sealwatch-unconfirmed
     rules:
       - alert: VaultProblemUnconfirmed
-        # No page goes on for more than an hour on old knowledge, and its end must not read as "repaired". So this
-        # ticket begins a few minutes before, and stays until a replica can judge the problem again.
+        # No page fires for more than an hour on stale data, and its end must not read as "repaired". So this
+        # ticket begins a few minutes before, and stays until a replica can evaluate the problem again.
         # Keep `for` a little shorter than the range: the problem must have been seen just before it became unknown.
         expr: |
           max by (vault_cluster, problem) (sealwatch_problem_judged) == 0

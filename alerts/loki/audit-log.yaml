@@ -9,7 +9,7 @@
 # - A call is logged twice, as a request and as a response. Each rule counts one of the two.
 # - Only the cluster becomes a label: paths and names can hold secrets, and are chosen by the caller.
 # - Fields are extracted as audit_*, so that they cannot collide with a shipper's labels, such as `path`.
-# - These alerts tell of events. They end when the event leaves the range, not because it was dealt with.
+# - These alerts report events. They resolve when the event leaves the range, not because it was dealt with.
 groups:
   - name: sealwatch-audit-log
     interval: 1m

@@ -47,17 +47,17 @@ export async function metricsSections(): Promise<readonly MetricsSection[]> {
     },
     {
       title: "Runs",
-      help: "What became of runs and approvals, and what is open. Gauges are read from the store at each scrape and survive a restart; counters and histograms tell what this process did.",
+      help: "The outcomes of runs and approvals, and which are open. Gauges are read from the store at each scrape and survive a restart; counters and histograms cover only this process.",
       families: Object.values(RUN_FAMILIES),
     },
     {
       title: "Schedules",
-      help: "They are there when `schedule` is configured. The store holds them, so they survive a restart and all replicas give the same. They begin afresh when `when` or `timeZone` changes.",
+      help: "Present when `schedule` is configured. The store holds them, so they survive a restart and all replicas report the same values. They reset when `when` or `timeZone` changes.",
       families: Object.values(SCHEDULE_FAMILIES),
     },
     {
       title: "Scheduled snapshots",
-      help: "They are there for each destination with `take`, and tell what this process did. Whether a backup is there is told by the collector `backup`.",
+      help: "Present for each destination with `take`; they cover only this process. Whether a backup exists is reported by the collector `backup`.",
       families: Object.values(SNAPSHOT_FAMILIES),
     },
     {

@@ -18,7 +18,7 @@ export function createRestoreDrills({ clusters, environment, records, logger }: 
   const configOf = (name: string): ClusterConfig => {
     const found = clusters().find((cluster) => cluster.name === name);
     if (found !== undefined) return found;
-    const message = `cannot rehearse a restore of ${name}: it is not configured any more; put it back, or abort the run`;
+    const message = `cannot run a restore drill of ${name}: it is not configured any more; put it back, or abort the run`;
     throw new FailureError({ reason: "not-found", retryable: true, message });
   };
   return {

@@ -46,6 +46,6 @@ export async function restoreStore(
 /** A link to the store stays a link. */
 async function storeFile(config: StoreConfig): Promise<string> {
   const path = await prepareStorePath(config);
-  if (!isStoreFile(path)) throw refusal(`cannot restore into ${path}: it is no path; write the file in store.path`);
+  if (!isStoreFile(path)) throw refusal(`cannot restore into ${path}: it is not a path; write the file in store.path`);
   return await realpath(path).catch(() => path);
 }

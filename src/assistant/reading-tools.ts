@@ -12,7 +12,7 @@ export const Name = z.string().max(200);
 const clusters = defineTool({
   name: "clusters",
   description:
-    "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems with what helps and the runbook for each, what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
+    "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems with the fix and the runbook for each, what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
   input: z.strictObject({ cluster: Name.optional().describe("Default: all clusters.") }),
   handle: async (context, { cluster: name }) => {
     const all = context.clusters();
@@ -102,7 +102,7 @@ const runbooks = defineTool({
 const runbook = defineTool({
   name: "runbook",
   description:
-    "Explains one runbook: what the trouble means, its inputs, its steps and gates in words, and when to escalate.",
+    "Explains one runbook: what the incident means, its inputs, a description of its steps and gates, and when to escalate.",
   input: z.strictObject({ id: Name }),
   handle: (context, { id }) => {
     const entry = context.catalog().get(id);

@@ -6,7 +6,7 @@ import type { DrillRestoreFlags } from "./subcommands/drill-restore.ts";
 export function addDrillCommands(program: Command, cli: Cli): void {
   program
     .command("drill")
-    .description("rehearse a disaster")
+    .description("run a disaster recovery drill")
     .command("restore")
     .description(
       "restore a backup into an isolated scratch server, and compare it with the cluster; exit code 1 if the drill fails, 2 if it cannot start",

@@ -156,7 +156,7 @@ set -eu
 ${program === "vault" ? BAO_FALLBACK : VAULT_FALLBACK}`;
 }
 
-const VAULT_FALLBACK = `# Where only Vault's program is installed, it takes the place of OpenBao's.
+const VAULT_FALLBACK = `# Where only Vault's binary is installed, it is used instead of OpenBao's.
 if ! command -v bao >/dev/null && command -v vault >/dev/null; then
   bao() { VAULT_NAMESPACE=\${BAO_NAMESPACE-} vault "$@"; }
 fi
@@ -166,7 +166,7 @@ function clusterGuard(clusterId: string, program: string): string {
   return `answer=$(${program} status -format=json) || { echo "Nothing was changed: the server is sealed or cannot be asked." >&2; exit 1; }
 case $answer in
   *${shellWord(JSON.stringify(clusterId))}*) ;;
-  *) echo "Nothing was changed: this shell's address leads to another cluster." >&2; exit 1 ;;
+  *) echo "Nothing was changed: this shell's address points to another cluster." >&2; exit 1 ;;
 esac
 `;
 }

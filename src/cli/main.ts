@@ -102,7 +102,7 @@ function addServerCommands(program: Command, cli: Cli): void {
     )
     .addOption(configOption(env))
     .addOption(jsonOption())
-    .option("--watch", "look again every five seconds until Ctrl-C; with --json, print a line for each change", false)
+    .option("--watch", "refresh every five seconds until Ctrl-C; with --json, print a line for each change", false)
     .option("--login", "log in with clusters[].auth in a script too; at a terminal it always does", false)
     .action(async (cluster: string | undefined, { config, json, watch, login }: StatusFlags) => {
       const { status } = await import("./subcommands/status.ts");

@@ -62,7 +62,7 @@ function addSilence(program: Command, cli: Cli): void {
       .addOption(configOption(cli.env))
       .addOption(idTokenOption(cli.env))
       .addOption(jsonOption());
-  add("list", "list the silences that name one of our clusters").action(async (options: WithConfig) => {
+  add("list", "list the silences that name a configured cluster").action(async (options: WithConfig) => {
     const { listSilences } = await import("./subcommands/silence.ts");
     await withTerminal(cli, options, async (terminal) => await listSilences(terminal, options.json));
   });
@@ -75,7 +75,7 @@ function addSilence(program: Command, cli: Cli): void {
       const { addSilence: make } = await import("./subcommands/silence.ts");
       await withTerminal(cli, options, async (terminal) => await make(terminal, cluster, options));
     });
-  add("remove <silence>", "end a silence now").action(async (id: string, options: WithConfig) => {
+  add("remove <silence>", "expire a silence now").action(async (id: string, options: WithConfig) => {
     const { removeSilence } = await import("./subcommands/silence.ts");
     await withTerminal(cli, options, async (terminal) => await removeSilence(terminal, id, options.json));
   });

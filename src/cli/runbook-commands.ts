@@ -92,7 +92,7 @@ function addNewAndShow(runbook: Command, { io, env, signal, done }: Cli): void {
     });
   runbook
     .command("show <id-or-file>")
-    .description("tell what a runbook does: its steps, branches, gates and ends")
+    .description("describe a runbook: its steps, branches, gates and outcomes")
     .option("--full", "add every text and command, and all steps of included runbooks", false)
     .option(
       "-c, --config <file>",

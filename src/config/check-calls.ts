@@ -44,7 +44,7 @@ function* mistakesOf(call: Call): Generator<Mistake> {
 function* checkReading({ danger, request, http, proof, deliver, repeatable }: Call): Generator<Mistake> {
   if (danger !== "reading") {
     if (repeatable && proof === undefined)
-      yield [["repeatable"], "only a proof can tell that a call must be repeated; add `proof`, or remove this"];
+      yield [["repeatable"], "only a proof can show that a call must be repeated; add `proof`, or remove this"];
     return;
   }
   const why = "a `reading` call runs without approval, also in dry runs";
@@ -245,7 +245,10 @@ function* checkDelivery(call: Call): Generator<Mistake> {
   if (repeatable)
     yield [["repeatable"], "each attempt makes another secret, so a delivery is never repeated by itself"];
   if (request !== undefined && CREDENTIAL_PATHS.test(request.path))
-    yield [["deliver"], "a leased credential ends with the token that asked for it, which is revoked after the call"];
+    yield [
+      ["deliver"],
+      "a leased credential expires with the token that requested it, which is revoked after the call",
+    ];
   yield* checkTarget(call, deliver, ["deliver"]);
   const fields = placeholdersIn(JSON.stringify(deliver.body)).filter((name) => name.startsWith(RESPONSE_PREFIX));
   const example = deliver.wrap === undefined ? "{answer.data.secret_id}" : "{answer.wrap_info.token}";

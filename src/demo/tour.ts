@@ -50,7 +50,7 @@ async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: str
   const { cluster, slack } = demo;
   reporter.title(`04:10  ${node} is gone for good: the machine and its disk are destroyed.`);
   await cluster.destroy(node);
-  await reporter.metric("fault: the margin is 0, one more loss stops the cluster", "sealwatch_raft_margin", {
+  await reporter.metric("fault: failure tolerance is 0, one more loss stops the cluster", "sealwatch_raft_margin", {
     value: 0,
   });
   const card = await openCard(demo, reporter, "VaultQuorumAtRisk");

@@ -6,7 +6,7 @@ export function debugText(probe: ProbeRecord): string {
   const { target, module, startedAt, durationMs, timeoutMs, results, calls } = probe;
   const lines = [
     `Probe of ${target} by module ${module}: ${succeeded(probe) ? "everything could be read" : "not everything could be read"}`,
-    `Begun ${new Date(startedAt).toISOString()}, took ${durationMs} ms of the ${timeoutMs} ms allowed`,
+    `Started ${new Date(startedAt).toISOString()}, took ${durationMs} ms of the ${timeoutMs} ms allowed`,
     "",
     "Collectors:",
     ...columns(results.map(collectorRow)),

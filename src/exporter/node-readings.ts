@@ -98,7 +98,7 @@ export const STATE_READINGS: readonly NodeMetric[] = [
   ),
   reading(
     "sealwatch_node_ha_connection_healthy",
-    `1 if a standby hears from the active node, 0 if not. No sample for a node that is no standby. ${NOT_REPORTED_HELP}`,
+    `1 if a standby hears from the active node, 0 if not. No sample for a node that is not a standby. ${NOT_REPORTED_HELP}`,
     ({ health }) => (health?.statusCode === 474 ? 0 : oneIf(health?.haConnectionHealthy)),
   ),
   reading(
@@ -124,7 +124,7 @@ export const STATE_READINGS: readonly NodeMetric[] = [
   ),
   reading(
     "sealwatch_node_clock_skew_seconds",
-    "How far the node's clock is ahead of ours, in whole seconds towards 0; negative when it is behind.",
+    "How far the node's clock is ahead of sealwatch's, in whole seconds towards 0; negative when it is behind.",
     ({ clockSkewSeconds }) => clockSkewSeconds,
   ),
 ];
@@ -204,7 +204,7 @@ export const LISTENER_READINGS: readonly NodeMetric[] = [
   ),
   certificateReading(
     "sealwatch_node_certificate_name_mismatch",
-    `1 if the listener's certificate lacks the name that we expect (tls.serverName, else the host of the address), 0 if not. ${ANY_CERTIFICATE_HELP}`,
+    `1 if the listener's certificate lacks the expected name (tls.serverName, else the host of the address), 0 if not. ${ANY_CERTIFICATE_HELP}`,
     ({ nameMismatch }) => Number(nameMismatch),
   ),
   certificateReading(

@@ -122,7 +122,7 @@ function hasSameCount(now: CollectorOutcome, before: CollectorOutcome | undefine
   return later !== undefined && later === earlier;
 }
 
-const NOTHING = "the last look gave no value";
+const NOTHING = "the last poll returned no value";
 
 function toVital(
   { name, title, unit, collector }: (typeof RULES)[number],

@@ -137,7 +137,7 @@ function enabling(id: string): string {
 function descriptionOf(key: KeyProperties, id: string, now: Timestamp): KeyDescription {
   const expiresAt = key.expiresOn?.getTime();
   const times = { deletionAt: undefined, expiresAt, rotatedAt: key.createdOn?.getTime() };
-  if (key.enabled === undefined) return { ...times, state: "unknown", remarks: ["the vault does not tell it"] };
+  if (key.enabled === undefined) return { ...times, state: "unknown", remarks: ["the vault does not report it"] };
   if (!key.enabled) return { ...times, state: "disabled", command: enabling(id) };
   const outside = (why: string): KeyDescription => ({
     ...times,

@@ -63,7 +63,7 @@ export function disputeFailure(cluster: string, nodes: readonly NodeClaim[]): Fa
   const reported = nodes.flatMap(({ node, health }) =>
     isNamed(health?.clusterId) ? [`${node.name}: ${health.clusterId}`] : [],
   );
-  const why = `its nodes name several cluster ids (${reported.join(", ")}), and none is known as ours`;
+  const why = `its nodes name several cluster ids (${reported.join(", ")}), and none is known to be this cluster's`;
   const message = `cannot identify the leader of ${cluster}: ${why}; set clusterId to the right one`;
   return { reason: "wrong-cluster", retryable: false, message };
 }

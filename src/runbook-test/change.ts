@@ -12,7 +12,7 @@ const Nodes = z
   .transform((given) => (typeof given === "string" ? [given] : given));
 
 const ON_NODES = {
-  stop: Nodes.optional().describe("The process ends: connections are refused."),
+  stop: Nodes.optional().describe("The process exits: connections are refused."),
   start: Nodes.optional().describe("The process starts: sealed, unless a KMS unseals it."),
   freeze: Nodes.optional().describe("The process hangs: it accepts connections but does not answer."),
   thaw: Nodes.optional().describe("The frozen process continues."),
@@ -22,10 +22,14 @@ const ON_NODES = {
   startOver: Nodes.optional().describe("The unseal is reset: the key shares entered so far are discarded."),
   empty: Nodes.optional().describe("It starts with an empty data directory."),
   expel: Nodes.optional().describe("It is removed from raft, but not by the run."),
-  isolate: Nodes.optional().describe("Cut off from sealwatch only: it stays in raft, but refuses our connections."),
+  isolate: Nodes.optional().describe(
+    "Unreachable from sealwatch only: it stays in raft, but refuses sealwatch's connections.",
+  ),
   reconnect: Nodes.optional().describe("Ends `isolate`."),
   migrate: Nodes.optional().describe("Sealed, with a seal migration under way until it is unsealed."),
-  sever: Nodes.optional().describe("Cut off from the other nodes: raft goes on without it, its API answers us."),
+  sever: Nodes.optional().describe(
+    "Partitioned from the other nodes: raft continues without it, and its API still answers sealwatch.",
+  ),
   mend: Nodes.optional().describe("Ends `sever`."),
   lead: Nodes.optional().describe("It wins a new election, even if it was the leader before."),
   clockBehind: Nodes.optional().describe("Its clock is 40 s behind."),
@@ -48,7 +52,7 @@ export const KeySetting = z.strictObject({
   roundTrip: z
     .enum(["worked", "failed", "not-tried"])
     .optional()
-    .describe("How the round trip ends while the key is enabled; at first not-tried."),
+    .describe("The result of the round trip while the key is enabled; at first not-tried."),
 });
 export type KeySetting = z.infer<typeof KeySetting>;
 
@@ -86,7 +90,7 @@ export const Change = z
     upgrade: z
       .record(z.string().min(1), z.string().min(1))
       .optional()
-      .describe("The processes end and start with these versions, by node: sealed, unless a KMS unseals them."),
+      .describe("The processes restart with these versions, by node: sealed, unless a KMS unseals them."),
     certificate: z
       .record(z.string().min(1), CertificateKind)
       .optional()
@@ -95,7 +99,7 @@ export const Change = z
       .record(z.string().min(1), z.string().min(1))
       .optional()
       .describe(
-        "The processes end and start with seals of these types, by node. If the storage has another, the node waits for `unseal`, and migrates the storage when it leads.",
+        "The processes restart with seals of these types, by node. If the storage has another, the node waits for `unseal`, and migrates the storage when it becomes active.",
       ),
     ceremony: z
       .enum(["root token", "key shares", "none"])
@@ -108,7 +112,7 @@ export const Change = z
       .enum(ROOT_TOKEN_STEPS)
       .optional()
       .describe(
-        `The servers let key holders make one without or only with a login; a ceremony is begun, in place of any other; a share is entered; the token is made, with the accessor ${accessorOf(GENERATED_ROOT_TOKEN)}; it is revoked.`,
+        `The servers let key holders make one without or only with a login; a ceremony is started, replacing any other; a share is entered; the token is made, with the accessor ${accessorOf(GENERATED_ROOT_TOKEN)}; it is revoked.`,
       ),
     database: z.enum(DATABASE_FAULTS).optional().describe("What is wrong with the connection database/config/orders."),
     backend: z

@@ -64,7 +64,7 @@ export function evaluateCrash(execution: TestExecution, baseline: TestExecution)
   const [before, after] = [actualResultsOf(baseline), actualResultsOf(execution)];
   const differences = [
     ...problemsIn(execution),
-    ...(execution.crashed ? [] : [{ what: "crash", lines: ["the program was not killed: the play went another way"] }]),
+    ...(execution.crashed ? [] : [{ what: "crash", lines: ["sealwatch was not killed: the run took another path"] }]),
     ...repeatedCalls(execution, baseline),
   ];
   if (execution.leftToPeople) return differences;

@@ -18,7 +18,7 @@ export function defaultInteraction(phase: AskingPhase | ManualPhase): Interactio
 
 export function actionOf(interaction: Interaction): UserAction {
   const [action] = actionsOf(interaction);
-  if (action === undefined) throw new Error("a scene without a deed was let pass by its schema");
+  if (action === undefined) throw new Error("the schema accepted an interaction without an action");
   return action;
 }
 

@@ -248,5 +248,5 @@ function waitsForHuman({ phase }: OpenRun): boolean {
 }
 
 export function describeRunState({ phase }: OpenRun): string {
-  return phase.name === "between" ? "the run stands nowhere" : `the run stands at "${phase.step}" (${phase.name})`;
+  return phase.name === "between" ? "the run is not at any step" : `the run is at "${phase.step}" (${phase.name})`;
 }

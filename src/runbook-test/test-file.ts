@@ -35,7 +35,12 @@ const EarlierRun = z.strictObject({
 const RevocationListSetting = z.strictObject({
   name: z.string().regex(REVOCATION_LIST_NAME, "the name of a list").describe("What steps call it."),
   tokens: z.int().min(0).max(200).default(1).describe("How many live tokens it lists."),
-  ended: z.int().min(0).max(200).default(0).describe("How many more it lists that have ended since it was made."),
+  ended: z
+    .int()
+    .min(0)
+    .max(200)
+    .default(0)
+    .describe("How many more it lists that have expired or been revoked since it was made."),
   unresolved: z.int().min(0).default(0).describe("Accessors for which no live token was found."),
   age: Duration.optional().describe("How long ago it was made; default: at once."),
 });
@@ -264,7 +269,7 @@ const TestCase = z.strictObject({
   alert: z.boolean().default(false).describe("The run is started from a firing alert."),
   dryRun: z.boolean().default(false).describe("Reads and plans only."),
   breakGlass: Role.optional().describe("The role that may pass gates alone; default: break-glass is off."),
-  changes: z.array(ChangeAt).default([]).describe("How the world changes while the run goes on."),
+  changes: z.array(ChangeAt).default([]).describe("How the test environment changes during the run."),
   people: z.array(Interaction).default([]).describe("Who does what, in this order."),
   expect: Expectation,
 });

@@ -24,7 +24,7 @@ export async function workspaceRefusal({ bot, identity }: Admission, body: unkno
   const named = affiliationOfPayload(body, await identity());
   const from = typeof named === "string" ? named : await affiliationOfAccount(bot, named.memberId);
   if (from === "ours") return undefined;
-  bot.logger.warn("refused something that is not known to come from our workspace", { from });
+  bot.logger.warn("refused something that is not known to come from sealwatch's workspace", { from });
   if (from === "unknown") return named === "unknown" ? NOT_KNOWN_YET : ACCOUNT_NOT_READ;
   bot.observer.refused("other_workspace");
   return OTHER_WORKSPACE;

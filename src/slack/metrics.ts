@@ -26,7 +26,7 @@ export const SLACK_FAMILIES = {
   },
   lastHeard: {
     name: "sealwatch_slack_last_heard_timestamp_seconds",
-    help: "When this replica last heard from Slack (a message over Socket Mode or a signed request), as a Unix time. No sample before that. A silent Socket Mode connection is reopened after ten minutes, which counts too.",
+    help: "When this replica last heard from Slack (a message over Socket Mode or a signed request), as a Unix time. No sample before that. An idle Socket Mode connection is reopened after ten minutes, which counts too.",
     type: "gauge",
     labels: [],
   },

@@ -163,7 +163,7 @@ async function noteInRun(
 ): Promise<void> {
   if (threadTs === undefined) return;
   try {
-    const outcome = wasWarned ? "they were told to rotate it" : "they could not be told: ask them to rotate it";
+    const outcome = wasWarned ? "they were told to rotate it" : "they could not be notified: ask them to rotate it";
     const text = `a person pasted something that looks like a ${kind} into this thread; ${outcome}`;
     for (const { run } of await bot.runs.list({ open: true, limit: OPEN_RUNS }))
       if (await isRunThread(bot, run, { channel, threadTs }))

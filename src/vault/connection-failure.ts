@@ -15,7 +15,7 @@ const ADVICE = {
 };
 
 const CONNECTION_CLOSED_ADVICE =
-  "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the CA of these only at its start";
+  "check whether the server restarted, or refuses sealwatch's client certificate (tls.certFile): it reads the CA of these only at its start";
 
 /** These are about our own machine, network, resolver or connection pool, and say nothing about the server. */
 const LOCAL_ERROR_CODES: readonly string[] = [

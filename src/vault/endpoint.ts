@@ -83,7 +83,7 @@ function leadsElsewhere(): FailureError {
   return new FailureError({
     reason: "refused",
     retryable: false,
-    message: `cannot name leases by a prefix with "." or ".." in it: that is another path; check whether a proxy answers in Vault's place`,
+    message: `cannot name leases by a prefix with "." or ".." in it: that is another path; check whether a proxy answers instead of Vault`,
   });
 }
 

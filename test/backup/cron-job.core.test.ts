@@ -162,7 +162,7 @@ describe("a CronJob that cannot be read", () => {
   }
 
   it.each([
-    { name: "an answer that is no CronJob", answer: json(200, {}), reason: "invalid-answer", says: "is no CronJob" },
+    { name: "an answer that is no CronJob", answer: json(200, {}), reason: "invalid-answer", says: "is not a CronJob" },
     { name: "an expired token", answer: json(401, { message: "canary" }), reason: "denied", says: "provide a new one" },
     {
       name: "a server's error",

@@ -111,7 +111,7 @@ describe("GET /probe?debug=true", () => {
     expect(response.headers.get("content-type")).toBe("text/plain; charset=utf-8");
     const [head, metrics] = page.split("\nMetrics:\n");
     expect(head).toMatch(
-      /^Probe of prod by module default: not everything could be read\nBegun 2026-11-22T03:02:00\.000Z, took 0 ms of the 9000 ms/u,
+      /^Probe of prod by module default: not everything could be read\nStarted 2026-11-22T03:02:00\.000Z, took 0 ms of the 9000 ms/u,
     );
     expect(head).toMatch(/^ {2}prod {2}node +0 ms {2}ok$/mu);
     expect(head).toMatch(

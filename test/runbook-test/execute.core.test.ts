@@ -18,12 +18,12 @@ describe("executeTest", () => {
     {
       name: "nobody is there to act",
       people: [answer],
-      problem: `the run stands at "let_go" (gate) and waits for a human, but \`people\` has nobody left`,
+      problem: `the run is at "let_go" (gate) and waits for a human, but \`people\` has nobody left`,
     },
     {
       name: "the next person acts somewhere else",
       people: [approve, answer],
-      problem: `the run stands at "why" (asking) and waits for a human, but next in \`people\` approver does "approve" at "let_go"`,
+      problem: `the run is at "why" (asking) and waits for a human, but next in \`people\` approver does "approve" at "let_go"`,
     },
     {
       name: "a step has failed, and why",

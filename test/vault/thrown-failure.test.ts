@@ -21,7 +21,7 @@ describe("thrownFailure", () => {
     },
     {
       code: "UND_ERR_SOCKET",
-      why: "the connection to https://v:8200 broke; check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the CA of these only at its start",
+      why: "the connection to https://v:8200 broke; check whether the server restarted, or refuses sealwatch's client certificate (tls.certFile): it reads the CA of these only at its start",
     },
     { code: "ECONNRESET", why: "the connection to https://v:8200 broke; check whether the server restarted" },
     {

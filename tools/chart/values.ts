@@ -78,7 +78,7 @@ const only = (key: string): Schema => ({
 
 const SECRET_SOURCE = {
   type: "object",
-  description: "Where a secret is read from; the secret itself never stands in values.",
+  description: "Where a secret is read from; the secret itself never appears in values.",
   oneOf: [only("file"), only("env")],
 };
 

@@ -69,7 +69,7 @@ const auditDuration = graph({
 });
 
 const fromOutside = graph({
-  title: "Time of an answer, from sealwatch",
+  title: "Response time, from sealwatch",
   description: "sys/health of each node needs neither storage nor audit. If only the audited read is slow, audit is.",
   query: {
     "{{vault_node}}": `max by (vault_node) (sealwatch_node_probe_duration_seconds{${NODES}, phase="health"})`,
@@ -100,7 +100,7 @@ const mountSuccesses = graph({
 
 const mountFailures = graph({
   title: "Failures by mount",
-  description: "Attempts that gave nothing. A mount is down if these rise as its successes fall.",
+  description: "Attempts that issued nothing. A mount is down if these rise as its successes fall.",
   query: { "{{mount}}": perSecond("sealwatch_mount_failures_total", "mount") },
   unit: "reqps",
   empty: NO_MOUNTS,
@@ -132,7 +132,8 @@ const ofNodes = (metric: string): string => `${metric}{${NODES}}`;
 
 const memory = graph({
   title: "Memory in use",
-  description: "Of each node's machine. A container may reach its own limit long before. Vault's standbys do not say.",
+  description:
+    "Of each node's machine. A container may reach its own limit long before. Vault's standbys do not report it.",
   query: {
     "{{vault_node}}": `max by (vault_node) (1 - ${ofNodes("sealwatch_host_memory_available_bytes")} / ${ofNodes("sealwatch_host_memory_bytes")})`,
   },
@@ -145,7 +146,8 @@ const used = ofNodes("sealwatch_host_disk_used_bytes");
 
 const disk = graph({
   title: "Fullest disk",
-  description: "The fullest local file system of each node, which need not be raft's. Vault's standbys do not say.",
+  description:
+    "The fullest local file system of each node, which need not be raft's. Vault's standbys do not report it.",
   query: {
     "{{vault_node}}": `max by (vault_node) (${used} / (${used} + ${ofNodes("sealwatch_host_disk_available_bytes")}))`,
   },

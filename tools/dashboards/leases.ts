@@ -49,7 +49,7 @@ const quota = stat({
 
 const walked = stat({
   title: "Age of the count by mount",
-  description: "Time since the collector lease-walk last counted every mount to its end.",
+  description: "Time since the collector lease-walk last counted every mount completely.",
   query: `time() - ${highest("sealwatch_lease_walk_last_success_timestamp_seconds")}`,
   unit: "s",
   empty: "needs a complete lease-walk",

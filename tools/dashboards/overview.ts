@@ -50,7 +50,7 @@ const inState = (state: string): string => `sealwatch_node_state{${NODES}, state
 
 const nodes = timeline({
   title: "Nodes",
-  description: "What each node says of itself. Unknown: sealwatch was not scraped, or did not have this node.",
+  description: "The state that each node reports. Unknown: sealwatch was not scraped, or did not have this node.",
   label: "vault_node",
   states: [
     ["standby", "blue", inState("standby")],
@@ -95,7 +95,7 @@ const certificate = stat({
 const kms = stat({
   title: "KMS",
   description:
-    "Whether the active node could use the KMS or HSM that unseals it. Vault checks every 10 minutes, so a new leader may not say yet.",
+    "Whether the active node could use the KMS or HSM that unseals it. Vault checks every 10 minutes, so a new leader may not report it yet.",
   query: lowest("sealwatch_kms_healthy"),
   valueLabels: { 0: ["failing", "red"], 1: ["works", "green"] },
   empty: "Shamir, or not checked",
@@ -155,7 +155,7 @@ const license = stat({
 export const overview: Dashboard = {
   name: "overview",
   title: "Vault overview",
-  description: "Does the cluster serve, what is wrong with it, and is a run already under way?",
+  description: "Is the cluster up, what is wrong with it, and is a run already under way?",
   range: "3h",
   rows: [
     [serving, nodesOut, failureTolerance, auditState, backupState, collectors],

@@ -44,7 +44,7 @@ const autopilot = stat({
 
 const health = timeline({
   title: "Health of the members",
-  description: "A healthy member is unsealed and keeps up with the leader. Unknown: no active node told of it.",
+  description: "A healthy member is unsealed and keeps up with the leader. Unknown: no active node reported it.",
   label: "raft_node_id",
   states: [
     ["healthy", "green", `sealwatch_raft_peer_healthy{${NODES}} == 1`],

@@ -46,7 +46,7 @@ const slack = stat({
 
 const token = stat({
   title: "Own token expires in",
-  description: "What is left of sealwatch's token for the chosen cluster. A token that is renewed starts over.",
+  description: "The remaining TTL of sealwatch's token for the chosen cluster. A token that is renewed starts over.",
   query: `${lowest("sealwatch_token_ttl_seconds")} or (${highest("sealwatch_token_expires")} == 0) - 1`,
   unit: "s",
   valueLabels: { [-1]: ["never", "orange"] },

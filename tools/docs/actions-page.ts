@@ -70,8 +70,8 @@ ${action.summary}.
 ${fieldTables(action)}
 
 - danger: **${action.danger}**: ${people}${phrase}; the gate expires after ${formatDuration(demand.expiresMs)}
-- effect: ${action.effect === "once" ? "never repeated by the program; after a crash it is probed" : "may be repeated while its approval stands"}
-- call: at most ${formatDuration(action.performWithinMs)}, and its effect is looked for during ${formatDuration(action.verifyWithinMs)}
+- effect: ${action.effect === "once" ? "never repeated by sealwatch; after a crash it is probed" : "may be repeated while its approval stands"}
+- call: at most ${formatDuration(action.performWithinMs)}, and its effect is polled for up to ${formatDuration(action.verifyWithinMs)}
 - reading, before and after: ${policyText(action.policy)}
 - the call itself, which is all that a minted token may do: ${policyText(action.grants)}${roleText(action)}`;
 }

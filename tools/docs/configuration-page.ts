@@ -41,7 +41,7 @@ wrong, and says so in the log, in \`sealwatch doctor\`, in the web UI and in \`s
 
 - A wrong \`access\` is left out as a whole, so it gives no person a role.
 - With a wrong \`alertmanager\` the webhook answers 503, so that Alertmanager keeps the alerts and tries again.
-  A wrong \`alertmanager.api\` only takes away the silences.
+  A wrong \`alertmanager.api\` only disables silences.
 - A missing certificate or token file leaves nothing out, because each call looks for it again.
 - The server does not start if \`listen\`, \`store\` or \`exporter.webConfigFile\` is wrong, or if no cluster is valid. Nor
   does it start with a key at the top or in \`exporter\` that resembles no known key, which may be meant as a protection.

@@ -21,7 +21,7 @@ const CEL_FUNCTIONS: readonly Example[] = [
 const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
   all: ["[1, 2].all(n, n > 1)", "false", "Whether the condition is true of every item; true for an empty list."],
   contains: ['"vault-0".contains("t-")', "true", "Whether a string has this part. For a list, write `item in list`."],
-  endsWith: ['"a.snap".endsWith(".snap")', "true", "Whether a string ends so."],
+  endsWith: ['"a.snap".endsWith(".snap")', "true", "Whether a string ends with this suffix."],
   exists: ["[1, 2].exists(n, n > 1)", "true", "Whether the condition is true of at least one item."],
   exists_one: ["[1, 2].exists_one(n, n > 0)", "false", "Whether the condition is true of exactly one item."],
   filter: ["[1, 2, 3].filter(n, n > 1)", "[2,3]", "The items of which the condition is true."],
@@ -36,7 +36,7 @@ const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
   ],
   orValue: ["steps.?skipped.?voters.orValue(0)", "0", "A value that was read with `.?`, or this one if it is absent."],
   size: ['"vault".size()', "5", "The same as the function `size`."],
-  startsWith: ['"auth/oidc".startsWith("auth/")', "true", "Whether a string begins so."],
+  startsWith: ['"auth/oidc".startsWith("auth/")', "true", "Whether a string starts with this prefix."],
   trim: ['" a ".trim()', '"a"', "A string without the white space around it."],
   upperAscii: ['"Prod".upperAscii()', '"PROD"', "A string in upper case."],
   value: ["steps.?look.?voters.value()", "3", "A value that was read with `.?`. The expression fails if it is absent."],

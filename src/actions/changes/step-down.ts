@@ -43,7 +43,7 @@ export const stepDown = defineAction({
   output: z.object({
     stepped_down: z
       .string()
-      .describe("The name of the node that was told to step down. It can be elected again after 10 s."),
+      .describe("The name of the node that was asked to step down. It can be elected again after 10 s."),
   }),
   policy: mergePolicy([...RAFT_VIEW_POLICY, ...DIAGNOSIS_POLICY]),
   grants: [CALL],

@@ -23,7 +23,7 @@ export const answerTime = defineCheck({
         "The active node, which `outcome`, the times, `fast` and `suspected` describe; empty if there is none.",
       ),
     outcome: Outcome.describe(
-      "How its read ended. `hung`: no answer within 2 s. `failed`: a server error. `silent`: no node is active.",
+      "The result of its read. `hung`: no answer within 2 s. `failed`: a server error. `silent`: no node is active.",
     ),
     health_ms: z.number().describe("How long its `sys/health` took, which is not audited; 0 if no node is active."),
     answer_ms: z.number().describe("Its slowest read, or the wait for one that hung; 0 if no node is active."),
@@ -45,7 +45,7 @@ export const answerTime = defineCheck({
           active: z.boolean().describe("It is unsealed and not a standby."),
           health_ms: z.number().describe("How long its `sys/health` took; 0 if it did not answer."),
           outcome: Outcome.describe(
-            "How its read ended. A `sealed` or `silent` node was not asked, or turned the read away.",
+            "The result of its read. A `sealed` or `silent` node was not asked, or refused the read.",
           ),
           answer_ms: z.number().describe("Its slowest read, or the wait for one that hung; 0 if it was not asked."),
         }),

@@ -26,7 +26,7 @@ export const authMethod = defineCheck({
     paths: z
       .array(z.string())
       .describe("The paths of all auth methods of its namespace, sorted, without `auth/` and with a trailing slash."),
-    mount: z.string().describe("Its whole path from the root namespace, as a quota takes it: `team/auth/approle`."),
+    mount: z.string().describe("Its full path from the root namespace, as a quota takes it: `team/auth/approle`."),
     namespace: z.string().describe("Its namespace, as `-namespace` takes it; empty for the root namespace."),
     name: z.string().describe("Its path within that namespace, without `auth/`."),
     roles_path: z.string().describe("Where it lists who may log in, within that namespace: `auth/userpass/users`."),

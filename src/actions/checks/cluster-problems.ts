@@ -62,7 +62,7 @@ export const clusterProblems = defineCheck({
       ),
     alert_is: z
       .enum([...Verdict.options, ""])
-      .describe("Whether a problem behind `alert` is present; empty if it has none that is looked for."),
+      .describe("Whether a problem behind `alert` is present; empty if sealwatch checks for none of its problems."),
     on_purpose: z
       .string()
       .describe("Who sealed the cluster or `node` on purpose, and what to do; empty if no such seal is in force."),

@@ -13,7 +13,7 @@ const Disk = z.object({
   state: z
     .enum(["room", "full", "failing", "untold"])
     .describe(
-      "`failing`: it leads, and the read fails or hangs, as when no audit device can write. `untold`: no figure for another reason.",
+      "`failing`: it is the active node, and the read fails or hangs, as when no audit device can write. `untold`: no figure for another reason.",
     ),
   mountpoint: z.string().describe("The file system that was asked for, or else its fullest; empty if unknown."),
   percent: z.number().describe("How full that is, 0 to 100; 0 if unknown."),

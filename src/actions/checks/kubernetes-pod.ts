@@ -12,7 +12,7 @@ export const kubernetesPod = defineCheck({
   output: z.object({
     found: z.boolean().describe("The pod exists. If not, the other outputs but `name` and `summary` are empty or 0."),
     name: z.string().describe("The pod's name."),
-    uid: z.string().describe("Tells this pod from an earlier or later one of the same name."),
+    uid: z.string().describe("Distinguishes this pod from an earlier or later one of the same name."),
     phase: z.string().describe("`Pending`, `Running`, `Succeeded`, `Failed` or `Unknown`."),
     ready: z.boolean().describe("Kubernetes calls it ready. With the official charts, a sealed node is not."),
     terminating: z.boolean().describe("It was deleted, and has not gone yet."),

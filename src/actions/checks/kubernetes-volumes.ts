@@ -27,7 +27,9 @@ export const kubernetesVolumes = defineCheck({
       )
       .describe("The node's claims that exist, in the order of the StatefulSet's templates."),
     data_name: z.string().describe("The name of the claim with raft's data."),
-    data_uid: z.string().describe("Tells that claim from a later one of the same name; empty if there is none."),
+    data_uid: z
+      .string()
+      .describe("Distinguishes that claim from a later one of the same name; empty if there is none."),
     words: z.array(z.string()).describe("The claims as text, one line each."),
   }),
   sentence: (result, { node }) =>

@@ -60,7 +60,7 @@ export const latency = defineCheck({
     commit_ms: z
       .number()
       .describe(
-        "The average time until a majority had a write on disk; 0 if there was none, -1 without raft's metrics. Slow from 50.",
+        "The average time until a quorum had a write on disk; 0 if there was none, -1 without raft's metrics. Slow from 50.",
       ),
     disk_ms: z
       .number()

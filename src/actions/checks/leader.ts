@@ -18,7 +18,7 @@ export const leader = defineCheck({
     node: z
       .string()
       .describe(
-        "The leader's configured name, or empty. If two nodes claim to lead, the one that became active last. If all answering nodes belong to another cluster, a note follows the name.",
+        "The leader's configured name, or empty. If two nodes claim to be the leader, the one that became active last. If all answering nodes belong to another cluster, a note follows the name.",
       ),
     address: z
       .string()

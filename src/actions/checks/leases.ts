@@ -30,7 +30,7 @@ export const leases = defineCheck({
     leases: z.int().describe("How many leases lie directly below the prefix; with `more` this is a lower bound."),
     prefixes: z.int().describe("How many prefixes lie directly below it. Their leases are not counted."),
     sample: z.array(z.string()).describe("The whole ids of the first 10 leases."),
-    prefix_names: z.array(z.string()).describe("The first 10 of these prefixes, as whole paths."),
+    prefix_names: z.array(z.string()).describe("The first 10 of these prefixes, as full paths."),
     more: z.boolean().describe("The list was truncated at 5 MB, which is about 50 000 leases."),
   }),
   sentence: (result, { prefix }) =>

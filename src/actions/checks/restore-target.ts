@@ -28,7 +28,9 @@ export const restoreTarget = defineCheck({
   summary: "Follow the node that a snapshot is restored into",
   input: TargetRequirements,
   output: z.object({
-    state: z.string().describe("`silent`, `empty`, `sealed`, `removed`, `active`, or `unsealed` if it does not lead."),
+    state: z
+      .string()
+      .describe("`silent`, `empty`, `sealed`, `removed`, `active`, or `unsealed` if it is not the active node."),
     cluster_id: z.string().describe("The id that it reports; empty unless it is unsealed."),
     index: z.int().describe("The raft index that it has applied; 0 unless it is unsealed."),
     threshold: z.int().describe("How many key shares it asks for."),

@@ -23,7 +23,9 @@ export const rootGeneration = defineCheck({
     started: z.boolean().describe("A ceremony is open."),
     attempt: z
       .string()
-      .describe("Tells one ceremony from the next: the first 8 characters of its nonce, which are too few to use it."),
+      .describe(
+        "Distinguishes one ceremony from the next: the first 8 characters of its nonce, which are too few to use it.",
+      ),
     progress: z.int().describe("Shares entered so far."),
     required: z.int().describe("Shares that it takes."),
     pgp_key: z.string().describe("The last 16 digits of the PGP key for which the token is encrypted; empty with OTP."),

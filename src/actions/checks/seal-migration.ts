@@ -63,7 +63,7 @@ export const sealMigration = defineCheck({
     stage: z
       .enum([...STAGES, ""])
       .describe(
-        "Where `node` stands; empty without `node`. The lists explain four stages. `sealed-old` and `sealed-new`: sealed, with that configuration. `away`: it does not report its seal.",
+        "The migration stage of `node`; empty without `node`. The lists explain four stages. `sealed-old` and `sealed-new`: sealed, with that configuration. `away`: it does not report its seal.",
       ),
     address: z.string().describe("The API address of `node`; empty without `node`."),
     progress: z.int().describe("How many shares `node` was given in the current attempt to unseal it."),

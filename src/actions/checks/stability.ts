@@ -27,7 +27,9 @@ export const stability = defineCheck({
   output: z.object({
     stable: z.boolean().describe("At every poll the same single node was active, with the same active time."),
     known: z.boolean().describe("A node was active at the last poll."),
-    leader: z.string().describe("Its name, or empty. If two nodes claim to lead, the one that became active last."),
+    leader: z
+      .string()
+      .describe("Its name, or empty. If two nodes claim to be the leader, the one that became active last."),
     leads_seconds: z
       .int()
       .describe(

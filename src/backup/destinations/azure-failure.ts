@@ -27,7 +27,11 @@ const ARCHIVED: Verdict = [
   "rehydrate it first, which takes hours",
   "archived",
 ];
-const HELD: Verdict = ["refused", "an immutability policy or a legal hold protects the blob", "wait until that ends"];
+const HELD: Verdict = [
+  "refused",
+  "an immutability policy or a legal hold protects the blob",
+  "wait until that expires or is lifted",
+];
 const KEY_ADVICE = "check azure.encryptionScope, and that its key in Key Vault is enabled and open to the account";
 
 const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {

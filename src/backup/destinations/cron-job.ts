@@ -46,7 +46,11 @@ async function getCronJob(address: CronJobAddress, signal: AbortSignal): Promise
   });
   const parsed = CronJob.safeParse(response);
   if (parsed.success) return parsed.data;
-  throw failure("invalid-answer", task, "the answer is no CronJob; check whether a proxy answers in the API's place");
+  throw failure(
+    "invalid-answer",
+    task,
+    "the response is not a CronJob; check whether a proxy answers instead of the API",
+  );
 }
 
 function failure(reason: "not-found" | "invalid-answer", task: string, why: string): FailureError {

@@ -13,7 +13,11 @@ const PERMISSIONS: Readonly<Record<GcsTask, string>> = {
 
 export const NO_SUCH_BUCKET: Verdict = ["not-found", "there is no such bucket", "correct gcs.bucket or gcs.endpoint"];
 const KEY_ADVICE = "check that the key is enabled, and that the project's Cloud Storage service agent may use it";
-const HELD: Verdict = ["refused", "a retention policy or a hold protects the object", "wait until that ends"];
+const HELD: Verdict = [
+  "refused",
+  "a retention policy or a hold protects the object",
+  "wait until that expires or is lifted",
+];
 
 const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {
   retentionPolicyNotMet: HELD,

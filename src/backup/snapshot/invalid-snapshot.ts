@@ -46,7 +46,7 @@ export class InvalidSnapshotError extends Error {
 export function invalidSnapshotFailure(name: string, { finding, message }: InvalidSnapshotError): FailureError {
   const isIncomplete = finding === "empty" || finding === "truncated" || finding === "unsealed";
   const advice = isIncomplete
-    ? "a server ends a snapshot early when it cannot reach its seal's key or read its disk: check its log"
+    ? "a server truncates a snapshot when it cannot reach its seal's key or read its disk: check its log"
     : "a server sends no such file: check any proxy in front of it, and try again";
   return new FailureError({
     reason: "invalid-answer",

@@ -24,7 +24,7 @@ export async function previewRetention(
   const iteration = await startIteration(job, watchdog);
   if (iteration.series.clusterId === undefined)
     throw refusal(
-      `cannot tell which snapshots are of ${job.source.cluster}: no node tells its id; set clusters[].clusterId`,
+      `cannot tell which snapshots are of ${job.source.cluster}: no node reports its id; set clusters[].clusterId`,
     );
   const [{ snapshots }, { ownerOf, readBack, known }] = [await listSnapshots(iteration), await openLedger(iteration)];
   const period = periodOf(clock.now(), everyMs);

@@ -25,7 +25,7 @@ export const SNAPSHOT_FAMILIES = {
   },
   taken: {
     name: "sealwatch_snapshot_taken_total",
-    help: "Scheduled snapshots that this replica has put in place.",
+    help: "Scheduled snapshots that this replica has stored in the destination.",
     type: "counter",
     labels,
   },

@@ -87,7 +87,7 @@ function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
   const fix = `add this to each node's configuration and restart one node at a time: \`${TELEMETRY_STANZA}\``;
   return telemetry === "off"
     ? `Telemetry is off, so Vault's own metrics are missing, and the alerts on leases and latency cannot fire. Seals, quorum and leader are watched anyway. To turn it on, ${fix}`
-    : `This node did not tell whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
+    : `This node did not report whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
 }
 
 function teamNote({ people }: Plan): string | undefined {

@@ -20,7 +20,11 @@ export async function openDestination(cli: Cli, clusters: Clusters, wanted: Back
   const { io, env, signal } = cli;
   const { list, storage } = openDestinationClient(chooseBackup(clusters, wanted), { env });
   if (storage === undefined)
-    throw unreadable(wanted.destination, "refused", "it only reports backups and holds no files; name their place");
+    throw unreadable(
+      wanted.destination,
+      "refused",
+      "it only reports backups and holds no files; name the destination that stores them",
+    );
   const { file } = wanted;
   if (file !== undefined)
     return openObject(storage, file.startsWith(storage.keyOf("")) ? file : storage.keyOf(file), signal);

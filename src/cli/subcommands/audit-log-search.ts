@@ -226,7 +226,7 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
     io.err(`vault.revoke-list takes at most ${MAX_REVOKED} tokens: narrow the search, or revoke by prefix`);
   if (found.requests === 0 || found.actors.some((actor) => actor.wanted)) return EXIT.fine;
   io.err(
-    "the list is empty: the records only mention what was looked for; choose a token above with --accessor, and list again under another name",
+    "the list is empty: the records only mention what you searched for; choose a token above with --accessor, and list again under another name",
   );
   return EXIT.failed;
 }

@@ -61,7 +61,7 @@ export async function demo(
 /** The demo keeps nothing, and the process's exit handlers remove what is left. So it does not wait for long. */
 async function stop(io: Io, environment: DemoEnvironment): Promise<void> {
   if (!(await within(STOP_MS, Promise.resolve(environment[Symbol.asyncDispose]()))))
-    io.err(`sealwatch demo: not everything has stopped after ${formatDuration(STOP_MS)}; it ends now`);
+    io.err(`sealwatch demo: not everything has stopped after ${formatDuration(STOP_MS)}; exiting now`);
 }
 
 function printAddresses(io: Io, { app, slack, cluster }: DemoEnvironment): void {

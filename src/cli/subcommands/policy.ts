@@ -204,7 +204,7 @@ function setupOf(alike: readonly ClusterConfig[], considered: readonly ClusterCo
 }
 
 /** For a script that calls `vault`: with `product: auto` the cluster may be OpenBao, and no node is queried here. */
-export const BAO_FALLBACK = `# Where only OpenBao's program is installed, it takes the place of Vault's.
+export const BAO_FALLBACK = `# Where only OpenBao's binary is installed, it is used instead of Vault's.
 if ! command -v vault >/dev/null && command -v bao >/dev/null; then vault() { bao "$@"; }; fi
 `;
 

@@ -31,7 +31,7 @@ export async function listSilences(terminal: RunTerminal, json: boolean): Promis
     );
     const lines =
       rows.length === 0
-        ? ["no silence names a cluster of ours"]
+        ? ["no silence names a configured cluster"]
         : table([["SILENCE", "OF", "UNTIL", "BY", "WHY"], ...rows]);
     for (const line of json ? [JSON.stringify(silences, undefined, 2)] : lines) terminal.io.out(line);
     return EXIT.fine;
@@ -100,7 +100,7 @@ export async function removeSilence(terminal: RunTerminal, id: string, json: boo
     { verb: "remove a silence", role: "responder", json },
     async (alertmanager) => {
       const silence = (await readOurs(terminal, alertmanager)).find((each) => each.id === id);
-      const why = "no silence of our clusters has this id; `sealwatch silence list` shows them";
+      const why = "no silence of a configured cluster has this id; `sealwatch silence list` shows them";
       if (silence === undefined) return reportRefusal(terminal.io, { why, code: "inputs" }, json);
       await alertmanager.expire(id);
       return printResult(terminal.io, json, { id }, `removed the silence of ${formatMatchers(silence.matchers)}`);

@@ -101,7 +101,7 @@ async function watch(
     ]);
     const head = `as of ${new Date(systemClock.now()).toISOString().slice(0, 19).replace("T", " ")} UTC`;
     if (io.styled === true && !json)
-      io.out([`${CLEAR_SCREEN}${head}; Ctrl-C ends it`, ...linesOf(evaluated, io)].join("\n"));
+      io.out([`${CLEAR_SCREEN}${head}; Ctrl-C exits`, ...linesOf(evaluated, io)].join("\n"));
     else if (gist !== before) io.out(json ? JSON.stringify(reports) : [head, ...linesOf(evaluated, io)].join("\n"));
     before = gist;
     await wait(WATCH_EVERY_MS, systemTimers, signal);

@@ -5,7 +5,7 @@ import { baseUrlWithout } from "./values.ts";
 
 const AlertmanagerUrl = baseUrlWithout(
   /\/api\/v[12](?:\/\w+)?\/*$/u,
-  "it leads into the API, and sealwatch appends /api/v2 itself; end it before /api",
+  "it points into the API, and sealwatch appends /api/v2 itself; end it before /api",
 );
 
 /** Where silences are made. An address in a notification is never used: the sender chooses it. */

@@ -5,7 +5,7 @@ import { baseUrlWithout, LowerCaseName } from "./values.ts";
 
 const PrometheusUrl = baseUrlWithout(
   /\/api\/v1(?:\/query(?:_range)?)?\/*$/u,
-  "it leads into the API, and sealwatch appends /api/v1 itself; end it before /api",
+  "it points into the API, and sealwatch appends /api/v1 itself; end it before /api",
 );
 
 /** Queried by the checks `prometheus.query` and `prometheus.query-range`. */

@@ -29,7 +29,7 @@ export type SignInProxy = z.infer<typeof Proxy>;
 
 export const SignIn = z.strictObject({
   sessionKey: SecretSource.describe(
-    "At least 32 random characters that sign the sessions, the same on every replica. A new key ends all sessions.",
+    "At least 32 random characters that sign the sessions, the same on every replica. A new key invalidates all sessions.",
   ),
   sessionLength: Interval.refine((milliseconds) => milliseconds <= 7 * 86_400_000, "a time of at most 7d is wanted")
     .prefault("12h")

@@ -20,7 +20,7 @@ function command(...known: readonly string[]): z.ZodOptional<z.ZodType<string[]>
       if (unknown !== undefined)
         context.addIssue({
           code: "custom",
-          message: `${unknown} is no placeholder; it may have ${known.join(" and ")}`,
+          message: `${unknown} is not a placeholder; it may have ${known.join(" and ")}`,
         });
       return lines;
     })

@@ -31,7 +31,7 @@ export const Postgres = z.strictObject({
   host: z
     .string()
     .min(1)
-    .describe("Host name or address that leads to the primary, without a connection pooler in between."),
+    .describe("Host name or address that points to the primary, without a connection pooler in between."),
   port: z.int().min(1).max(65_535).default(5432).describe("Its port."),
   database: z
     .string()

@@ -4,7 +4,7 @@ import { hasUserinfo, withoutUserinfo } from "../userinfo.ts";
 /** A secret comes from a file (read again when it changes) or a variable, never from the configuration itself. */
 export const SecretSource = z.union([
   z.strictObject({
-    file: z.string().min(1).describe("File that holds the secret; white space at its ends is ignored."),
+    file: z.string().min(1).describe("File that holds the secret; leading and trailing white space is ignored."),
   }),
   z.strictObject({ env: z.string().min(1).describe("Environment variable that holds the secret.") }),
 ]);
@@ -46,7 +46,7 @@ export function baseUrlWithout(mistake: RegExp, advice: string, base = BaseUrl):
 /** A node's API address without `/v1`. It includes the path of a proxy, such as `/vault`. */
 export const NodeAddress = baseUrlWithout(
   /^\/ui\/|\/(?:v1|v1\/sys\/.*|ui|ui\/vault\/.*)\/*$/u,
-  "it leads into the API or the web UI, and sealwatch appends /v1 itself; end it before /v1 or /ui",
+  "it points into the API or the web UI, and sealwatch appends /v1 itself; end it before /v1 or /ui",
   LenientBaseUrl,
 );
 

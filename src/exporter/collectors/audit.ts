@@ -6,7 +6,8 @@ import { gauge, awaitOrNoteFailure, withSamples, withValue, type Collector, type
 
 const DEADLINE_SHARE = 0.4;
 
-const CHECK = "one small read with our token (auth/token/lookup-self) on the active node, which Vault audits first";
+const CHECK =
+  "one small read with sealwatch's token (auth/token/lookup-self) on the active node, which Vault audits first";
 const devices = gauge("sealwatch_audit_devices", "Audit devices; 0 when nothing is audited.");
 const devicesByType = gauge("sealwatch_audit_devices_by_type", "Audit devices of each kind (file, socket, syslog).", [
   "device_type",

@@ -114,7 +114,7 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_objects",
-      "Finished backups: files or objects of at least 1 KiB whose name ends in the configured suffix. Of the newest eight the first and last bytes are read, where that is permitted (`s3:GetObject`), and what they or verification show to be no intact snapshot is not counted; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
+      "Finished backups: files or objects of at least 1 KiB whose name ends in the configured suffix. Of the newest eight the first and last bytes are read, where that is permitted (`s3:GetObject`), and what they or verification show not to be an intact snapshot is not counted; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
       LABELS,
     ),
     ({ objects }) => objects,

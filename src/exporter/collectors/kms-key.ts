@@ -18,7 +18,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_read_success",
-        "1 if the KMS told the key's state when sealwatch last asked; 0 if not, and after a start until the first answer. Always a sample for every configured key.",
+        "1 if the KMS reported the key's state when sealwatch last asked; 0 if not, and after a start until the first answer. Always a sample for every configured key.",
         ["key"],
       ),
       ({ description }) => [{ value: Number(description !== undefined) }],
@@ -61,7 +61,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_last_rotation_timestamp_seconds",
-        "When the key was last rotated, or else made, as a Unix time. AWS tells it only with `rotation: true`, and an HSM never.",
+        "When the key was last rotated, or else created, as a Unix time. AWS reports it only with `rotation: true`, and an HSM never.",
         ["key"],
       ),
       ({ description }) => inSeconds(description?.rotatedAt),
@@ -69,7 +69,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_next_rotation_timestamp_seconds",
-        "When the KMS will rotate the key, as a Unix time. No sample if it will not; AWS and Azure tell it only with `rotation: true`.",
+        "When the KMS will rotate the key, as a Unix time. No sample if it will not; AWS and Azure report it only with `rotation: true`.",
         ["key"],
       ),
       ({ description }) => inSeconds(description?.rotatesAt),

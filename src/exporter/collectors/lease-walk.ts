@@ -31,7 +31,7 @@ const growth = gauge(
 );
 const complete = gauge(
   "sealwatch_lease_walk_complete",
-  "1 if the last walk counted every mount to its end, 0 if it ended early, skipped a namespace, or found clearly fewer leases than Vault counts.",
+  "1 if the last walk counted every mount completely, 0 if it ended early, skipped a namespace, or found clearly fewer leases than Vault counts.",
 );
 const unseen = gauge(
   "sealwatch_lease_walk_unseen_leases",
@@ -47,7 +47,7 @@ const lastSuccess = gauge(
   "When the last complete walk ended, Unix time.",
 );
 const duration = gauge("sealwatch_lease_walk_duration_seconds", "How long the last walk took.");
-const requests = gauge("sealwatch_lease_walk_requests", "Lists that the last walk asked the active node for.");
+const requests = gauge("sealwatch_lease_walk_requests", "List requests that the last walk sent to the active node.");
 const walker = gauge(
   "sealwatch_lease_walk_walker",
   "1 if this replica walks the cluster's leases, 0 if another does or the first walk is still to come. Only one has the other series.",

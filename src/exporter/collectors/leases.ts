@@ -32,7 +32,7 @@ const total = gauge(
 );
 const expiring = gauge(
   "sealwatch_leases_expiring",
-  "Leases that expire within this time, at most, each time including the shorter ones. From the active node's own gauge vault_expire_leases_by_expiration: it counts by the hour (lease_metrics_epsilon), so an hour that the time touches counts whole and 5m is mostly the current hour; it is written every 10 minutes (usage_gauge_period), so leases made, renewed or revoked since are not seen. No sample without that gauge, as for up to 20 minutes after a fail-over.",
+  "Leases that expire within this time, at most, each time including the shorter ones. From the active node's own gauge vault_expire_leases_by_expiration: it counts by the hour (lease_metrics_epsilon), so an hour that the time touches counts in full and 5m is mostly the current hour; it is written every 10 minutes (usage_gauge_period), so leases made, renewed or revoked since are not seen. No sample without that gauge, as for up to 20 minutes after a fail-over.",
   ["within"],
 );
 const irrevocable = gauge(

@@ -10,11 +10,11 @@ const expires = gauge(
 );
 const ttl = gauge(
   "sealwatch_token_ttl_seconds",
-  "What is left of the token's life by Vault's own clock. No sample when it never expires (sealwatch_token_expires 0).",
+  "The token's remaining TTL by Vault's own clock. No sample when it never expires (sealwatch_token_expires 0).",
 );
 const creationTtl = gauge(
   "sealwatch_token_creation_ttl_seconds",
-  "The life that the token was issued with. No sample when it never expires (sealwatch_token_expires 0).",
+  "The TTL that the token was issued with. No sample when it never expires (sealwatch_token_expires 0).",
 );
 const canExpire = gauge(
   "sealwatch_token_expires",

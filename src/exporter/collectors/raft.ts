@@ -40,7 +40,7 @@ const margin = gauge(
 );
 const expectedMargin = gauge(
   "sealwatch_raft_expected_margin",
-  "The margin of this many voters when all are healthy: 0 for one or two, 1 for three or four, 2 for five or six.",
+  "The failure tolerance of this many voters when all are healthy: 0 for one or two, 1 for three or four, 2 for five or six.",
 );
 const autopilotHealthy = gauge(
   "sealwatch_raft_autopilot_healthy",
@@ -54,7 +54,11 @@ const term = gauge(
   "sealwatch_raft_term",
   "Raft's term: one more after each election. As autopilot last saw the leader.",
 );
-const leaderInfo = gauge("sealwatch_raft_leader_info", "1, with the member that leads, as autopilot sees it.", PEER);
+const leaderInfo = gauge(
+  "sealwatch_raft_leader_info",
+  "1, with the member that is the leader, as autopilot sees it.",
+  PEER,
+);
 const peerVoter = gauge("sealwatch_raft_peer_voter", "1 if the member votes, 0 if not.", PEER);
 const peerAwaitsVote = gauge(
   "sealwatch_raft_peer_awaits_vote",
@@ -92,7 +96,7 @@ export function createRaftCollector(lastProgress?: LastProgress): Collector {
 
 const DECLARATION: Omit<Collector, "collect"> = {
   name: "raft",
-  help: "Members, quorum and margin of integrated storage, from the active node.",
+  help: "Members, quorum and failure tolerance of integrated storage, from the active node.",
   families: [
     voters,
     nonVoters,

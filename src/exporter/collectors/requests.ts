@@ -65,7 +65,7 @@ const TIMERS: readonly Timer[] = [
 const TOKEN_CREATION = "token_creation";
 const tokensCreated = counter(
   "sealwatch_tokens_created_total",
-  "Service tokens that the active node has created since sealwatch first saw it lead, from its own vault_token_creation. No sample before the first. Batch tokens are not stored, so not counted.",
+  "Service tokens that the active node has created since sealwatch first saw it active, from its own vault_token_creation. No sample before the first. Batch tokens are not stored, so not counted.",
   NODE,
 );
 

@@ -172,7 +172,7 @@ function findCertificates(blocks: readonly Block[]): PemResult {
   if (blocks.some(({ label }) => label === "PKCS7"))
     return { why: "holds PKCS#7 instead of certificates; convert it with: openssl pkcs7 -print_certs -in FILE" };
   if (blocks.some(isKey)) return { why: "holds a private key and no certificate; name the certificate's file" };
-  return { why: "holds no certificate that can be read; check that it was copied whole" };
+  return { why: "holds no certificate that can be read; check that it was copied completely" };
 }
 
 function findKey(blocks: readonly Block[], cert: string | undefined): PemResult {

@@ -48,7 +48,7 @@ export function openIdentityService(
 export type IssuerConnection = Pick<HttpSettings, "caFile" | "certFile" | "keyFile" | "proxy">;
 
 export function openIssuer(oidc: IssuerConnection, env?: ProxyVariables): IdentityService {
-  const ifDenied = "let sealwatch pass whatever stands before the issuer";
+  const ifDenied = "let sealwatch through whatever is in front of the issuer";
   const messages = { service: "an issuer", section: "access.oidc", urlKey: "access.oidc.issuer", ifDenied };
   return openIdentityService(oidc, messages, env);
 }

@@ -49,7 +49,7 @@ export const Use = z.strictObject({
 });
 
 export const Point = z.strictObject({
-  point: Id.describe("Name of a place at which a team can add steps."),
+  point: Id.describe("Name of a position at which a team can add steps."),
   when: Expression.optional().describe("The added steps are skipped unless this is true."),
 });
 

@@ -8,7 +8,7 @@ import { COMMANDS, declareCommands } from "./server-commands.ts";
 /** The names that every expression may read, all of them text. A runbook's own names and loop items hide them. */
 export const BUILT_IN_NAMES = {
   product:
-    "`vault` or `openbao`; `unknown` if no node answered at the start, until `vault.cluster-nodes` or `backup.last-good` tells.",
+    "`vault` or `openbao`; `unknown` if no node answered at the start, until `vault.cluster-nodes` or `backup.last-good` reports it.",
   program: "The product's CLI binary: `bao` for OpenBao, or else `vault`.",
   service: "The usual name of the product's service and package: `openbao` for OpenBao, or else `vault`.",
   key_holders: "The cluster's `keyHolders` from the configuration, joined by commas; empty if it names none.",

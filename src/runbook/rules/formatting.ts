@@ -7,7 +7,7 @@ import type { Rule } from "./rule.ts";
 /** A text that is one string is left alone, because a finding would keep a runbook that works from loading. */
 export const brokenFormatting: Rule = {
   name: "broken-formatting",
-  summary: "A sentence has a block of code that is not closed, or a link that cannot be drawn as one.",
+  summary: "A sentence has a block of code that is not closed, or a link that cannot be rendered as one.",
   *check({ compilations }) {
     for (const { at, lists } of compilations) for (const list of lists) yield* problemsOf(list, list.path[at.length]);
   },

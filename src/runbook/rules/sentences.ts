@@ -38,7 +38,7 @@ function* needlessConditions({ path, list, chains }: ListPosition): Generator<Ru
       const written = condition.text.trim();
       if (constant !== undefined)
         yield { path: at, message: `this condition is ${constant ? "always" : "never"} true` };
-      else if (above.has(written)) yield { path: at, message: "this is never said: the same condition stands above" };
+      else if (above.has(written)) yield { path: at, message: "this is never shown: the same condition appears above" };
       above.add(written);
     }
   }

@@ -47,7 +47,7 @@ export function draftPostmortem(facts: PostmortemFacts): string {
     "## Impact",
     `From ${time(impact.from)} to ${time(impact.to)} UTC, as Prometheus recorded it:`,
     impactLines(impact),
-    `What the runbook expects of such a trouble: ${renderMarkdown(formatWritten(report.runbook.impact))}`,
+    `The impact that the runbook expects of such an incident: ${renderMarkdown(formatWritten(report.runbook.impact))}`,
     ...chartSection(facts),
     "## Who decided what",
     entries(facts, (_event, { who }) => who !== undefined),

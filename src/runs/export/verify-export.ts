@@ -51,7 +51,7 @@ export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
   const chain = { runId, head, entries: entries.length, redacted: unfit.map(({ sequence }) => sequence) };
   // SAFETY: anyone can mark an entry as redacted, and then change it and everything before it.
   if (unfit.length > 0) {
-    const why = `NOT verified: entry ${chain.redacted.join(", ")} is marked as redacted, which cannot be told from an edit; verify the run in its store with \`sealwatch run verify RUN\``;
+    const why = `NOT verified: entry ${chain.redacted.join(", ")} is marked as redacted, which cannot be distinguished from an edit; verify the run in its store with \`sealwatch run verify RUN\``;
     return { ok: false, why, ...chain };
   }
   const stray = reportMismatch(
@@ -77,7 +77,7 @@ function checksumsIn({ entries }: ParsedExport): readonly string[] {
 
 function parse(text: string): ParsedExport | string {
   const json = parseJson(text);
-  if (json === undefined) return "it is no JSON";
+  if (json === undefined) return "it is not JSON";
   const parsed = parseUntrusted(ExportFile, json);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;

@@ -114,7 +114,7 @@ class DriverState {
       await holders.beat(holder, clock.now());
       await this.#wakeChanged(await store.list({ open: true, limit: 10_000 }));
     } catch (error) {
-      logger.error("cannot look at the open runs", { why: toFailure(error).message });
+      logger.error("cannot check the open runs", { why: toFailure(error).message });
     }
     if (!this.#stopping) this.#cancelSweep = timers.after(SWEEP_EVERY_MS, () => void this.sweep());
   }

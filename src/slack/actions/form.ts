@@ -65,7 +65,7 @@ async function tryRender(
   try {
     return await render();
   } catch (error) {
-    return failed(bot, "cannot draw a form for slack", error, bot.whyNoRuns?.() ?? FAILED);
+    return failed(bot, "cannot render a form for slack", error, bot.whyNoRuns?.() ?? FAILED);
   }
 }
 

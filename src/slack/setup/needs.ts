@@ -174,7 +174,7 @@ type EventRequirement = {
 
 /** Every event that sealwatch may subscribe to; `handleEvent` handles them. */
 export const EVENTS: readonly EventRequirement[] = [
-  { event: "app_home_opened", why: "drawing a person's Home when they look at it", isNeeded: () => true },
+  { event: "app_home_opened", why: "rendering a person's Home when they open it", isNeeded: () => true },
   { event: "app_uninstalled", why: "saying so in the log", isNeeded: () => true },
   { event: "tokens_revoked", why: "saying so in the log", isNeeded: () => true },
   {

@@ -85,7 +85,7 @@ export function createSocket(options: SocketOptions): Socket {
   const watch = (): void => {
     endWatch();
     endWatch = timers.after(IDLE_TIMEOUT_MS, () => {
-      logger.info("a connection to slack has been silent for too long; reconnecting");
+      logger.info("a connection to slack has been idle for too long; reconnecting");
       forceDisconnect(client);
     });
   };

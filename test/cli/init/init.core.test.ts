@@ -218,7 +218,7 @@ describe("sealwatch init", () => {
     expect(await readdir(join(out, "secrets"))).toContain("sealwatch-operator.secret-id");
 
     await writeFile(join(fixture.home, "bao"), fake.replace(fixture.cluster.clusterId, randomUUID()));
-    await expect(script()).rejects.toThrow("leads to another cluster");
+    await expect(script()).rejects.toThrow("points to another cluster");
   });
 });
 

@@ -19,7 +19,7 @@ const OBSERVED = [
   "repair: the metric is 0 again",
   "the run verified it and is resolved",
   "resolved: alert, run and card agree",
-  "fault: the margin is 0, one more loss stops the cluster",
+  "fault: failure tolerance is 0, one more loss stops the cluster",
   "alert: VaultQuorumAtRisk fires",
   "card: one message in the channel",
   "alice presses Open runbook: the run starts in the card's thread",
@@ -76,7 +76,7 @@ describe("sealwatch demo --tour", () => {
     await jest.advanceTimersByTimeAsync(30_000).finally(() => jest.useRealTimers());
 
     expect(await ending).toBe(130);
-    expect(err.at(-1)).toBe("sealwatch demo: not everything has stopped after 30s; it ends now");
+    expect(err.at(-1)).toBe("sealwatch demo: not everything has stopped after 30s; exiting now");
   });
 
   it("exits with 1 when the cluster cannot be started", async () => {

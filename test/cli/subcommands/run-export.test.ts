@@ -242,7 +242,7 @@ describe("sealwatch run verify --file", () => {
   });
 
   it.each([
-    { name: "no JSON", text: "# A peer is lost", why: "it is no JSON" },
+    { name: "no JSON", text: "# A peer is lost", why: "it is not JSON" },
     { name: "another JSON", text: "{}", why: "it is no exported run" },
   ])("refuses $name", async ({ text, why }) => {
     await using files = await startClusterFiles();

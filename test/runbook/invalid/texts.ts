@@ -14,7 +14,7 @@ export const texts: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-sentence-repeated",
-    findings: ["17:21: this is never said: the same condition stands above (unreachable-sentence)"],
+    findings: ["17:21: this is never shown: the same condition appears above (unreachable-sentence)"],
   },
   { name: "invalid-sentence-constant", findings: ["16:17: this condition is always true (unreachable-sentence)"] },
   {

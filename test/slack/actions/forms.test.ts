@@ -127,7 +127,7 @@ describe("a button that opens a form", () => {
     };
     await BUTTONS[ACTIONS.abort]?.(failing, bot.click("R1:"));
     expect(bot.shown()).toContain("Something failed here");
-    expect(bot.logs.join()).toContain("cannot draw a form for slack");
+    expect(bot.logs.join()).toContain("cannot render a form for slack");
     expect(bot.logs.join()).not.toContain(token);
   });
 });

@@ -152,7 +152,7 @@ describe("the timeline of the run whose thread it is", () => {
     runs.answer = ({ runId }) => ({ ok: true, runId });
     await messages.put({ key: KEYS.runCard("R1"), channel: "C0INCIDENTS", ts: THREAD, digest: "live:1" });
     await readMessage(bot, reply);
-    expect(runs.asked).toMatchObject([{ text: expect.stringContaining("they could not be told") }]);
+    expect(runs.asked).toMatchObject([{ text: expect.stringContaining("they could not be notified") }]);
   });
 
   it("gets nothing from a message outside its thread", async () => {

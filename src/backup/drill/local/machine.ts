@@ -74,7 +74,7 @@ async function findServer(configured: string | undefined, product: Product, env:
     const path = await findBinary(name, env);
     if (path !== undefined) return path;
   }
-  const why = configured?.includes("/") === true ? "is not a program that this user may run" : "is not on PATH";
+  const why = configured?.includes("/") === true ? "is not a binary that this user may run" : "is not on PATH";
   throw refusal(`${names.join(" or ")} ${why}; install the cluster's version, or name it in restoreDrill.program`);
 }
 

@@ -144,6 +144,6 @@ async function imageOfNodes(namespace: DrillNamespace, { kubernetes }: PodDrillC
 
 function officialImage({ product, version = "" }: NonNullable<Options["source"]>): string {
   if (product !== "unknown" && /^\d+\.\d+\.\d+$/u.test(version)) return `${OFFICIAL_IMAGES[product]}:${version}`;
-  const why = version === "" ? "no node tells its version" : `no official image is known for version ${version}`;
+  const why = version === "" ? "no node reports its version" : `no official image is known for version ${version}`;
   throw refusal(`${why}; set restoreDrill.pod.image`);
 }

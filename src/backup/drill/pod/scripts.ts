@@ -39,7 +39,7 @@ while read -r options < start; do
   echo "${LOG_MARKERS.ended}"
 done &
 while sleep ${WATCHDOG_SECONDS} & wait $!; rm heartbeat 2> /dev/null; do :; done
-echo "sealwatch has sent no heartbeat, so the copy ends"`;
+echo "sealwatch has sent no heartbeat, so the scratch server exits"`;
 
 export const WITNESS = `cd ${SCRATCH} && echo '
 disable_mlock = true

@@ -167,7 +167,7 @@ export const clock: Rule = {
     const skews = exam.evaluation.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
     if (found.length > 0 || skews.length === 0) return found;
     const least = skews.toSorted((left, right) => Math.abs(left) - Math.abs(right))[0] ?? 0;
-    if (Math.abs(least) <= MAX_CLOCK_SKEW_SECONDS) return [ok("the clocks agree with ours")];
+    if (Math.abs(least) <= MAX_CLOCK_SKEW_SECONDS) return [ok("the clocks agree with sealwatch's")];
     const seen = `this machine's clock is ${Math.abs(least)} s ${least > 0 ? "behind" : "ahead of"} the nodes'`;
     return [
       warning(seen, "synchronise it with NTP (chronyc tracking); JWTs and certificates are validated against it"),

@@ -73,7 +73,7 @@ export const ScratchPod = z.strictObject({
     .default(["/vault/audit", "/vault/logs", "/openbao/audit", "/openbao/logs"])
     .describe("The folders of the cluster's file audit devices. The copy gets an empty one at each."),
   pluginDirectory: PathInPod.optional().describe("Folder of the image with the cluster's external plugins."),
-  lifetime: Interval.prefault("2h").describe("Kubernetes ends the Pod after this time plus `unsealWithin`."),
+  lifetime: Interval.prefault("2h").describe("Kubernetes terminates the Pod after this time plus `unsealWithin`."),
   kubeconfigFile: z
     .string()
     .min(1)

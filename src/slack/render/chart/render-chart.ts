@@ -29,7 +29,7 @@ export async function renderChart(chart: Chart, { timeoutMs = TIMEOUT_MS }: Rend
     feed(child, chart);
     const [png, stderr, code] = await Promise.all([buffer(child.stdout), text(child.stderr), exitOf(child)]);
     if (code === 0) return png;
-    if (child.killed) throw failure("timeout", `no picture in ${timeoutMs} ms`);
+    if (child.killed) throw failure("timeout", `no image in ${timeoutMs} ms`);
     throw failure("server-error", errorLine(stderr) ?? `the process ended with ${code ?? "a signal"}`);
   } finally {
     clearTimeout(timer);
@@ -58,6 +58,6 @@ function failure(reason: FailureReason, why: string): FailureError {
   return new FailureError({
     reason,
     retryable: false,
-    message: `cannot draw a chart: ${why}; the message is sent without it`,
+    message: `cannot render a chart: ${why}; the message is sent without it`,
   });
 }

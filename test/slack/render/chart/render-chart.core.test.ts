@@ -23,7 +23,7 @@ describe("drawing a chart in a process of its own", () => {
   it("kills the process and says so when there is no image in time", async () => {
     await expect(renderChart(latency, { timeoutMs: 1 })).rejects.toMatchObject({
       reason: "timeout",
-      message: "cannot draw a chart: no picture in 1 ms; the message is sent without it",
+      message: "cannot render a chart: no image in 1 ms; the message is sent without it",
     });
   });
 
@@ -31,7 +31,7 @@ describe("drawing a chart in a process of its own", () => {
     const broken = { ...latency, series: null } as unknown as Chart;
     await expect(renderChart(broken)).rejects.toMatchObject({
       reason: "server-error",
-      message: expect.stringMatching(/^cannot draw a chart: TypeError: .*null.*; the message is sent without it$/u),
+      message: expect.stringMatching(/^cannot render a chart: TypeError: .*null.*; the message is sent without it$/u),
     });
   });
 
