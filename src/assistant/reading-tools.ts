@@ -3,7 +3,8 @@ import { toIso } from "../lib/iso-time.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { whyMissing } from "../runbook/broken-runbook.ts";
 import { changesSomething } from "../runbook/steps.ts";
-import { flatten, flowOf } from "../runs/engine/flow.ts";
+import { flowOf } from "../runs/engine/flow.ts";
+import { flatten } from "../runs/engine/flow-model.ts";
 import { describeRun } from "./describe-run.ts";
 import { defineTool, type AssistantContext } from "./tool.ts";
 

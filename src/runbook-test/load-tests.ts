@@ -13,7 +13,8 @@ import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { CustomCalls } from "./scripted-response.ts";
 import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
-import { type RunbookTestFile, settingOf, type PreparedTest } from "./test-file.ts";
+import type { RunbookTestFile, PreparedTest } from "./test-file.ts";
+import { settingOf } from "./cluster-setting.ts";
 
 /** The part of the name before this is the runbook's id. */
 const TEST_FILE_SUFFIX = ".test.yaml";

@@ -9,7 +9,8 @@ import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkResponses, type Problem } from "./check-responses.ts";
 import { createUsers } from "./users.ts";
 import { isGone } from "./shipped-steps.ts";
-import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type TestCase } from "./test-file.ts";
+import { nodeNames, RunbookTestFile, type TestCase } from "./test-file.ts";
+import { settingOf, type ClusterSetting } from "./cluster-setting.ts";
 
 export type TestFileReading =
   { readonly ok: true; readonly file: RunbookTestFile } | { readonly ok: false; readonly findings: readonly Finding[] };

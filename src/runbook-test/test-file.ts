@@ -1,149 +1,23 @@
 import { z } from "zod";
 import type { Action, Check } from "../actions/action.ts";
-import { KeyHolders, ServerCommands } from "../config/sections/site.ts";
 import { DANGERS } from "../lib/danger.ts";
 import { FAILURE_REASONS } from "../lib/failure.ts";
-import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
 import { Role, type Actor } from "../people/access/person.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { Duration } from "../runbook/schema.ts";
 import { REFUSALS } from "../runs/engine/commands.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
-import { hasHa, STORAGES } from "../sandbox/vault/state.ts";
+import { hasHa } from "../sandbox/vault/state.ts";
 import { ScriptedResponse, type CustomCalls } from "./scripted-response.ts";
-import { Change, KeySetting } from "./change.ts";
-import { KubernetesSetting } from "./kubernetes-setting.ts";
+import { Change } from "./change.ts";
+import { NonEmptyText, ClusterSetting } from "./cluster-setting.ts";
 
-const NonEmptyText = z.string().min(1);
 const StepPath = z
   .string()
   .regex(
     /^[$a-z][a-z0-9_]*(?:\[\d+\])?(?:[.][a-z][a-z0-9_]*(?:\[\d+\])?)*$/u,
     "a step like remove or rolling[0].restart",
   );
-
-/** An earlier run, as `run.latest` and the diagnosis find it. */
-const EarlierRun = z.strictObject({
-  runbook: NonEmptyText.describe("Id of its runbook."),
-  age: Duration.describe("How long before the test it began, and made its calls."),
-  outcome: z.enum(["open", "resolved", "stopped", "failed", "aborted"]).describe("How it ended, or `open`."),
-  called: z.array(NonEmptyText).optional().describe("Actions that it called; default: none."),
-  by: NonEmptyText.default("bob").describe("Who started it; default: bob."),
-});
-
-/** A revocation list whose tokens exist in the simulated cluster. */
-const RevocationListSetting = z.strictObject({
-  name: z.string().regex(REVOCATION_LIST_NAME, "the name of a list").describe("What steps call it."),
-  tokens: z.int().min(0).max(200).default(1).describe("How many live tokens it lists."),
-  ended: z
-    .int()
-    .min(0)
-    .max(200)
-    .default(0)
-    .describe("How many more it lists that have expired or been revoked since it was made."),
-  unresolved: z.int().min(0).default(0).describe("Accessors for which no live token was found."),
-  age: Duration.optional().describe("How long ago it was made; default: at once."),
-});
-
-/** The simulated cluster at the start of a test. */
-export const ClusterSetting = z.strictObject({
-  name: NonEmptyText.optional().describe("Its name: what inputs and phrases say; default: prod."),
-  product: z
-    .enum(["openbao", "vault"])
-    .optional()
-    .describe("Which product is simulated where the two differ; default: openbao."),
-  nodes: z
-    .union([z.int().min(1).max(9), z.array(NonEmptyText).min(1).max(9)], "a number of nodes, or a list of their names")
-    .optional()
-    .describe("How many nodes (vault-0, vault-1 …), or their names; default: 3."),
-  storage: z
-    .enum(STORAGES)
-    .optional()
-    .describe("Where it keeps its data; `file` and `inmem` are one server alone; default: raft."),
-  balancer: z.boolean().optional().describe("The one node that is not `unconfigured` stands for a load balancer."),
-  nonVoters: z.array(z.string()).optional().describe("The nodes that are permanent non-voters."),
-  version: NonEmptyText.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
-  seal: NonEmptyText.optional().describe(
-    "Type of the seal; all but `shamir`, the default, unseal by themselves while the KMS works.",
-  ),
-  sealSays: NonEmptyText.optional().describe(
-    "Type that the nodes name instead, as old servers name that of their recovery keys.",
-  ),
-  shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
-  threshold: z.int().min(1).max(10).optional().describe("The number of key shares needed to unseal; default: 3."),
-  commands: ServerCommands.optional().describe("As `commands` of a cluster in the configuration."),
-  keyHolders: KeyHolders.optional().describe("As `keyHolders` of a cluster in the configuration."),
-  electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),
-  votesAfter: Duration.optional().describe("How long a joining node stays a non-voter; default: 0."),
-  unmatched: z
-    .array(NonEmptyText)
-    .optional()
-    .describe("Nodes that no member of raft can be matched to: raft has another id and another address."),
-  renamed: z
-    .array(NonEmptyText)
-    .optional()
-    .describe("Nodes whose id in raft the configuration does not know: they are found by their address."),
-  unconfigured: z
-    .array(NonEmptyText)
-    .optional()
-    .describe("Members of raft that the configuration does not name at all."),
-  namespaces: z
-    .record(NonEmptyText, z.enum(["unsealed", "sealed", "locked"]))
-    .optional()
-    .describe("Namespaces by their path, such as `team/sub`. The id of a lease in one begins with that path."),
-  leases: z.array(NonEmptyText).optional().describe("The ids of the existing leases; default: none."),
-  snapshots: z
-    .array(NonEmptyText)
-    .nullable()
-    .transform((names) => names ?? undefined)
-    .optional()
-    .describe(
-      "A backup destination that holds valid ones of these names; without it, or with `null`, none is configured.",
-    ),
-  damagedSnapshots: z
-    .array(NonEmptyText)
-    .optional()
-    .describe("Newer files beside `snapshots` that `backup.last-good` passes over; default: none."),
-  backup: Duration.optional().describe("How old the newest backup is; without it none is known."),
-  kmsKey: KeySetting.optional().describe("A key of `kmsKeys`, named unseal; without it none is configured."),
-  kubernetes: KubernetesSetting.optional().describe(
-    "The nodes are the pods of the StatefulSet `vault`; without it Kubernetes is not configured.",
-  ),
-  runs: z.array(EarlierRun).optional().describe("Earlier runs of other runbooks on it, newest first; default: none."),
-
-  lists: z
-    .array(RevocationListSetting)
-    .optional()
-    .describe("Lists of tokens to revoke that an investigation made; default: none."),
-  restoreDrill: z
-    .strictObject({
-      fails: NonEmptyText.optional().describe("Why a drill fails; default: it passes."),
-      last: z
-        .strictObject({
-          age: Duration.describe("How long ago it began."),
-          fails: NonEmptyText.optional().describe("Why it failed; default: it passed."),
-        })
-        .optional()
-        .describe("The drill before this test; default: none."),
-    })
-    .optional()
-    .describe("How restore drills end. None starts a server."),
-  prometheus: z
-    .array(
-      z.strictObject({
-        query: NonEmptyText.describe("Part of the query; the first that fits answers."),
-        values: z
-          .union([z.array(z.number()).min(1), z.literal("fails")], "a list of numbers, or `fails`")
-          .describe("Oldest first, spread over the queried range; or `fails` to make the query fail."),
-      }),
-    )
-    .optional()
-    .describe("What Prometheus answers; nothing to other queries. Without it none is configured."),
-  faults: z
-    .array(Change)
-    .optional()
-    .describe("What is wrong when the run begins, in order. It began a minute earlier, so every node has noticed."),
-});
 
 /** A change to the cluster in the middle of a run. */
 const ChangeAt = z.strictObject({
@@ -293,7 +167,6 @@ export const RunbookTestFile = z.strictObject({
   tests: z.array(TestCase).min(1),
 });
 
-export type ClusterSetting = z.infer<typeof ClusterSetting>;
 export type Interaction = z.infer<typeof Interaction>;
 export type ChangeAt = z.infer<typeof ChangeAt>;
 export type TestCase = z.infer<typeof TestCase>;
@@ -308,11 +181,6 @@ export function actionsOf(interaction: Readonly<Partial<Record<UserAction, unkno
 export function runbookTestJsonSchema(): Readonly<Record<string, unknown>> {
   const { $schema, ...schema } = z.toJSONSchema(RunbookTestFile, { io: "input" });
   return { $schema, title: "sealwatch runbook test", ...schema };
-}
-
-/** A test's own settings override those of its file. */
-export function settingOf(shared: ClusterSetting, own: ClusterSetting): ClusterSetting {
-  return { ...shared, ...own };
 }
 
 /** Without raft there is a single node. */

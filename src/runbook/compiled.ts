@@ -6,7 +6,8 @@ import { renderPromql } from "./expression/promql.ts";
 import { renderValue, type Template } from "./expression/template.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
-import type { AnswerSpec, Gate, Runbook } from "./schema.ts";
+import type { Gate, Runbook } from "./schema.ts";
+import type { AnswerSpec } from "./input-schema.ts";
 import type { AsideKey } from "./steps.ts";
 
 /** A step's `with`: templates to render, and plain values. */

@@ -2,7 +2,7 @@ import { formatDuration, parseDuration } from "../lib/duration.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { fitsPattern, patternExamples } from "./pattern-example.ts";
-import type { AnswerSpec, Input } from "./schema.ts";
+import type { AnswerSpec, Input } from "./input-schema.ts";
 
 /** The type and limits of an input or an answer. */
 export type ValueSpec = Input | AnswerSpec;

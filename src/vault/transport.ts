@@ -76,13 +76,9 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     const body = vaultRequest.body === undefined ? {} : { body: JSON.stringify(vaultRequest.body) };
     try {
       const vault = await (client ??= openNodeVault(apiBaseOf(address)));
-      const sent = {
-        ...wire,
-        ...body,
-        search: searchOf(vaultRequest),
-        dispatcher: await dispatcher(vaultRequest.certificate),
-      };
-      const result = await vault(vaultRequest.path, sent);
+      const { path, certificate } = vaultRequest;
+      const sent = { ...wire, ...body, search: searchOf(vaultRequest), dispatcher: await dispatcher(certificate) };
+      const result = await vault(path, sent);
       const response = { ...result, body: parseBody(result.text) };
       if (isAcceptedResponse(vaultRequest, response)) return response;
       throw await refuse(response);

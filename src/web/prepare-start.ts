@@ -2,7 +2,8 @@ import { suggestion } from "../lib/nearest.ts";
 import { findSecret } from "../lib/secret.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { defaultText, readInputText } from "../runbook/input-value.ts";
-import type { Input, Runbook } from "../runbook/schema.ts";
+import type { Runbook } from "../runbook/schema.ts";
+import type { Input } from "../runbook/input-schema.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { KnownInputs } from "./pages/text.ts";
 

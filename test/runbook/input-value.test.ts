@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { defaultText, inputDefault, readInputText, readInputValue } from "../../src/runbook/input-value.ts";
-import { AnswerSpec, Input } from "../../src/runbook/schema.ts";
+import { AnswerSpec, Input } from "../../src/runbook/input-schema.ts";
 
 const types = {
   text: Input.parse({ type: "string", pattern: "[A-Z]+-[0-9]+", default: "OPS-1" }),

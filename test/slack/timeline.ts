@@ -1,4 +1,5 @@
-import { Runbook, type AnswerSpec } from "../../src/runbook/schema.ts";
+import { Runbook } from "../../src/runbook/schema.ts";
+import type { AnswerSpec } from "../../src/runbook/input-schema.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 import type { Gate, Origin } from "../../src/runs/engine/run.ts";
 import type { AlertFact, AlertGroup } from "../../src/runs/runner/ports.ts";

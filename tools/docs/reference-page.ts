@@ -11,16 +11,8 @@ import { rules } from "../../src/runbook/lint.ts";
 import { MAX_CHARACTERS, MAX_EXPRESSIONS } from "../../src/runbook/parse.ts";
 import { MAX_LOOP_DEPTH } from "../../src/runbook/rules/control-flow.ts";
 import { MAX_INCLUDE_DEPTH, MAX_STEPS } from "../../src/runbook/rules/includes.ts";
-import {
-  ForEachStep,
-  AnswerSpec,
-  GoalCheck,
-  Input,
-  Runbook,
-  Step,
-  STEP_KINDS,
-  type StepKind,
-} from "../../src/runbook/schema.ts";
+import { ForEachStep, GoalCheck, Runbook, Step, STEP_KINDS, type StepKind } from "../../src/runbook/schema.ts";
+import { AnswerSpec, Input } from "../../src/runbook/input-schema.ts";
 import { CauseSentence, Command, MAX_SENTENCES, Sentence } from "../../src/runbook/text.ts";
 import { MAX_ITEMS, MAX_STEPS as MAX_RUN_STEPS } from "../../src/runs/engine/advance.ts";
 import { expressionSections } from "./expression-sections.ts";

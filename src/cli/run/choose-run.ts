@@ -4,7 +4,7 @@ import { readInputText } from "../../runbook/input-value.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
 import { describeMistake } from "../../runbook/request/describe-mistake.ts";
 import { readRequest, type Candidate, type AvailableRunbooks } from "../../runbook/request/read-request.ts";
-import type { Input } from "../../runbook/schema.ts";
+import type { Input } from "../../runbook/input-schema.ts";
 import { table, type Io } from "../io.ts";
 
 type ChosenRun = { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> };

@@ -79,9 +79,9 @@ function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], ren
 }
 
 function endLine(run: FinishedRun, render: RenderText): RunLine {
-  const { heading: word, text } = outcomeOf(run);
-  const heading = shownState(run) === "sealed" ? word : word.toUpperCase();
-  return { key: "finished", lines: [render(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
+  const { heading, text } = outcomeOf(run);
+  const label = shownState(run) === "sealed" ? heading : heading.toUpperCase();
+  return { key: "finished", lines: [render(`${label}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
 }
 
 /** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */

@@ -1,8 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { cleanText, formatLine, formatWritten } from "../../runbook/formatting.ts";
 import { defaultText } from "../../runbook/input-value.ts";
-import type { Input, Runbook } from "../../runbook/schema.ts";
-import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow.ts";
+import type { Runbook } from "../../runbook/schema.ts";
+import type { Input } from "../../runbook/input-schema.ts";
+import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow-model.ts";
 import { renderLine, renderTerminalText } from "../run/render-text.ts";
 
 /** `full` adds every text, and the steps of long includes. `styled` allows ANSI codes. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Json } from "../../lib/json.ts";
-import { AnswerSpec, Interval } from "../../runbook/schema.ts";
+import { Interval } from "../../runbook/schema.ts";
+import { AnswerSpec } from "../../runbook/input-schema.ts";
 import { Headers, HTTP_CLIENT_KEYS } from "./http-client.ts";
 import { atLeastOneSecondAtMost } from "./runbook-services.ts";
 

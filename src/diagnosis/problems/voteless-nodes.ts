@@ -20,10 +20,10 @@ export const votelessNodes = defineProblem({
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 30_000,
-  find: (seen) => {
-    const topology = topologyOf(seen);
+  find: (cluster) => {
+    const topology = topologyOf(cluster);
     const unsealed = topology.members.filter(({ state }) => state === "unsealed");
-    if (hasConfirmedLeader(seen.leaderStatus) || unsealed.length === 0 || unsealed.some(({ voter }) => voter))
+    if (hasConfirmedLeader(cluster.leaderStatus) || unsealed.length === 0 || unsealed.some(({ voter }) => voter))
       return [];
     if (canElect(topology, votersInState(topology, "unreachable"))) return [];
     return [

@@ -5,7 +5,7 @@ import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
-import type { ClusterSetting } from "../test-file.ts";
+import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedKms } from "./kms.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 

@@ -8,7 +8,8 @@ import { createRunService, type RunningService } from "../../runs/runner/run-ser
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { createVaultCluster } from "../../vault/create-cluster.ts";
 import { nodeNames } from "../test-file.ts";
-import type { ClusterSetting, PreparedTest } from "../test-file.ts";
+import type { PreparedTest } from "../test-file.ts";
+import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
 import { simulatedKms } from "./kms.ts";

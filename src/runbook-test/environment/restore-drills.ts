@@ -1,7 +1,7 @@
 import type { RestoreDrills } from "../../actions/services.ts";
 import type { DrillRecord } from "../../backup/drill/record.ts";
 import { createDrillRecords } from "../../runs/store/drill-records.ts";
-import type { ClusterSetting } from "../test-file.ts";
+import type { ClusterSetting } from "../cluster-setting.ts";
 import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 
 const DRILL_MS = 12_000;

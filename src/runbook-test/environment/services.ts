@@ -6,7 +6,7 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { snapshotArchive } from "../../sandbox/vault/routes/raft.ts";
 import { accessorOf } from "../../sandbox/vault/token-access.ts";
-import type { ClusterSetting } from "../test-file.ts";
+import type { ClusterSetting } from "../cluster-setting.ts";
 
 /** The raft index of the snapshots that exist when a test begins. */
 const INDEX = 30;

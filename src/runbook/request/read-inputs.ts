@@ -1,5 +1,5 @@
 import { readInputText } from "../input-value.ts";
-import type { Input } from "../schema.ts";
+import type { Input } from "../input-schema.ts";
 import { isAbout, type SearchableRunbook } from "./search.ts";
 import { findTarget, takes, type KnownCluster, type Target } from "./targets.ts";
 

@@ -1,5 +1,5 @@
 import { isTypo } from "../../lib/nearest.ts";
-import type { Input } from "../schema.ts";
+import type { Input } from "../input-schema.ts";
 import { termsOf } from "./search.ts";
 
 export type KnownCluster = { readonly name: string; readonly nodes: readonly KnownNode[] };

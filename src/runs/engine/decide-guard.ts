@@ -1,5 +1,5 @@
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
-import type { AnswerSpec } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command, Outcome } from "./commands.ts";

@@ -4,7 +4,8 @@ import type { Json } from "../../lib/json.ts";
 import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
-import type { AnswerSpec, Runbook } from "../../runbook/schema.ts";
+import type { Runbook } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { Asides } from "./briefing.ts";
 import type {
   Attempt,

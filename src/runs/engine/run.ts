@@ -6,7 +6,8 @@ import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
-import type { AnswerSpec, Runbook, StepKind } from "../../runbook/schema.ts";
+import type { Runbook, StepKind } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { WithBriefings } from "./briefing.ts";
 
 export type Values = { readonly [key: string]: Json };

@@ -2,7 +2,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import type { AnswerSpec } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { CANCEL, parentOf } from "../../runbook/steps.ts";
 import { guardOf, requiredPhrase } from "./guard.ts";
 import { promptId } from "./prompt.ts";

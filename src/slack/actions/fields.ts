@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import { defaultText, readInputText, valueHint } from "../../runbook/input-value.ts";
-import type { Input } from "../../runbook/schema.ts";
+import type { Input } from "../../runbook/input-schema.ts";
 import type { Block } from "../render/content.ts";
 import { clean } from "../render/mrkdwn.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html, type HtmlValue } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
-import type { AnswerSpec } from "../../runbook/schema.ts";
+import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";

@@ -1,7 +1,7 @@
 import { html, type Html } from "../../lib/html.ts";
 import { formatFilled } from "../../runbook/format-filled.ts";
 import { cleanText } from "../../runbook/formatting.ts";
-import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow.ts";
+import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow-model.ts";
 import { inline, prose } from "./text.ts";
 
 /** The sections of a runbook's page that describe its flow. Each step's texts are collapsed. */

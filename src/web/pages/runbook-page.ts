@@ -1,6 +1,6 @@
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
-import type { Flow } from "../../runs/engine/flow.ts";
+import type { Flow } from "../../runs/engine/flow-model.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterBrief } from "./cluster-brief.ts";
 import { clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";

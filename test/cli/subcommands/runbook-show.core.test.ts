@@ -7,7 +7,8 @@ import { renderFlow } from "../../../src/cli/runbook/render-flow.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
-import { flatten, flowOf } from "../../../src/runs/engine/flow.ts";
+import { flowOf } from "../../../src/runs/engine/flow.ts";
+import { flatten } from "../../../src/runs/engine/flow-model.ts";
 import { call } from "../captured-io.ts";
 
 const text = (id: string, steps: string): string => `id: ${id}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { AnswerSpec } from "../../../src/runbook/schema.ts";
+import type { AnswerSpec } from "../../../src/runbook/input-schema.ts";
 import { describeValidAnswers } from "../../../src/runs/engine/view.ts";
 
 const cases: readonly { answer: AnswerSpec; words: string }[] = [

@@ -1,7 +1,8 @@
 import { parse } from "yaml";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
-import { flowOf, type Flow } from "../../../src/runs/engine/flow.ts";
+import { flowOf } from "../../../src/runs/engine/flow.ts";
+import type { Flow } from "../../../src/runs/engine/flow-model.ts";
 
 const HEADER = { title: "t", meaning: "m", impact: "i", verify: "v", escalate: "e" };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { checks } from "../../../src/actions/registry.ts";
-import { isFolded, type FlowStep } from "../../../src/runs/engine/flow.ts";
+import { isFolded, type FlowStep } from "../../../src/runs/engine/flow-model.ts";
 import { flow } from "./flow-specification.ts";
 
 const describeStep = (step: string) => flow(`steps: [{ id: it, ${step} }]`).steps[0] as FlowStep;

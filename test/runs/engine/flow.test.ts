@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { checks } from "../../../src/actions/registry.ts";
-import { flatten, type Flow } from "../../../src/runs/engine/flow.ts";
+import { flatten, type Flow } from "../../../src/runs/engine/flow-model.ts";
 import { flow } from "./flow-specification.ts";
 
 describe("a condition", () => {

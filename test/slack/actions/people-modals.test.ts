@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { AnswerSpec } from "../../../src/runbook/schema.ts";
+import type { AnswerSpec } from "../../../src/runbook/input-schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { asked, gateOpened, lockedOut, started, T0, unknown } from "../timeline.ts";

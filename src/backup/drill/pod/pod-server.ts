@@ -53,11 +53,8 @@ export async function createPodServer(site: DrillSite, options: Options): Promis
 /** `life` aborts when the server is removed. */
 type PodResources = { readonly snapshot: FileHandle; readonly life: AbortSignal; readonly remove: () => Promise<void> };
 
-async function launch(
-  site: DrillSite,
-  { snapshot, life, remove }: PodResources,
-  options: Options,
-): Promise<ScratchServer> {
+async function launch(site: DrillSite, resources: PodResources, options: Options): Promise<ScratchServer> {
+  const { snapshot, life, remove } = resources;
   const { namespace, blueprint, directory } = site;
   const { name, settings } = blueprint;
   const { clock, timers, signal, logger } = options;
