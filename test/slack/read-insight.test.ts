@@ -132,7 +132,7 @@ describe("insight into a cluster", () => {
     expect(begun.map(({ milliseconds }) => milliseconds)).toEqual([2500, 2900]);
     pass(2500);
     const facts = await pending;
-    expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("silent");
+    expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("unreachable");
     expect(facts?.nodes.filter(({ state }) => state === "active")).toHaveLength(1);
     fixture.server.thaw(standby?.name ?? "");
   });
