@@ -94,6 +94,7 @@ const EXPRESSIONS: ReadonlySet<string> = new Set([
   "until",
   "forEach",
   "outage",
+  "typed",
   "textFirst",
   "secrets",
 ]);

@@ -44,6 +44,14 @@ steps:
     expect(await differences({ ...UNSEAL, ...files }, test)).toEqual([]);
   });
 
+  it("reads its own inputs in the condition of a typed confirmation", async () => {
+    const part = `
+inputs: { lost: { type: bool } }
+steps: [{ id: wipe, manual: Wipe it., remedy: { kind: wipe, node: vault-1, typed: inputs.lost } }]`;
+    const files = { ...own("steps: [{ use: wipe, with: { lost: true } }]"), "wipe.part": part };
+    expect(await findingsOf(files)).toEqual([]);
+  });
+
   it("is not offered, and its text is part of what an approval is bound to", async () => {
     const files = { ...own("steps: [{ use: outer }]"), "outer.part": "steps: [{ use: inner }]" };
     const one = await load({ ...files, "inner.part": "steps: [{ id: a, say: one }]" });
