@@ -67,7 +67,7 @@ function withSentenceEnds(masked: string): string {
 
 const REMEDY_PATTERNS: Readonly<Record<Remedy, RegExp>> = {
   "step-down": /step.down/iu,
-  restart: /\brestart\b/iu,
+  restart: /\bre(?:start|boot)\b/iu,
   remove: /\bremove\b/iu,
   "peers.json": /peers[.]json/u,
   sighup: /HUP\b/u,

@@ -35,6 +35,7 @@ it.each([
   [{ say: "Open it again", remedy: ["unseal", "start"] }, ["unseal", "start"]],
   [{ say: "Restart your browser" }, []],
   ["Restart the node", ["restart"]],
+  ["Reboot the node", ["restart"]],
   ["Do not restart it. Send SIGHUP.", ["sighup"]],
   ["Ping <host>", []],
 ])("withholds the line %j while %j is forbidden", (line, remedies) => {
