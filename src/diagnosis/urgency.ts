@@ -41,7 +41,7 @@ export type Onsets = {
   /** The nodes that are sealed or do not respond. */
   readonly unavailable: ReadonlyMap<string, Timestamp>;
   /** Who leads and who is unavailable, and since when that is so. A change triggers every read at once. */
-  readonly roles: { readonly are: string; readonly since: Timestamp };
+  readonly roles: { readonly key: string; readonly since: Timestamp };
   /** An audited read has shown a critical problem that is not confirmed yet. */
   readonly hasSuspicion: boolean;
 };
@@ -50,11 +50,11 @@ export function updateOnsets({ at, nodes, problems, leaderStatus }: Evaluation, 
   const unavailable = new Map(
     nodes.filter((view) => !isNodeUnsealed(view)).map(({ name }) => [name, before?.unavailable.get(name) ?? at]),
   );
-  const are = JSON.stringify([leaderOf(leaderStatus), ...unavailable.keys()]);
+  const key = JSON.stringify([leaderOf(leaderStatus), ...unavailable.keys()]);
   return {
     outage: problems.some(({ name }) => OUTAGES.has(name)) ? (before?.outage ?? at) : undefined,
     unavailable,
-    roles: before?.roles.are === are ? before.roles : { are, since: at },
+    roles: before?.roles.key === key ? before.roles : { key, since: at },
     hasSuspicion: problems.some(
       ({ name, severity, since }) => severity === "critical" && AUDITED.has(name) && at - since < CONFIRMED_MS,
     ),

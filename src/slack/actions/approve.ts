@@ -67,7 +67,7 @@ export function confirmGateModal({ run, gate, location, now }: ConfirmGateForm):
     context(
       `started by ${bold(run.startedBy.name)}`,
       `expires ${time(gate.expiresAt)}`,
-      countdownTo(gate.expiresAt, now).words,
+      countdownTo(gate.expiresAt, now).text,
     ),
     field(BLOCKS.phrase, "Type the cluster's name", {
       hint: "Exactly as shown above. The facts are checked again after the last approval; if any has changed, the call is not made.",

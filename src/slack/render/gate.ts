@@ -78,7 +78,7 @@ function question({ run, record: { gate }, breakGlass, now }: GateMessage): read
     context(
       `Needs ${line(viewRun(run).nextActor ?? "")} (${gate.votes.length} of ${gate.approvals})`,
       `expires ${time(gate.expiresAt, "{time}")}`,
-      countdownTo(gate.expiresAt, now).words,
+      countdownTo(gate.expiresAt, now).text,
     ),
   ];
 }
@@ -222,15 +222,15 @@ const MINUTE_MS = 60_000;
 const MINUTES = [15, 10, 5, 3, 2] as const;
 
 /** The text is set once time gets short; `nextAt` is when it changes. */
-type Countdown = { readonly words: string | undefined; readonly nextAt: Timestamp | undefined };
+type Countdown = { readonly text: string | undefined; readonly nextAt: Timestamp | undefined };
 
 /** A countdown in steps: nothing at first, then less than 15, 10, 5, 3 and 2 minutes, then less than a minute. */
 export function countdownTo(until: Timestamp, now: Timestamp): Countdown {
   const left = until - now;
-  if (left <= 0) return { words: "expires now", nextAt: undefined };
-  if (left <= MINUTE_MS) return { words: "less than a minute left", nextAt: until };
+  if (left <= 0) return { text: "expires now", nextAt: undefined };
+  if (left <= MINUTE_MS) return { text: "less than a minute left", nextAt: until };
   const index = MINUTES.findLastIndex((minutes) => left <= minutes * MINUTE_MS);
   const next = MINUTES[index + 1] ?? 1;
-  const words = index === -1 ? undefined : `less than ${MINUTES[index]} min left`;
-  return { words, nextAt: until - next * MINUTE_MS };
+  const text = index === -1 ? undefined : `less than ${MINUTES[index]} min left`;
+  return { text, nextAt: until - next * MINUTE_MS };
 }
