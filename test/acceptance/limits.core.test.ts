@@ -237,7 +237,7 @@ describe("files, with a heap of 256 MB", () => {
       return await run("run", "verify", "--file", `${directory.path}/run.json`);
     };
     for (const value of costlyValues(32 * MIB - 1000))
-      expect(await verify(value)).toEqual({ code: 1, output: expect.stringMatching(/no JSON|no exported run/u) });
+      expect(await verify(value)).toEqual({ code: 1, output: expect.stringMatching(/not JSON|no exported run/u) });
     expect(await verify(fill(" ", 32 * MIB))).toEqual({
       code: 2,
       output: expect.stringContaining("larger than 32 MiB"),
