@@ -118,7 +118,7 @@ tests:
         eval_time: 15m
         exp_samples: [{ labels: "{}", value: 1 }]
 
-  - name: "does not fire: standbys follow a leader whose certificate has ended"
+  - name: "does not fire: standbys follow a leader whose certificate has expired"
     interval: 30s
     input_series:
       - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }

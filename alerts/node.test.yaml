@@ -123,7 +123,7 @@ tests:
     alert_rule_test:
       - { eval_time: 10m, alertname: VaultNodeUnreachable }
 
-  - name: "does not fire: a node that runs, and whose certificate has ended"
+  - name: "does not fire: a node that runs, and whose certificate has expired"
     interval: 30s
     input_series:
       - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "0x20" }

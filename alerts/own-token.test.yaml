@@ -64,7 +64,7 @@ tests:
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', eval_time: 40m }
 
-  - name: "absent series: it goes on when the token has ended, until there is a new one"
+  - name: "absent series: it goes on when the token has expired, until there is a new one"
     interval: 1m
     input_series:
       - { series: 'sealwatch_token_ttl_seconds{vault_cluster="prod"}', values: "600-60x9 stale _x19 86400x5" }
