@@ -131,7 +131,7 @@ const targets = [
 ];
 
 async function cruise(cwd: string): Promise<Cruise["summary"]> {
-  const { stdout, stderr } = await runTool(cwd, CRUISER, ["src", "tools", "--output-type", "json"]);
+  const { stdout, stderr } = await runTool(cwd, CRUISER, ["src", "tools/**/*.ts", "--output-type", "json"]);
   if (stdout === "") throw new Error(`dependency-cruiser said nothing: ${stderr}`);
   return (JSON.parse(stdout) as Cruise).summary;
 }
