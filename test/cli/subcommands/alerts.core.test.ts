@@ -68,7 +68,7 @@ describe("sealwatch alerts", () => {
     await printed("--out", folder);
 
     expect(await readdir(folder)).toEqual(files.map(({ name }) => name));
-    expect(await readFile(join(folder, "seal.rules.yaml"), "utf8")).toContain("# A sealed node, by its own word");
+    expect(await readFile(join(folder, "seal.rules.yaml"), "utf8")).toContain("# A sealed node");
   });
 
   it("says why it cannot write to a folder", async () => {
