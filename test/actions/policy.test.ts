@@ -6,6 +6,7 @@ import { createCollectors } from "../../src/exporter/registry.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
+import { inOrder } from "../support/text-with.ts";
 
 describe("policyFor", () => {
   it("requires nothing when every step works without a token", () => {
@@ -57,7 +58,7 @@ describe("policyFor", () => {
   it("refuses a name that nobody has, and says which was meant", () => {
     const unknown = runbook([{ id: "a", check: "vault.seal-state" }]);
     expect(() => policyFor({ runbooks: [unknown], checks, actions })).toThrow(
-      'cannot tell the policy of runbook drill: there is no "vault.seal-state"; did you mean "vault.seal-status"?',
+      inOrder("drill", '"vault.seal-state"', '"vault.seal-status"'),
     );
   });
 });

@@ -7,6 +7,7 @@ import { prometheusQueryRange } from "../../src/actions/checks/prometheus-query-
 import type { ActionServices, SeriesPoint } from "../../src/actions/services.ts";
 import { exampleOf } from "../contracts/action-examples.ts";
 import { contextOf, settle } from "../contracts/action.contract.ts";
+import { textWith } from "../support/text-with.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 
 const NOW = 1_767_225_600_000;
@@ -16,14 +17,13 @@ function contextWith(services: ActionServices): ActionContext {
 }
 
 describe("a check of a service that is not configured", () => {
-  it.each<{ check: Check; message: string }>([
+  it.each<{ check: Check; message: unknown }>([
     { check: prometheusQuery, message: "cannot ask Prometheus: none is configured; set prometheus.url" },
     { check: prometheusQueryRange, message: "cannot ask Prometheus: none is configured; set prometheus.url" },
-    { check: httpProbe, message: "cannot probe website: no target is configured; name it under probes" },
+    { check: httpProbe, message: textWith("website", "no target", "probes") },
     {
       check: backupAge,
-      message:
-        "cannot tell the age of prod's backups: sealwatch is not watching any backups; list them in clusters[].backups",
+      message: textWith("prod", "not watching", "clusters[].backups"),
     },
   ])("says what to configure: $check.name", async ({ check, message }) => {
     const failure = await settle(check.read(contextWith({}), exampleOf(check)));

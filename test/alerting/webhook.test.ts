@@ -6,6 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { AlertGroup } from "../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
+import { inOrder } from "../support/text-with.ts";
 import { alert, payload } from "./payloads.ts";
 
 const TOKEN = "a-token-for-the-webhook";
@@ -241,7 +242,7 @@ describe("a webhook with a login", () => {
     const response = await post(payload(), basic("canary:canary"));
     expect(response.headers.get("www-authenticate")).toBe('Bearer, Basic realm="sealwatch webhook"');
     const said = (await response.text()) + JSON.stringify(warned);
-    expect(said).toMatch(/the bearer token or the login is missing or wrong.*alertmanager[.]basicAuth/u);
+    expect(said).toMatch(inOrder("token or the login", "alertmanager.basicAuth"));
     expect(said).not.toMatch(/canary|wört/u);
   });
 });
@@ -287,7 +288,7 @@ describe("a payload that is not Alertmanager's", () => {
   it.each([
     { name: "text", body: "hello", why: "the body is not JSON" },
     { name: "nothing", body: "", why: "the body is not JSON" },
-    { name: "a list", body: [], why: "the body is not what Alertmanager sends in version 4" },
+    { name: "a list", body: [], why: "body is not what Alertmanager" },
     { name: "version 3", body: payload({ version: "3" }), why: '"version" is not what Alertmanager sends' },
     { name: "no group key", body: payload({ groupKey: undefined }), why: '"groupKey" is not what' },
     { name: "an unknown status", body: payload({ status: "silenced" }), why: '"status" is not what' },

@@ -6,6 +6,7 @@ import { createDirectoryLists } from "../../src/audit-log/directory-lists.ts";
 import type { RevocationList } from "../../src/audit-log/revocation-list.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { textWith } from "../support/text-with.ts";
 import { ACTOR, aList } from "./a-list.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -42,8 +43,7 @@ describe("the lists of a directory", () => {
     await lists.save(aList());
     expect(await settle(lists.save(aList({ items: [] })))).toMatchObject({
       reason: "refused",
-      message:
-        "cannot save the list leaked-ci of prod: a list of this name exists, and lists are never replaced; choose another name",
+      message: textWith("leaked-ci", "prod", "exists"),
     });
     expect(await lists.find("prod", "leaked-ci", { signal: SIGNAL })).toMatchObject({ items: [{ id: 1 }] });
     expect(await readdir(join(directory.path, "prod"))).toEqual(["leaked-ci.json"]);

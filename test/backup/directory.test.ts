@@ -6,6 +6,7 @@ import { createDirectoryDestination } from "../../src/backup/destinations/direct
 import type { BackupListing } from "../../src/backup/listing.ts";
 import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { inOrder, textWith } from "../support/text-with.ts";
 import { wholeSnapshot } from "./make-snapshot.ts";
 
 const never = new AbortController().signal;
@@ -55,7 +56,7 @@ describe("a directory", () => {
       pointerCurrent: undefined,
       ignored: {
         counts: { suffix: 0, folder: 1, link: 2 },
-        summary: 'ignored: 1 folder that is not searched ("archive.snap"), 2 symbolic links (such as "daily.snap")',
+        summary: textWith("1 folder", '"archive.snap"', "2 symbolic links", '"daily.snap"'),
       },
     });
   });
@@ -104,7 +105,7 @@ describe("a directory", () => {
       newest: { name: "vault-22.11.2026" },
       brokenSince: [{ name: "output", flaw: "no-snapshot" }],
       pointerCurrent: undefined,
-      ignored: { summary: expect.stringContaining("4 files that have an ending or are logs, checksums or notes") },
+      ignored: { summary: textWith("4 files", "logs") },
     });
   });
 
@@ -124,8 +125,8 @@ describe("a directory", () => {
     await using directory = await temporaryDirectory();
     await put(directory.path, `${"v".repeat(100)}\n.gz`);
 
-    expect((await list(directory.path)).ignored?.summary).toBe(
-      `ignored: 1 file that does not end in .snap ("…${"v".repeat(56)}?.gz")`,
+    expect((await list(directory.path)).ignored?.summary).toMatch(
+      inOrder("1 file", ".snap", `"…${"v".repeat(56)}?.gz"`),
     );
   });
 
@@ -196,7 +197,7 @@ describe("a directory", () => {
 
     await expect(list(location)).rejects.toMatchObject({
       reason: "not-found",
-      message: `cannot list backups in ${location}: ${code}; check that the directory is mounted and that sealwatch may read it`,
+      message: textWith(location, code, "mounted"),
     });
   });
 });

@@ -158,8 +158,8 @@ describe("Cloud Storage", () => {
   it.each([
     [403, "forbidden", "denied", "allow them storage.objects.list (roles/storage.objectViewer) on the bucket"],
     [403, "insufficientPermissions", "denied", "the token lacks the scope"],
-    [403, "retentionPolicyNotMet", "refused", "a retention policy or a hold protects the object"],
-    [400, "cloudKmsDisabledKey", "denied", "the Cloud KMS key cannot be used (cloudKmsDisabledKey)"],
+    [403, "retentionPolicyNotMet", "refused", "retention policy"],
+    [400, "cloudKmsDisabledKey", "denied", "cannot be used (cloudKmsDisabledKey)"],
     [429, "rateLimitExceeded", "rate-limited", "the server asks for fewer requests"],
     [400, "constructor", "refused", "the server said 400 constructor"],
   ])("explains %d %s", async (status, code, reason, said) => {

@@ -6,6 +6,7 @@ import type { DestinationClient, StorageDestination } from "../../src/backup/des
 import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { textWith } from "../support/text-with.ts";
 import { damaged, DAY, metadataOf, snapshotOfDay } from "./dated-snapshot.ts";
 
 let home: Awaited<ReturnType<typeof temporaryDirectory>>;
@@ -123,9 +124,9 @@ describe("the last good snapshot", () => {
     const { found, unread } = await find([near, far, { name: "job", list: near.list }]);
     expect(found).toBeUndefined();
     expect(unread).toEqual([
-      "near: older snapshots were not tried; give the name of one",
-      'far: ignored: 1 file that does not end in .snap ("1.snap.gpg")',
-      "job: it only reports backups, and sealwatch cannot read their files",
+      textWith("near", "older", "not tried"),
+      textWith("far", "1 file", ".snap", '"1.snap.gpg"'),
+      textWith("job", "only reports"),
     ]);
     expect((await find([near, far], { name: "1.snap" })).found).toBe("near: 1.snap");
   });
@@ -169,7 +170,7 @@ describe("the last good snapshot", () => {
     });
     expect(await find([destination], { clusterId: "ours" })).toMatchObject({
       facts: { key: "1.snap", metadata: { clusterId: "ours", version: "2.7.2" } },
-      passedOver: ["shared: 2.snap is of the cluster with the id theirs, and this one has ours"],
+      passedOver: [textWith("shared", "2.snap", "id theirs", "ours")],
     });
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readMetadata } from "../../src/backup/snapshot-metadata.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
+import { textWith } from "../support/text-with.ts";
 import { inPieces, wholeSnapshot } from "./make-snapshot.ts";
 import { createBucket, createLog, ID } from "./take/job.ts";
 
@@ -39,9 +40,7 @@ describe("the metadata beside a snapshot", () => {
     objects.set("vault/a.snap.json", Buffer.from('{"theirs":true}'));
     await save(2000);
     expect(objects.get("vault/a.snap.json")?.toString()).toBe('{"theirs":true}');
-    expect(lines).toEqual([
-      expect.stringMatching(/^a saved snapshot has no metadata: cannot read vault\/a.snap.json/u),
-    ]);
+    expect(lines).toEqual([textWith("no metadata", "cannot read vault/a.snap.json")]);
     await expect(read()).rejects.toMatchObject({ reason: "invalid-answer" });
   });
 });

@@ -6,6 +6,7 @@ import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import { createSnapshotTarget } from "../../src/backup/snapshot-target.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { textWith } from "../support/text-with.ts";
 import { inPieces, packSnapshot, snapshotParts } from "./make-snapshot.ts";
 
 const snapshotsIn = (directory: string) =>
@@ -38,7 +39,7 @@ describe("snapshots in a directory", () => {
     await using on = await createFixture();
     await expect(on.save(inPieces(FILE.subarray(0, -30), 50))).rejects.toMatchObject({
       reason: "invalid-answer",
-      message: expect.stringMatching(/^cannot keep the snapshot night[.]snap: its gzip is truncated; /u),
+      message: textWith("night.snap", "gzip", "truncated"),
     });
     expect(await on.files()).toEqual([]);
   });

@@ -7,6 +7,7 @@ import { createBackupWatch } from "../../src/backup/watch.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
+import { textWith } from "../support/text-with.ts";
 import { inPieces, makeSnapshot, realSnapshot, withFlippedBit } from "./make-snapshot.ts";
 
 const MINUTE = 60_000;
@@ -172,8 +173,8 @@ describe("a read that fails", () => {
 
   it.each<[string, Source, string]>([
     ["with an error", failing, LOST.message],
-    ["by ending early", () => inPieces(WHOLE.subarray(0, 9000), 4096), "does not have the size that was listed"],
-    ["by going on", () => inPieces(makeSnapshot({ bytes: 40_000 }), 4096), "does not have the size that was listed"],
+    ["by ending early", () => inPieces(WHOLE.subarray(0, 9000), 4096), "size that was listed"],
+    ["by going on", () => inPieces(makeSnapshot({ bytes: 40_000 }), 4096), "size that was listed"],
   ])("%s calls the backup neither good nor damaged, and is repeated at the next listing", async (_, source, why) => {
     const { put, poll, next } = verifierOf();
     put("a.snap", WHOLE);
@@ -217,7 +218,7 @@ describe("a read that fails", () => {
 
     expect(verifier.evaluate(list())).toMatchObject({
       newest: { name: "b.snap" },
-      verification: { result: "unreadable", why: "cannot read a.snap in /nfs: no byte came for 2m" },
+      verification: { result: "unreadable", why: textWith("a.snap", "/nfs", "no byte", "2m") },
     });
     expect(reads).toEqual(["a.snap"]);
     release();

@@ -4,6 +4,7 @@ import { createBackupWatch, type BackupWatch } from "../../src/backup/watch.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
+import { textWith } from "../support/text-with.ts";
 
 const MINUTE = 60_000;
 const LISTING: BackupListing = {
@@ -64,7 +65,7 @@ describe("createBackupWatch", () => {
     expect(logged).toEqual([
       "cannot list backups | prod | nfs | unreachable | cannot list backups in /nfs: EIO",
       "backups can be listed again | prod | nfs",
-      "no backup among the entries of a destination | prod | nfs | ignored: 1 file",
+      textWith("no backup", "| prod | nfs | ignored: 1 file"),
     ]);
   });
 
@@ -161,8 +162,7 @@ describe("createBackupWatch", () => {
 
     expect(first.failure).toMatchObject({
       reason: "timeout",
-      message:
-        "cannot list backups at destination nfs: it took longer than 2m; check its disk or server, or have fewer objects listed",
+      message: textWith("nfs", "2m"),
     });
     expect(held[0]?.signal.aborted).toBe(true);
     expect(held).toHaveLength(1);

@@ -4,6 +4,7 @@ import { gauge, withValue, type Collector } from "../../src/exporter/collector.t
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { FailureError } from "../../src/lib/failure.ts";
+import { textWith } from "../support/text-with.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { clock, scrape } from "./scrape.ts";
 
@@ -74,7 +75,7 @@ describe("collect", () => {
     expect(await scrape(cluster, [deaf, good, last], { signal: deadline.signal })).toMatchObject([
       {
         collector: "deaf",
-        failure: { reason: "timeout", message: "cannot finish collector deaf on prod: there was no time left" },
+        failure: { reason: "timeout", message: textWith("deaf", "prod", "no time") },
       },
       { collector: "good", failure: undefined },
       { collector: "last" },

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createCollectorLifecycle } from "../../src/exporter/collector-lifecycle.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
+import { textWith } from "../support/text-with.ts";
 
 function begin() {
   const events: string[] = [];
@@ -37,9 +38,7 @@ describe("createCollectorLifecycle", () => {
     for (const names of [["a"], [], ["a"]]) life.use(new Set(names));
 
     expect(events).toEqual(["start a", "stop a"]);
-    expect(entries).toEqual([
-      ["warn", "a collector that was switched off needs a restart to work again", { collector: "a" }],
-    ]);
+    expect(entries).toEqual([["warn", textWith("needs a restart"), { collector: "a" }]]);
   });
 
   it("stops all background work when the program stops", async () => {

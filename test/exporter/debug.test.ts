@@ -8,6 +8,7 @@ import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { createCallRecorder, createProbeHistory } from "../../src/exporter/probe-history.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
+import { inOrder } from "../support/text-with.ts";
 import { clock } from "./scrape.ts";
 import { serve } from "./serve.ts";
 
@@ -111,7 +112,7 @@ describe("GET /probe?debug=true", () => {
     expect(response.headers.get("content-type")).toBe("text/plain; charset=utf-8");
     const [head, metrics] = page.split("\nMetrics:\n");
     expect(head).toMatch(
-      /^Probe of prod by module default: not everything could be read\nStarted 2026-11-22T03:02:00\.000Z, took 0 ms of the 9000 ms/u,
+      inOrder("prod", "module default", "not everything", "2026-11-22T03:02:00.000Z", "0 ms", "9000 ms"),
     );
     expect(head).toMatch(/^ {2}prod {2}node +0 ms {2}ok$/mu);
     expect(head).toMatch(

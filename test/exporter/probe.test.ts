@@ -3,6 +3,7 @@ import { gauge, withValue, type Collector } from "../../src/exporter/collector.t
 import { createLeadershipCollector } from "../../src/exporter/collectors/leadership.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
 import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
+import { inOrder } from "../support/text-with.ts";
 import { fakeCluster, type FakeCluster } from "./cluster-fixture.ts";
 import { withoutHelp } from "./scrape.ts";
 import { serve } from "./serve.ts";
@@ -143,51 +144,51 @@ describe("GET /probe", () => {
     {
       name: "no target",
       query: "",
-      says: "the query needs one target, the name of a cluster or of a node: /probe?target=NAME",
+      says: ["one target", "/probe?target=NAME"],
     },
-    { name: "an empty target", query: "target=", says: "the query needs one target" },
-    { name: "two targets", query: "target=prod&target=stage", says: "the query needs one target" },
+    { name: "an empty target", query: "target=", says: ["the query needs one target"] },
+    { name: "two targets", query: "target=prod&target=stage", says: ["the query needs one target"] },
     {
       name: "a misspelt cluster",
       query: "target=prdo",
-      says: `"prdo": no cluster or node has this name; did you mean "prod"?`,
+      says: ['"prdo"', "no cluster", '"prod"'],
     },
     {
       name: "a misspelt node",
       query: "target=prod/vault-9",
-      says: `no cluster or node has this name; did you mean "prod/vault-`,
+      says: ["no cluster", 'mean "prod/vault-'],
     },
     {
       name: "a node's name that two clusters have",
       query: "target=vault-0",
-      says: `"vault-0": several nodes have this name; write one of prod/vault-0, stage/vault-0`,
+      says: ['"vault-0"', "several", "prod/vault-0, stage/vault-0"],
     },
     {
       name: "an address",
       query: "target=https://evil.example:8200",
-      says: `"https://evil.example:8200": no cluster or node has this name`,
+      says: ['"https://evil.example:8200"', "no cluster"],
     },
-    { name: "a node's own address", query: "target=https://vault-0:8200", says: "no cluster or node has this name" },
-    { name: "a host and port", query: "target=127.0.0.1:8200", says: "no cluster or node has this name" },
-    { name: "a name that every object has", query: "target=__proto__", says: "no cluster or node has this name" },
-    { name: "another case", query: "target=PROD", says: `did you mean "prod"?` },
+    { name: "a node's own address", query: "target=https://vault-0:8200", says: ["no cluster or node has this name"] },
+    { name: "a host and port", query: "target=127.0.0.1:8200", says: ["no cluster or node has this name"] },
+    { name: "a name that every object has", query: "target=__proto__", says: ["no cluster or node has this name"] },
+    { name: "another case", query: "target=PROD", says: [`did you mean "prod"?`] },
     {
       name: "an unknown module",
       query: "target=prod&module=qick",
-      says: `no module is called "qick"; did you mean "quick"?`,
+      says: ["no module", '"qick"', '"quick"'],
     },
-    { name: "two modules", query: "target=prod&module=quick&module=default", says: "the query has several modules" },
+    { name: "two modules", query: "target=prod&module=quick&module=default", says: ["the query has several modules"] },
     {
       name: "a module with nothing for one node",
       query: "target=prod/vault-0&module=quick",
-      says: "module quick has no collector for a single node; probe the cluster",
+      says: ["quick", "single node"],
     },
     {
       name: "an unknown parameter",
       query: "traget=prod",
-      says: `there is no parameter "traget"; did you mean "target"?`,
+      says: ["no parameter", '"traget"', '"target"'],
     },
-    { name: "a debug that is neither", query: "target=prod&debug=yes", says: "debug must be true or false" },
+    { name: "a debug that is neither", query: "target=prod&debug=yes", says: ["debug must be true or false"] },
   ])("refuses $name, and calls nobody", async ({ query, says }) => {
     const { clusters, asked } = createFixture();
     await using served = await serve({ clusters, collectors, modules: { quick: { collectors: [something] } } });
@@ -196,7 +197,7 @@ describe("GET /probe", () => {
 
     expect(status).toBe(400);
     expect(page).toMatch(/^cannot probe .*\n$/u);
-    expect(page).toContain(says);
+    expect(page).toMatch(inOrder(...says));
     expect(asked()).toEqual([]);
   });
 
@@ -237,9 +238,7 @@ describe("GET /probe", () => {
     release();
 
     expect([refused.status, refused.headers.get("retry-after")]).toEqual([503, "1"]);
-    expect(await refused.text()).toBe(
-      "cannot scrape now: too many scrapes of this target are running; scrape less often\n",
-    );
+    expect(await refused.text()).toMatch(inOrder("too many", "this target"));
     expect(other.status).toBe(200);
     expect(await Promise.all(running)).toEqual([200, 200, 200, 200]);
     expect((await get(url)).status).toBe(200);

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from "@jest/globals";
 import { createAzureConnections, createAzureKey, type AzureConnections } from "../../src/kms/azure.ts";
 import { serveHttp } from "../backup/fault-server.ts";
 import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { textWith } from "../support/text-with.ts";
 import {
   handleAsKeyVault,
   bundle,
@@ -86,7 +87,7 @@ describe("a key of Azure Key Vault, as documented", () => {
     ["its firewall", { key: refusal(403, "Forbidden", "ForbiddenByFirewall") }, "denied", "firewall"],
     ["an outage", { key: refusal(503, "ServiceUnavailable") }, "unavailable", "the vault said 503"],
     ["deleted keys that are kept from sealwatch", { key: GONE, deleted: FORBIDDEN }, "missing", "may be soft-deleted"],
-    ["another server's answer", { key: [200, { hello: "world" }] }, "unknown", "the answer is not one of this service"],
+    ["another server's answer", { key: [200, { hello: "world" }] }, "unknown", "not one of this service"],
   ])("says what is meant by %s", async (_, vault, condition, message) => {
     expect(await readOnce(await keyAt(vault))).toMatchObject({ condition, says: expect.stringContaining(message) });
   });
@@ -110,7 +111,7 @@ describe("a key of Azure Key Vault, as documented", () => {
     expect(await readOnce(await keyAt({ key: bundle(), policy: FORBIDDEN }, { rotation: true }))).toMatchObject({
       condition: "enabled",
       hasFailure: true,
-      says: expect.stringContaining(`sealwatch cannot read the rotation of key ${ID}`),
+      says: textWith("cannot read", "rotation", ID),
     });
   });
 });

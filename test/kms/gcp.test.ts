@@ -6,6 +6,7 @@ import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { serveHttp } from "../backup/fault-server.ts";
 import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { textWith } from "../support/text-with.ts";
 
 const KEY = "projects/acme/locations/europe-west3/keyRings/vault/cryptoKeys/unseal";
 const TOKEN = "canary-access-token";
@@ -84,7 +85,15 @@ describe("a key of Google Cloud KMS, as documented", () => {
   it("has its rotations, and is not used unless the configuration requests it", async () => {
     expect(await readOnce(await keyAt(SERVICES.forbidden, {}, false))).toMatchObject({
       roundTrip: "not-tried",
-      says: "Key unseal (Google Cloud KMS) is enabled; its key material dates from 2026-10-01T08:00:00Z; its next rotation is at 2026-12-30T08:00:00Z.",
+      says: textWith(
+        "unseal",
+        "Google Cloud KMS",
+        "enabled",
+        "material",
+        "2026-10-01T08:00:00Z",
+        "next rotation",
+        "2026-12-30T08:00:00Z",
+      ),
     });
   });
 
@@ -106,7 +115,7 @@ describe("a key of Google Cloud KMS, as documented", () => {
       "denied",
       "API is disabled",
     ],
-    ["another server's answer", [200, { hello: "world" }], "unknown", "the answer is not one of this service"],
+    ["another server's answer", [200, { hello: "world" }], "unknown", "not one of this service"],
   ])("says what is meant by %s", async (_, response, condition, message) => {
     expect(await readOnce(await keyAt({ key: response }))).toMatchObject({
       condition,

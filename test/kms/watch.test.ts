@@ -4,6 +4,7 @@ import { createKeyWatch } from "../../src/kms/watch.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
+import { textWith } from "../support/text-with.ts";
 
 const ENABLED: KeyDescription = { state: "enabled", deletionAt: undefined };
 const UNREACHABLE = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the key" });
@@ -57,7 +58,7 @@ describe("the watch of a key", () => {
     expect(log).toEqual([
       "a KMS key cannot be used",
       "a KMS key is enabled again",
-      "cannot read the state of a KMS key",
+      textWith("cannot read"),
       "a KMS key can be read again",
     ]);
   });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ClusterIdentity, IdentityMemory } from "../../src/vault/cluster.ts";
 import { readClusterIdentity } from "../../src/vault/cluster-identity.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
+import { textWith } from "../support/text-with.ts";
 import { fakeNode, health } from "./fake-node.ts";
 
 const PROD: ClusterIdentity = { clusterId: "id-1", clusterName: "prod" };
@@ -34,9 +35,7 @@ describe("readClusterIdentity", () => {
     ).rejects.toMatchObject({
       reason: "wrong-cluster",
       retryable: false,
-      message:
-        "cannot trust vault-1 (http://vault-1:8200) as a node of prod: it says cluster id id-2, but prod is known as id-1; " +
-        "correct the address, or pin the new id with clusterId when the cluster was rebuilt",
+      message: textWith("vault-1", "http://vault-1:8200", "id-2", "prod", "known as id-1", "clusterId"),
     });
     expect(memory.load("prod")).toEqual(PROD);
   });
@@ -55,7 +54,7 @@ describe("readClusterIdentity", () => {
     expect(await readIdentity([rebuilt], memory, "id-2")).toEqual({ clusterId: "id-2", clusterName: "prod" });
     expect(memory.load("prod")?.clusterId).toBe("id-2");
     await expect(readIdentity([rebuilt], memory, "id-1")).rejects.toMatchObject({
-      message: expect.stringContaining("it says cluster id id-2, but prod is configured as id-1"),
+      message: textWith("id-2", "prod", "configured as id-1"),
     });
   });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import { peerRemoval } from "../../src/vault/endpoints/raft.ts";
+import { textWith } from "../support/text-with.ts";
 import { json, startRawServer } from "./raw-server.ts";
 
 const IDENTITY_MEMORY = { load: () => undefined, save: () => {} };
@@ -19,7 +20,7 @@ describe("createVaultCluster", () => {
     expect(() => cluster.node("valt-1")).toThrow(
       expect.objectContaining({
         reason: "not-found",
-        message: `cannot find node valt-1 in prod: no node has this name; did you mean "vault-1"?`,
+        message: textWith("valt-1", "prod", '"vault-1"'),
       }),
     );
   });

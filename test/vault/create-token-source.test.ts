@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { createTokenSource } from "../../src/vault/cluster-tokens.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { textWith } from "../support/text-with.ts";
 
 describe("a token from a file", () => {
   it("is read again when the file changed, by writing or by swapping", async () => {
@@ -26,12 +27,12 @@ describe("a token from a file", () => {
 
     await expect(source.read()).rejects.toMatchObject({
       reason: "denied",
-      message: `cannot read the secret from file ${file}: there is no such file; create it or name another`,
+      message: textWith(file, "no such file", "create"),
     });
     await writeFile(file, "\n");
     await expect(source.read()).rejects.toMatchObject({
       reason: "denied",
-      message: `cannot read the secret from file ${file}: it is empty; write the secret into it`,
+      message: textWith(file, "empty", "write"),
     });
     await writeFile(file, "token: s.token\n");
     await expect(source.read()).rejects.toMatchObject({

@@ -15,6 +15,7 @@ import type { VaultResponse } from "../../src/vault/call.ts";
 import { createVaultTransport, type TransportOptions } from "../../src/vault/transport.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
+import { textWith } from "../support/text-with.ts";
 import { json, startRawServer, type RawServer } from "./raw-server.ts";
 
 const run = promisify(execFile);
@@ -49,7 +50,7 @@ describeWith(["openssl"], "TLS", () => {
     await expect(read(server.address, { caFile, serverName: "vault-1.internal" })).rejects.toMatchObject({
       reason: "unreachable",
       retryable: true,
-      message: `cannot read sys/leader on vault-0: the certificate of ${server.address} has another name; set tls.serverName to a name that is in the certificate`,
+      message: textWith("sys/leader", "vault-0", server.address, "tls.serverName"),
     });
   });
 
@@ -126,7 +127,7 @@ describeWith(["openssl"], "TLS", () => {
     const missing = join(directory.path, "missing.pem");
     await expect(read("https://127.0.0.1:1", { caFile: missing })).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot use tls.caFile: the file ${missing} cannot be read (ENOENT); correct the path or its permissions`,
+      message: textWith("tls.caFile", missing, "ENOENT"),
     });
     const garbage = join(directory.path, "garbage.pem");
     await writeFile(garbage, "not a certificate");

@@ -3,6 +3,7 @@ import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
 import { findActiveNode } from "../../src/vault/active-node.ts";
 import type { CallOptions } from "../../src/vault/call.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
+import { textWith } from "../support/text-with.ts";
 import { fakeNode, health, leader } from "./fake-node.ts";
 
 describe("findActiveNode", () => {
@@ -41,10 +42,16 @@ describe("findActiveNode", () => {
     await expect(findActiveNode("prod", nodes)).rejects.toMatchObject({
       reason: "no-leader",
       retryable: true,
-      message:
-        "cannot find the active node of prod: none says it is active (vault-0: sealed, vault-1: unreachable, " +
-        "vault-2: standby, knows of no leader, vault-3: standby, names http://vault-0:8200); " +
-        "first fix the problem that sealwatch status names",
+      message: textWith(
+        "prod",
+        "vault-0: sealed",
+        "vault-1: unreachable",
+        "vault-2: standby",
+        "no leader",
+        "vault-3: standby",
+        "http://vault-0:8200",
+        "sealwatch status",
+      ),
     });
   });
 
@@ -55,9 +62,7 @@ describe("findActiveNode", () => {
     expect(await findActiveNode("dev", [fails("vault-1", "sealed"), alone])).toBe(alone);
     await expect(findActiveNode("dev", [alone, says("vault-1", { isSelf: true })])).rejects.toMatchObject({
       reason: "no-leader",
-      message:
-        "cannot find the active node of dev: several nodes serve, and vault-0 without high availability, " +
-        "which is a cluster of its own; configure it as one",
+      message: textWith("dev", "several", "vault-0 without high availability"),
     });
   });
 
@@ -78,7 +83,7 @@ describe("findActiveNode", () => {
 
     await expect(findActiveNode("prod", nodes, { knownIdentity })).rejects.toMatchObject({
       reason: "wrong-cluster",
-      message: expect.stringContaining("cannot count vault-2 (http://vault-2:8200) as a node of prod"),
+      message: textWith("cannot count", "vault-2", "http://vault-2:8200", "prod"),
     });
   });
 

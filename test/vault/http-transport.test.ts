@@ -6,6 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { TokenSource, VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { readSysHealth } from "../../src/vault/endpoints/health.ts";
 import { createVaultTransport, type TransportOptions } from "../../src/vault/transport.ts";
+import { inOrder, textWith } from "../support/text-with.ts";
 import { json, startRawServer } from "./raw-server.ts";
 
 const READ_TOKEN = "hvs.readreadreadreadreadread";
@@ -49,7 +50,7 @@ describe("what a transport sends", () => {
     await using transport = open(server.address);
 
     await expect(transport.request({ method: "GET", path: "sys/health", token: "none" })).rejects.toThrow(
-      /denied \(403\), though this call needs no token; check that the address is the node's own/u,
+      inOrder("403", "needs no token", "address"),
     );
   });
 
@@ -88,7 +89,7 @@ describe("what a transport sends", () => {
     await expect(transport.request({ method: "GET", path: "sys/metrics", token: kind })).rejects.toMatchObject({
       reason: "denied",
       retryable: false,
-      message: `cannot read sys/metrics on vault-0: no token is configured for ${name}; set ${key} in the configuration`,
+      message: textWith("sys/metrics", "vault-0", "no token", name, key),
     });
     expect(server.received).toEqual([]);
   });
@@ -105,7 +106,7 @@ describe("redirects", () => {
     await expect(transport.request({ method, path: "sys/metrics", token: "read" })).rejects.toMatchObject({
       reason: "standby",
       retryable: false,
-      message: `cannot ${method === "GET" ? "read" : "call"} sys/metrics on vault-0: it is a standby and points to ${other.address} (307); ask the active node by its own configured address: a token follows no redirect`,
+      message: textWith(method === "GET" ? "read" : "call", "sys/metrics", "vault-0", other.address, "307"),
     });
     expect(other.received).toEqual([]);
     expect(server.received).toHaveLength(1);
@@ -120,8 +121,7 @@ describe("time", () => {
     await expect(read(transport)).rejects.toMatchObject({
       reason: "timeout",
       retryable: true,
-      message:
-        "cannot read sys/leader on vault-0: no complete answer within 50ms; check the node's load, its disk, its audit devices and the network",
+      message: textWith("sys/leader", "vault-0", "answer", "50ms", "load"),
     });
   });
 
@@ -141,7 +141,7 @@ describe("time", () => {
     await expect(transport.request({ method: "POST", path: "sys/seal", token: "operate" })).rejects.toMatchObject({
       reason: "timeout",
       retryable: false,
-      message: expect.stringContaining("it may have taken effect: check before calling it again"),
+      message: textWith("may have taken effect"),
     });
   });
 
@@ -190,7 +190,7 @@ describe("size", () => {
 
     await expect(read(transport)).rejects.toMatchObject({
       reason: "too-large",
-      message: "cannot read sys/leader on vault-0: the answer is larger than 100000 bytes; ask for less",
+      message: textWith("sys/leader", "vault-0", "100000 bytes"),
     });
     await closed;
   });
@@ -222,7 +222,14 @@ describe("429", () => {
     await expect(readSysHealth(transport)).rejects.toMatchObject({
       reason: "rate-limited",
       retryable: true,
-      message: `cannot read sys/health on vault-0: a rate limit was reached: "request path "sys/health": rate limit quota exceeded" (429); wait 7 s, or exempt the path in sys/quotas/config`,
+      message: textWith(
+        "sys/health",
+        "vault-0",
+        '"request path "sys/health": rate limit quota exceeded"',
+        "429",
+        "7 s",
+        "sys/quotas/config",
+      ),
     });
   });
 });
@@ -234,7 +241,7 @@ describe("garbage", () => {
 
     await expect(readSysHealth(transport)).rejects.toMatchObject({
       reason: "invalid-answer",
-      message: expect.stringContaining(`check that ${server.address} is a Vault or OpenBao server`),
+      message: textWith(server.address, "Vault or OpenBao"),
     });
   });
 

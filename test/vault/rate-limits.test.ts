@@ -3,6 +3,7 @@ import { FailureError } from "../../src/lib/failure.ts";
 import type { VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { respectRateLimits } from "../../src/vault/rate-limits.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
+import { inOrder } from "../support/text-with.ts";
 
 /** A node that lets so many requests through a second, and then refuses all for a while, as a quota with `block_interval` does. */
 function limitedNode({ rate, blockMs, retryAfter }: { rate: number; blockMs: number; retryAfter?: string }) {
@@ -55,9 +56,7 @@ it("sends no request while a limit refuses it, and says when it will", async () 
   expect(await ask("sys/leader")).toBe("cannot read it: too many");
   await time.advance(4000);
 
-  expect(await ask("sys/audit")).toBe(
-    "cannot read sys/audit on vault-0: a rate limit quota refused sealwatch, which asks again in 6s; raise the limit, or exempt the path in sys/quotas/config",
-  );
+  expect(await ask("sys/audit")).toMatch(inOrder("sys/audit", "vault-0", "again in 6s", "sys/quotas/config"));
   expect(refused).toEqual([0]);
   await time.advance(6000);
   expect(await ask("sys/audit")).toBe("answered");

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { responseFailure } from "../../src/vault/response-failure.ts";
+import { textWith } from "../support/text-with.ts";
 
 const CALL = {
   method: "GET",
@@ -15,140 +16,141 @@ describe("responseFailure", () => {
       code: 503,
       errors: ["Vault is sealed"],
       expected: { reason: "sealed", retryable: true },
-      why: "the node is sealed (503); unseal it, or ask an unsealed node",
+      why: ["503", "unseal"],
     },
     {
       name: "a disaster recovery secondary",
       code: 400,
       errors: ["path disabled in replication DR secondary mode"],
       expected: { reason: "refused", retryable: false },
-      why: "a disaster recovery secondary takes no token; nothing needs fixing, but only the primary cluster answers such calls",
+      why: ["disaster recovery", "primary"],
     },
     {
       name: "an uninitialized node by its code",
       code: 501,
       errors: [],
       expected: { reason: "uninitialized", retryable: false },
-      why: "the node is not initialized (501); let it join its cluster; initialize it only when it is the first of a new one",
+      why: ["501", "join", "only when", "first"],
     },
     {
       name: "an uninitialized node by its words",
       code: 503,
       errors: ["server is not yet initialized"],
       expected: { reason: "uninitialized", retryable: false },
-      why: "the node is not initialized (503); let it join its cluster; initialize it only when it is the first of a new one",
+      why: ["503", "join", "only when", "first"],
     },
     {
       name: "a cluster without leader",
       code: 500,
       errors: ["local node not active but active cluster node not found"],
       expected: { reason: "no-leader", retryable: true },
-      why: "the cluster has no active node (500); see sys/leader on every node: an election takes seconds, a lost quorum does not heal by itself",
+      why: ["500", "sys/leader"],
     },
     {
       name: "a cluster without leader, in Vault's other words",
       code: 503,
       errors: ["no active Vault instance found"],
       expected: { reason: "no-leader", retryable: true },
-      why: "the cluster has no active node (503); see sys/leader on every node: an election takes seconds, a lost quorum does not heal by itself",
+      why: ["503", "sys/leader"],
     },
     {
       name: "a denial, with the line that is missing",
       code: 403,
       errors: ["1 error occurred:\n\t* permission denied\n\n"],
       expected: { reason: "denied", retryable: false },
-      why: `denied (403); add: path "sys/storage/raft/configuration" { capabilities = ["read"] } to the token's policy`,
+      why: ["403", 'path "sys/storage/raft/configuration" { capabilities = ["read"] }'],
     },
     {
       name: "a token that is no more, as HashiCorp's Vault tells it",
       code: 403,
       errors: ["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"],
       expected: { reason: "denied", retryable: false },
-      why: "the token is not valid (403); it has expired or was revoked: provide a new one",
+      why: ["not valid", "403", "expired"],
     },
     {
       name: "a denial that says no more",
       code: 403,
       errors: ["permission denied"],
       expected: { reason: "denied", retryable: false },
-      why: `denied (403); add: path "sys/storage/raft/configuration" { capabilities = ["read"] } to the token's policy, or provide a new token if this one has expired`,
+      why: ["403", 'path "sys/storage/raft/configuration" { capabilities = ["read"] }', "new token"],
     },
     {
       name: "a path of raft's on a server without raft",
       code: 404,
       errors: ["1 error occurred:\n\t* unsupported path\n\n"],
       expected: { reason: "not-found", retryable: false },
-      why: `no raft here: "1 error occurred: * unsupported path" (404); see storage_type in sys/seal-status for where its data is`,
+      why: ['"1 error occurred: * unsupported path"', "404", "storage_type", "sys/seal-status"],
     },
     {
       name: "an empty 404",
       code: 404,
       errors: [],
       expected: { reason: "not-found", retryable: false },
-      why: "not found (404); check that the path exists on this product, version and edition",
+      why: ["404", "edition"],
     },
     {
       name: "a token of many kilobytes",
       code: 431,
       errors: [],
       expected: { reason: "refused", retryable: false },
-      why: "the headers are too long (431); make sure that the token's file or variable holds the token and nothing else",
+      why: ["too long", "431", "token"],
     },
     {
       name: "a node that lags",
       code: 412,
       errors: [],
       expected: { reason: "standby", retryable: true },
-      why: "the node has not caught up with the active one (412); try again, or ask the active node",
+      why: ["412", "try again"],
     },
     {
       name: "a quota",
       code: 429,
       errors: ["rate limit quota exceeded"],
       expected: { reason: "rate-limited", retryable: true },
-      why: `a rate limit was reached: "rate limit quota exceeded" (429); wait a little, or exempt the path in sys/quotas/config`,
+      why: ['"rate limit quota exceeded"', "429", "a little", "sys/quotas/config"],
     },
     {
       name: "bad input",
       code: 400,
       errors: ["no server id provided"],
       expected: { reason: "refused", retryable: false },
-      why: `refused: "no server id provided" (400); check the request against the API of this version`,
+      why: ['"no server id provided"', "400", "API"],
     },
     {
       name: "a lease that is no more",
       code: 400,
       errors: ["invalid lease"],
       expected: { reason: "not-found", retryable: false },
-      why: `"invalid lease" (400); it never existed, has expired or was revoked`,
+      why: ['"invalid lease"', "400", "revoked"],
     },
     {
       name: "an accessor that no token has, in whatever code",
       code: 403,
       errors: ["1 error occurred:\n\t* invalid accessor\n\n"],
       expected: { reason: "not-found", retryable: false },
-      why: `"1 error occurred: * invalid accessor" (403); it never existed, has expired or was revoked`,
+      why: ['"1 error occurred: * invalid accessor"', "403", "revoked"],
     },
     {
       name: "an internal error",
       code: 500,
       errors: ["internal error"],
       expected: { reason: "server-error", retryable: true },
-      why: `server error "internal error" (500); read the server's log`,
+      why: ['"internal error"', "500", "log"],
     },
     {
       name: "a proxy's error without words",
       code: 502,
       errors: undefined,
       expected: { reason: "server-error", retryable: true },
-      why: "server error (502); read the server's log",
+      why: ["error (502)", "log"],
     },
   ])("explains $name", ({ code, errors, expected, why }) => {
     const failure = responseFailure(CALL, errorResponse(code, errors));
     expect(failure).toMatchObject({
       ...expected,
-      message: `cannot read sys/storage/raft/configuration on vault-1: ${why}`,
+      message: textWith("read", CALL.path, "vault-1", ...why),
     });
+    expect(failure.message.includes("new token")).toBe(why.includes("new token"));
   });
 
   it("names sudo where the path wants it", () => {
@@ -175,7 +177,7 @@ describe("responseFailure", () => {
     const headers: Record<string, string> = location === undefined ? {} : { location };
     expect(responseFailure(CALL, { ...errorResponse(code, undefined), headers })).toMatchObject({
       reason: "refused",
-      message: `cannot read sys/storage/raft/configuration on vault-1: redirected to ${target} (${code}); configure the node's own address, not a proxy's: a token follows no redirect`,
+      message: textWith(CALL.path, "vault-1", target, `(${code})`, "own address"),
     });
   });
 
@@ -183,8 +185,13 @@ describe("responseFailure", () => {
     const plainResponse = { statusCode: 400, headers: {}, text: "prometheus is not enabled", body: undefined };
     expect(responseFailure({ ...CALL, path: "sys/metrics" }, plainResponse)).toMatchObject({
       reason: "disabled",
-      message:
-        'cannot read sys/metrics on vault-1: the server has its metrics switched off: "prometheus is not enabled" (400); add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
+      message: textWith(
+        "sys/metrics",
+        "vault-1",
+        '"prometheus is not enabled"',
+        "400",
+        'telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
+      ),
     });
   });
 

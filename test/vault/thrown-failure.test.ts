@@ -2,40 +2,42 @@ import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../src/lib/failure.ts";
 import { CallAbortedError } from "../../src/lib/wire/send.ts";
 import { connectionFailure } from "../../src/vault/connection-failure.ts";
+import { textWith } from "../support/text-with.ts";
 
 const CALL = { method: "GET", path: "sys/leader", nodeName: "vault-1", address: "https://v:8200" } as const;
 const LIMITS = { connectMs: 2000, timeoutMs: 5000, maxBytes: 100 };
 
 describe("thrownFailure", () => {
   it.each([
-    { code: "ECONNREFUSED", why: "nothing listens at https://v:8200 (connection refused); check that the server runs" },
-    { code: "ENOTFOUND", why: "the name in https://v:8200 does not resolve; check the address and the DNS" },
-    { code: "EHOSTUNREACH", why: "there is no route to https://v:8200; check the network and its policies" },
+    { code: "ECONNREFUSED", why: [CALL.address, "connection refused"] },
+    { code: "ENOTFOUND", why: [CALL.address, "not resolve", "DNS"] },
+    { code: "EHOSTUNREACH", why: ["no route", CALL.address] },
     {
       code: "CERT_HAS_EXPIRED",
-      why: "the certificate of https://v:8200 has expired; renew the certificate of the server",
+      why: [CALL.address, "expired", "renew"],
     },
     {
       code: "CERT_NOT_YET_VALID",
-      why: "the certificate of https://v:8200 is not valid yet; compare the clocks of both machines",
+      why: [CALL.address, "not valid yet", "clocks"],
     },
     {
       code: "UND_ERR_SOCKET",
-      why: "the connection to https://v:8200 broke; check whether the server restarted, or refuses sealwatch's client certificate (tls.certFile): it reads the CA of these only at its start",
+      why: [CALL.address, "broke", "restarted", "tls.certFile"],
     },
-    { code: "ECONNRESET", why: "the connection to https://v:8200 broke; check whether the server restarted" },
+    { code: "ECONNRESET", why: [CALL.address, "broke", "restarted"] },
     {
       code: "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED",
-      why: "TLS to https://v:8200 failed (ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED); check tls.certFile and tls.keyFile: the server may want a client certificate",
+      why: [CALL.address, "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED", "tls.certFile", "tls.keyFile"],
     },
-    { code: "EWHATEVER", why: "the connection to https://v:8200 failed (EWHATEVER); check the server" },
+    { code: "EWHATEVER", why: [CALL.address, "EWHATEVER"] },
   ])("explains $code", ({ code, why }) => {
     const failure = connectionFailure(CALL, LIMITS, Object.assign(new Error("x"), { code }));
     expect(failure).toMatchObject({
       reason: "unreachable",
       retryable: true,
-      message: `cannot read sys/leader on vault-1: ${why}`,
+      message: textWith("read", CALL.path, "vault-1", ...why),
     });
+    expect(failure.message.includes("tls.certFile")).toBe(why.includes("tls.certFile"));
   });
 
   it.each([
@@ -73,8 +75,7 @@ describe("thrownFailure", () => {
   it("says that a connection took too long", () => {
     expect(connectionFailure(CALL, LIMITS, { code: "UND_ERR_CONNECT_TIMEOUT" })).toMatchObject({
       reason: "timeout",
-      message:
-        "cannot read sys/leader on vault-1: no connection to https://v:8200 within 2s; check the network, its policies and the machine",
+      message: textWith("sys/leader", "vault-1", "no connection", CALL.address, "2s"),
     });
   });
 

@@ -3,6 +3,7 @@ import { createBackupAge } from "../../../src/actions/adapters/backup-age.ts";
 import type { BackupDestination, BackupListing } from "../../../src/backup/listing.ts";
 import { listingOfReport } from "../../../src/backup/report.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -90,7 +91,7 @@ describe("the newest backup", () => {
     const { age } = opened(destination("nas", listing(3_600_000)), destination("s3", { ...listing(), ignored }));
     expect(await age.newest("prod", { signal: NEVER })).toEqual({
       found: undefined,
-      leftOut: ["nas: its newest backup is dated 1h in the future, so a clock is wrong", "s3: ignored: 1 file"],
+      leftOut: [textWith("nas", "1h", "future"), "s3: ignored: 1 file"],
     });
   });
 

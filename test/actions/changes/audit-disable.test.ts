@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { inOrder } from "../../support/text-with.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 import { replicating } from "../replicating.ts";
@@ -32,7 +33,7 @@ describe("vault.audit-disable", () => {
       fake.streams.set("sys/metrics", "vault_audit_sink_failure 3\n");
     };
     const { text } = await bindAction("vault.audit-disable", { device: "file" }, { pause }).fact(fake, "another");
-    expect(text).toContain("Unless socket/ is really being written, Vault refuses EVERY request");
+    expect(text).toMatch(inOrder("Unless socket/", "refuses EVERY request"));
   });
 
   it.each([

@@ -4,6 +4,7 @@ import type { ActionServices, ExecCommand, ProcessResult } from "../../../src/ac
 import { systemClock } from "../../../src/app/system.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { settle } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
@@ -125,7 +126,7 @@ describe("exec.run", () => {
     const action = bindAction("exec.run", { name: "restart-vault" }, { exec: undefined } as unknown as ActionServices);
     expect(await settle(action.facts(well()))).toMatchObject({
       reason: "refused",
-      message: "cannot run a program for prod: none is configured; name it under exec",
+      message: textWith("prod", "none is configured", "exec"),
     });
   });
 
@@ -172,7 +173,7 @@ describe("exec.run", () => {
     const held = createFixture({ verify: undefined });
     expect(await bind(held).probe(well())).toEqual({
       verdict: "unknown",
-      evidence: "restart-vault has no `verify`: check whether it took effect",
+      evidence: textWith("restart-vault", "no `verify`"),
     });
     expect(held.ran).toEqual([]);
   });

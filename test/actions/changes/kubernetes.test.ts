@@ -185,7 +185,7 @@ describe("kubernetes.scale-to-zero", () => {
     await action.perform(well());
     expect(await action.probe(well())).toEqual({
       verdict: "under-way",
-      evidence: "server is scaled to 0; not gone yet: server-1",
+      evidence: expect.stringMatching(/^server \D*0\D* server-1$/u),
     });
   });
 

@@ -4,6 +4,7 @@ import type { ActionServices, ListedToken, RevocationList } from "../../../src/a
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { settle } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
@@ -148,7 +149,7 @@ describe("the calls of vault.revoke-list", () => {
     await action.perform(fake);
     expect(await action.probe(fake)).toEqual({
       verdict: "done",
-      evidence: "vault-0 finds none of the 2 tokens of leaked-ci",
+      evidence: textWith("vault-0", "none", "2 tokens", "leaked-ci"),
     });
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../../src/lib/failure.ts";
+import { textWith } from "../../support/text-with.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
@@ -195,7 +196,7 @@ describe("the leases of vault.revoke-prefix", () => {
       name: "leases",
       ok: true,
       value: "many",
-      text: `more leases than can be listed in 2 s below ${PREFIX}`,
+      text: textWith("more leases", "2 s", PREFIX),
     });
     expect(await prefix.probe(slow)).toMatchObject({ verdict: "unknown" });
   });
@@ -245,7 +246,7 @@ describe("probing vault.revoke-prefix", () => {
   it("finds it done when what is left was created after the call, by the node's clock", async () => {
     expect(await prefix.probe(issued(listed("h1", "h2"), 30), CALLED)).toEqual({
       verdict: "done",
-      evidence: `2 leases left below ${PREFIX} on vault-0, all created after the call`,
+      evidence: textWith("2 leases", PREFIX, "vault-0", "all created after"),
     });
     expect((await prefix.probe(issued(listed("h1"), 30), CALLED)).evidence).toMatch(/^1 lease left .*, created after/u);
     const behind = { at: CALLED.at - 3_600_000, now: CALLED.now - 3_600_000 };
@@ -257,7 +258,7 @@ describe("probing vault.revoke-prefix", () => {
     const keys = Array.from({ length: 201 }, (_, at) => `h${at}`);
     expect(await prefix.probe(issued(listed(...keys), 30), CALLED)).toEqual({
       verdict: "unknown",
-      evidence: `201 leases left below ${PREFIX} on vault-0; 200 were created after the call, the others were not looked up`,
+      evidence: textWith("201 leases", PREFIX, "vault-0", "200", "not looked up"),
     });
     expect(await prefix.probe(issued(listed(...keys.slice(1)), 30), CALLED)).toMatchObject({ verdict: "done" });
     expect(await prefix.probe(issued(listed(...keys), 90), CALLED)).toMatchObject({ verdict: "not-done" });

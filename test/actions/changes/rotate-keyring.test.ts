@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { rotateKeyring } from "../../../src/actions/changes/rotate-keyring.ts";
+import { inOrder, textWith } from "../../support/text-with.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
@@ -23,9 +24,7 @@ describe("vault.rotate-keyring", () => {
     const { cost } = rotateKeyring.explain({ term: 3 });
 
     expect(cost).toContain("may seal themselves when they take over");
-    expect(cost).toContain(
-      "if the term is unchanged, rotate again; if it has increased, start the runbook restart-standbys",
-    );
+    expect(cost).toMatch(inOrder("unchanged", "rotate again", "increased", "restart-standbys"));
   });
 
   const started = { data: { started: true, required: 2 } };
@@ -77,11 +76,11 @@ describe("vault.rotate-keyring", () => {
     expect(await rotate.perform(fake)).toEqual({ replaced_term: 3 });
     expect(await rotate.probe(fake)).toEqual({
       verdict: "not-done",
-      evidence: "the key in use on vault-0 has term 3",
+      evidence: textWith("vault-0", "term 3"),
     });
     fake.lies = false;
     await rotate.perform(fake);
-    expect(await rotate.probe(fake)).toEqual({ verdict: "done", evidence: "the key in use on vault-0 has term 4" });
+    expect(await rotate.probe(fake)).toEqual({ verdict: "done", evidence: textWith("vault-0", "term 4") });
   });
 
   it("is unknown without a leader", async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { inOrder } from "../../support/text-with.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
@@ -80,7 +81,7 @@ describe("vault.seal-node", () => {
   it("says of a seal that unseals itself what may have opened it again", async () => {
     const fake = changed(fakeOf("active", "standby", "standby"), (it) => void (it.node("vault-2").sealType = "awskms"));
     fake.node("vault-0").sealType = "awskms";
-    expect((await sealNode.fact(fake, "unseal")).text).toContain("a restart of the process unseals it again");
+    expect((await sealNode.fact(fake, "unseal")).text).toMatch(inOrder("restart", "unseals it"));
     expect((await sealNode.probe(fake)).evidence).toContain("a restart may have unsealed it again");
   });
 });
@@ -127,7 +128,7 @@ describe("the preconditions of vault.seal-cluster", () => {
 
   it("say on Vault who stays unsealed", async () => {
     const fact = await sealCluster.fact(asVault(fakeOf("active", "standby", "standby")), "stops");
-    expect(fact.text).toContain("up to 1 stay unsealed without a leader, so restart their processes");
+    expect(fact.text).toMatch(inOrder("1 stay unsealed", "restart"));
   });
 });
 

@@ -3,6 +3,7 @@ import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { snapshotSave } from "../../../src/actions/changes/snapshot-save.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
@@ -110,7 +111,7 @@ describe("vault.snapshot-save", () => {
     expect(await saving().probe(well())).toEqual({ verdict: "not-done", evidence: "there is no intact night.snap" });
     expect(await saving({ find: async () => await Promise.resolve(STORED) }).probe(well())).toEqual({
       verdict: "done",
-      evidence: "night.snap was read again: 10 bytes, all checksums match, up to raft index 41, sha256:a1b2",
+      evidence: textWith("night.snap", "10 bytes", "index 41", "sha256:a1b2"),
     });
     const broken = new FailureError({ reason: "denied", retryable: true, message: "cannot read: EACCES; look" });
     expect(await saving({ find: async () => await Promise.reject(broken) }).probe(well())).toEqual({

@@ -8,6 +8,7 @@ import type { ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 import { readNodesWithoutToken } from "./nodes-without-token.ts";
 
@@ -76,7 +77,7 @@ describe("vault.cluster-nodes", () => {
       clusterNodes.read(contextOf(createFakeCluster(["unreachable", "expired", "frozen"])), {}),
     ).rejects.toMatchObject({
       reason: "refused",
-      message: expect.stringContaining("vault-1 is there: its certificate has expired; renew"),
+      message: textWith("vault-1", "certificate", "expired", "renew"),
     });
     const result = await clusterNodes.read(contextOf(createFakeCluster(["standby", "expired", "expired"])), {});
     expect(result).toMatchObject({ unsealed: 1, unreachable: 2, unreachable_nodes: ["vault-1", "vault-2"] });

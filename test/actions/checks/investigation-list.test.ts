@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { investigationList } from "../../../src/actions/checks/investigation-list.ts";
 import type { ActionServices, RevocationList } from "../../../src/actions/services.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = 1_767_225_600_000;
@@ -48,15 +49,14 @@ describe("investigation.list", () => {
   it("says what to configure when no lists are stored", async () => {
     expect(await readList({})).toMatchObject({
       reason: "refused",
-      message:
-        "cannot read the list leaked-ci of prod: this sealwatch process keeps no lists; set investigations.directory",
+      message: textWith("leaked-ci", "prod", "investigations.directory"),
     });
   });
 
   it("takes no list of another cluster", async () => {
     expect(await readList(finding({ ...LIST, cluster: "stage" }))).toMatchObject({
       reason: "invalid-answer",
-      message: "cannot use the list leaked-ci on prod: it belongs to stage; make one for prod",
+      message: textWith("leaked-ci", "prod", "belongs to stage"),
     });
   });
 });

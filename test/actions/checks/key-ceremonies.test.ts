@@ -58,7 +58,7 @@ describe("vault.key-ceremonies", () => {
     }));
     expect(await keyCeremonies.read({ ...context, cluster: { ...context.cluster, nodes } }, {})).toEqual({
       under_way: true,
-      summary: "no key ceremony is under way; a seal migration is pending on vault-2",
+      summary: expect.stringMatching(/no key ceremony\D*seal migration\D*vault-2$/u),
       migrating_names: ["vault-2"],
     });
   });

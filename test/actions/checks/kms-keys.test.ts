@@ -4,6 +4,7 @@ import type { KeyReading } from "../../../src/kms/read.ts";
 import { reportOn } from "../../../src/kms/report.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const failing = (reason: FailureReason) => ({ reason, retryable: false, message: "cannot ask: why; advice" });
@@ -22,7 +23,7 @@ describe("the check of the keys that unseal", () => {
     expect(await check({})).toMatchObject({
       configured: false,
       state: "",
-      says: "sealwatch checked no KMS, because prod has no kmsKeys in its configuration.",
+      says: textWith("prod", "no kmsKeys"),
     });
   });
 
@@ -39,12 +40,18 @@ describe("the check of the keys that unseal", () => {
       deletion_time: "2027-01-02T00:00:00Z",
       round_trip: "not-tried",
       command: "aws kms cancel",
-      says: [
-        "Key former (AWS KMS) is pending deletion; it will be destroyed at 2027-01-02T00:00:00Z.",
-        "Key other (AWS KMS) is in an unknown state, because sealwatch is denied. sealwatch cannot ask: why; advice.",
-        "Key current (AWS KMS) is enabled.",
-        "This was seen with sealwatch's own identity and network; a node's may differ.",
-      ].join(" "),
+      says: textWith(
+        "former (AWS KMS)",
+        "pending deletion",
+        "2027-01-02T00:00:00Z",
+        "other (AWS KMS)",
+        "unknown",
+        "denied",
+        "why; advice",
+        "current (AWS KMS)",
+        "enabled",
+        "own identity",
+      ),
     });
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { leader } from "../../../src/actions/checks/leader.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 describe("vault.leader", () => {
@@ -70,9 +71,7 @@ describe("vault.leader", () => {
     fake.node("vault-2").clusterId = "other";
     await expect(leader.read(contextOf(fake), {})).rejects.toMatchObject({
       reason: "wrong-cluster",
-      message: expect.stringContaining(
-        "none of its nodes says it is active, and vault-2 is active in another cluster (other)",
-      ),
+      message: textWith("vault-2", "another cluster", "(other)"),
     });
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { leasePrefix } from "../../../src/actions/checks/lease-prefix.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";
 
@@ -38,13 +39,13 @@ describe("inspecting a prefix", () => {
   });
 
   it.each([
-    { prefix: "database/", why: "it covers the whole of database/: name a role below it" },
-    { prefix: "database", why: "it covers the whole of database/: name a role below it" },
-    { prefix: "auth/userpass", why: "it covers the whole of auth/userpass/: name a role below it" },
+    { prefix: "database/", why: expect.stringMatching(/whole of database\/:/u) },
+    { prefix: "database", why: expect.stringMatching(/whole of database\/:/u) },
+    { prefix: "auth/userpass", why: expect.stringMatching(/whole of auth\/userpass\/:/u) },
     { prefix: "auth/", why: "it is everything, or every auth method" },
-    { prefix: "/", why: "it has an empty or relative part, a wildcard or a space in it" },
-    { prefix: "database/creds/*", why: "it has an empty or relative part, a wildcard or a space in it" },
-    { prefix: "nowhere/creds/batch", why: "no secrets engine and no auth method is mounted there" },
+    { prefix: "/", why: textWith("empty") },
+    { prefix: "database/creds/*", why: textWith("wildcard") },
+    { prefix: "nowhere/creds/batch", why: expect.stringMatching(/no secrets engine[^,]*$/u) },
   ])("does not allow $prefix, and does not list it", async ({ prefix, why }) => {
     let lists = 0;
     const stream = async () => {

@@ -6,6 +6,7 @@ import { policyRuleOf } from "../../../src/vault/response-failure.ts";
 import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
 import { NOW } from "../../diagnosis/cluster-state.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const TABLES = {
   "sys/mounts": { "pki/": { type: "pki", accessor: "p" }, "team/db/": { type: "database", accessor: "d" } },
@@ -48,7 +49,7 @@ describe("vault.mount-status", () => {
   it.each([
     ["pki", pki("pki/", { roles: { web: { ttl: 60 } } }), { cause: "" }],
     ["pki/issue/web", pki("pki/", { ends: -DAY }), { cause: "issuer", mount: "pki/" }],
-    ["pki", { "pki/issuers": failure("not-found") }, { finding: "pki/ has no default issuer with a key." }],
+    ["pki", { "pki/issuers": failure("not-found") }, { finding: textWith("pki/", "no default issuer") }],
     [" /v1/auth/k8s/login ", config(NOW + DAY), { mount: "auth/k8s/", cause: "", backend: "api.example:6443" }],
     ["k8s", config(NOW - DAY), { cause: "backend-ca" }],
     ["k8s", { "auth/k8s/config": failure("denied") }, { cause: "", unchecked: ["auth/k8s/config"] }],

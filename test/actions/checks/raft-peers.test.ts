@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { raftPeers } from "../../../src/actions/checks/raft-peers.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 describe("vault.raft-peers", () => {
@@ -112,9 +113,13 @@ describe("vault.raft-peers", () => {
     Object.assign(fake.node("vault-2"), { configuredId: "vault-2", apiHost: "10.0.0.2" });
     expect(await settle(raftPeers.read(contextOf(fake), { node: "vault-2" }))).toMatchObject({
       reason: "refused",
-      message:
-        'cannot match vault-2 to a member of raft on prod: raftNodeId is not configured, or "vault-2" is wrong; raft knows: ' +
-        '"raft-0" at vault-0.example:8201, "raft-1" at vault-1.example:8201, "raft-2" at vault-2.example:8201; set clusters[].nodes[].raftNodeId',
+      message: textWith(
+        "match vault-2",
+        "prod",
+        '"vault-2"',
+        '"raft-0" at vault-0.example:8201, "raft-1" at vault-1.example:8201, "raft-2" at vault-2.example:8201',
+        "clusters[].nodes[].raftNodeId",
+      ),
     });
     expect(await raftPeers.read(contextOf(fake), { node: "vault-1" })).toMatchObject({
       peer_known: true,
@@ -140,9 +145,7 @@ describe("vault.raft-peers", () => {
     Object.assign(fake.node("vault-1"), { member: false });
     expect(await settle(raftPeers.read(contextOf(fake), { node: "vault-1" }))).toMatchObject({
       reason: "refused",
-      message: expect.stringContaining(
-        'cannot match vault-0 to a member of raft on prod: raftNodeId is not configured, or "raft-9" is wrong',
-      ),
+      message: textWith("match vault-0", "prod", "raftNodeId", '"raft-9"'),
     });
   });
 

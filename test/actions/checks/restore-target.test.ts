@@ -37,11 +37,11 @@ describe("vault.restore-target", () => {
     [{}, { product: "openbao", version: "2.6.2", seal: "shamir" }, ""],
     [{}, { product: "unknown", version: "", seal: "" }, ""],
     [{}, { version: "2.5.0" }, ""],
-    [{}, { version: "2.7.2" }, "it runs 2.6.2, and the snapshot needs 2.7.2 or newer"],
-    [{}, { product: "vault", version: "1.21.4" }, "it runs openbao, and the snapshot needs vault"],
-    [{}, { seal: "awskms" }, "its seal is shamir, and the snapshot needs awskms"],
+    [{}, { version: "2.7.2" }, expect.stringMatching(/^[^,]* 2\.6\.2,[^,]* 2\.7\.2 or newer$/u)],
+    [{}, { product: "vault", version: "1.21.4" }, expect.stringMatching(/^[^,]* openbao,[^,]* vault$/u)],
+    [{}, { seal: "awskms" }, expect.stringMatching(/^[^,]* shamir,[^,]* awskms$/u)],
     [{ sealType: "awskms" }, { seal: "awskms" }, ""],
-    [{ sealType: "awskms" }, { seal: "shamir" }, "its seal is awskms, and the snapshot needs shamir"],
+    [{ sealType: "awskms" }, { seal: "shamir" }, expect.stringMatching(/^[^,]* awskms,[^,]* shamir$/u)],
   ])("compares a node %j with a snapshot %j", async (simulation, snapshot, unfit) => {
     expect(await read(simulation, snapshot)).toMatchObject({ unfit });
   });

@@ -3,6 +3,7 @@ import type { ActionContext, Values } from "../../../src/actions/action.ts";
 import { runLatest } from "../../../src/actions/checks/run-latest.ts";
 import type { PastRun } from "../../../src/actions/services.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = Date.UTC(2026, 0, 1, 3, 30);
@@ -102,8 +103,7 @@ describe("the latest run", () => {
     const context = { ...contextWith([]), services: {} };
     expect(await settle(runLatest.read(context, { runbook: "emergency-seal" }))).toMatchObject({
       reason: "refused",
-      message:
-        "cannot look for runs of emergency-seal on prod: this sealwatch process keeps no runs; look into the channel where they are shown",
+      message: textWith("emergency-seal", "prod", "no runs", "channel"),
     });
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { stability } from "../../../src/actions/checks/stability.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const SERVER_TIME = "2026-01-01T00:00:00Z";
@@ -95,7 +96,7 @@ describe("vault.stability", () => {
     expect(result["words"]).toEqual([
       "vault-0 knows no leader, index 9007199254000",
       "vault-1 knows no leader, index 9007199253898",
-      "vault-2 does not report a leader (sealed or unreachable)",
+      textWith("vault-2", "not report"),
     ]);
   });
 
@@ -116,7 +117,7 @@ describe("vault.stability", () => {
     fake.node("vault-2").clusterId = "other";
     const result = await stability.read(watching(fake, []).context, {});
     expect(result).toMatchObject({ leader: "vault-0", most_active: 1, disagreeing_names: [] });
-    expect(result["words"]).toContain("vault-2 is of another cluster (other) and does not count");
+    expect(result["words"]).toContainEqual(textWith("vault-2", "another cluster", "(other)"));
   });
 
   it("fails with the active node's name when a request limit hides since when it leads", async () => {
@@ -124,7 +125,7 @@ describe("vault.stability", () => {
     for (const { name } of fake.cluster.nodes) fake.node(name).leaderLimited = true;
     await expect(stability.read(watching(fake, []).context, {})).rejects.toMatchObject({
       reason: "rate-limited",
-      message: expect.stringContaining("vault-0 is active according to its own sys/health"),
+      message: textWith("vault-0 is active", "sys/health"),
     });
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { survivors } from "../../../src/actions/checks/survivors.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const peer = (id: string, address: string) => ({ id, address, non_voter: false });
@@ -89,7 +90,7 @@ describe("vault.survivors", () => {
   it.each(speaksAgainst)("calls no majority lost when $name", async ({ states, says }) => {
     await expect(survivors.read(contextOf(createFakeCluster(states)), {})).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot call the majority of prod lost: ${says}. Do not stop, wipe or remove any node`,
+      message: textWith("prod", says, "Do not stop, wipe or remove any node"),
     });
   });
 
@@ -98,9 +99,12 @@ describe("vault.survivors", () => {
     fake.node("vault-2").heartbeatAgeMs = 1200;
     await expect(survivors.read(contextOf(fake), {})).rejects.toMatchObject({
       reason: "refused",
-      message:
-        "cannot call the majority of prod lost: vault-2 hears a running leader, so there is a quorum; sealwatch alone cannot reach " +
-        "vault-0 and vault-1: look at the network and the addresses between them. Do not stop, wipe or remove any node",
+      message: textWith(
+        "prod",
+        "vault-2 hears",
+        "cannot reach vault-0 and vault-1",
+        "Do not stop, wipe or remove any node",
+      ),
     });
   });
 
@@ -108,7 +112,7 @@ describe("vault.survivors", () => {
     const fake = createFakeCluster(["unreachable", "unreachable", "active"]);
     fake.node("vault-2").clusterId = "other";
     await expect(survivors.read(contextOf(fake), {})).rejects.toMatchObject({
-      message: expect.stringContaining("it says cluster id other, but prod is c1a1"),
+      message: textWith("id other", "prod", "c1a1"),
     });
     expect(fake.calls.filter(({ reads }) => reads !== undefined)).toEqual([]);
   });

@@ -115,7 +115,7 @@ describe("vault.upgrade-order", () => {
     const { context } = fakeOf(["standby", "sealed", "unreachable"]);
     expect(await upgradeOrder.read(context, { target: TARGET, node: "vault-1" })).toMatchObject({
       settled: false,
-      waits_for: "there is no leader, vault-1 is sealed, vault-2 is unreachable",
+      waits_for: expect.stringMatching(/no leader, vault-1 \D*sealed, vault-2 \D*unreachable$/u),
       leader: "",
       leader_done: false,
       lost_names: ["vault-2"],

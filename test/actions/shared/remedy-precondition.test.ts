@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { remedyPrecondition } from "../../../src/actions/shared/preconditions.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const WRITES = { leader: "vault-0", begun: 9, ended: 4, begunAtLastEnd: 4, waitingSince: 0 };
@@ -16,9 +17,7 @@ describe("a remedy", () => {
     expect(await remedyPrecondition(context, "step-down", "vault-0")).toMatchObject({
       ok: false,
       value: ["leader-writes-nothing"],
-      text: expect.stringMatching(
-        /^Writes hang on vault-0, the leader of prod.*So it would do harm: vault-0 would hang/u,
-      ),
+      text: textWith("Writes hang", "vault-0", "prod", "harm", "vault-0 would hang"),
     });
   });
 

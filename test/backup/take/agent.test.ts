@@ -7,6 +7,7 @@ import { createKeyedMutex } from "../../../src/lib/keyed-mutex.ts";
 import { LOCK_TTL_MS } from "../../../src/lib/timed-lock.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
+import { textWith } from "../../support/text-with.ts";
 import { wholeSnapshot } from "../make-snapshot.ts";
 import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from "./job.ts";
 
@@ -156,9 +157,7 @@ describe("the snapshot agent", () => {
     await on.time.advance(5 * MINUTE);
     await on.untilTurns(1);
     expect([agent.state.failures, on.objects.size]).toEqual([{ timeout: 1 }, 0]);
-    expect(on.lines).toEqual([
-      expect.stringMatching(/snapshot of prod in mem:\/\/backups\/: the node vault-0 made no progress for 5m; /u),
-    ]);
+    expect(on.lines).toEqual([textWith("prod", "mem://backups/", "vault-0", "no progress", "5m")]);
   });
 
   it("gives up on a disk that hangs, frees the lock, and sends no second call after the first", async () => {

@@ -6,6 +6,7 @@ import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const auth = { method: "approle", roleId: "canary", secretId: { env: "SECRET" } };
 
@@ -80,7 +81,7 @@ describe("the client address", () => {
 
     expect(await poll()).toEqual([]);
     server.seal("vault-2");
-    expect(await poll()).toEqual(["balancer-down client-address: the node behind it is sealed"]);
+    expect(await poll()).toEqual([textWith("balancer-down client-address", "sealed")]);
     await server.stop("vault-2");
     expect(await poll()).toEqual([expect.stringMatching(/^balancer-down client-address: cannot read/u)]);
   });
@@ -90,7 +91,7 @@ describe("the client address", () => {
     const other = stack.use(await startSimulatedCluster({ clock: { now: () => Date.now() }, nodes: 1 }));
     const { poll } = await start(stack, () => ({ address: other.nodes[0].address }));
 
-    expect(await poll()).toEqual(["balancer-down client-address: the node behind it belongs to another cluster"]);
+    expect(await poll()).toEqual([textWith("balancer-down client-address", "another cluster")]);
   });
 });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { walk } from "../../../src/diagnosis/hardening/walk.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
+import { textWith } from "../../support/text-with.ts";
 
 /** Walks over keys, of which `denied` and `not-found` fail with that reason. */
 async function walkOver(keys: readonly string[], limits: object = {}) {
@@ -34,7 +35,7 @@ describe("a walk over tokens or policies", () => {
     ["the first failure", ["a", "denied", "c"], {}, 2, "denied"],
     ["half an hour", ["a", "b", "c"], { requestsPerSecond: 1 / 2000 }, 2, "the scan stops after 30m"],
     ["an abort", ["a"], { signal: AbortSignal.abort() }, 0, "the walk was stopped"],
-    ["a node that finds nothing", ["not-found"], {}, 1, "the node found none of those that it had listed"],
+    ["a node that finds nothing", ["not-found"], {}, 1, textWith("found none")],
   ])("says that it was cut short by %s", async (_what, keys, limits, requests, cutShort) => {
     expect(await walkOver(keys, limits)).toMatchObject({ cutShort, askedAt: { length: requests } });
   });

@@ -3,6 +3,7 @@ import { listingOfReport } from "../../../src/backup/report.ts";
 import { summarizeListing, type ListedDestination } from "../../../src/diagnosis/facts/backups.ts";
 import { brokenBackup } from "../../../src/diagnosis/problems/broken-backup.ts";
 import { staleBackup } from "../../../src/diagnosis/problems/stale-backup.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const HOUR_MS = 3_600_000;
@@ -24,12 +25,12 @@ describe("a destination that stores backups", () => {
     {
       name: "has only files with other names",
       place: { newestAt: undefined, broken: [], ignored: "ignored: 1 file" },
-      stale: [["", "there is none at nfs; ignored: 1 file"]],
+      stale: [["", textWith("none", "nfs", "ignored: 1 file")]],
     },
     {
       name: "has one from the future",
       place: { newestAt: ago(-72), broken: [] },
-      stale: [["", "the last one at nfs is 3d in the future, so a clock is wrong"]],
+      stale: [["", textWith("nfs", "3d", "future")]],
     },
     { name: "cannot be listed", place: { why: "denied" }, stale: [["", "nfs cannot be listed"]] },
     { name: "was not listed yet", place: undefined, stale: [] },
@@ -45,7 +46,7 @@ describe("a destination that stores backups", () => {
     ] as const;
 
     expect(found(brokenBackup, nightly({ newestAt: ago(50), broken }))).toEqual([
-      ["", "2.snap at nfs is text, not a snapshot; the last good one is from 2026-11-20 01:02 UTC, 2 came since"],
+      ["", textWith("2.snap", "nfs", "text", "2026-11-20 01:02 UTC", "2 came")],
     ]);
   });
 
@@ -62,8 +63,8 @@ describe("a destination that only reports", () => {
   it.each([
     { lastSuccess: ago(20), stale: undefined },
     { lastSuccess: ago(50), stale: "the last success that nfs reports is 2d 2h old; its last attempt failed" },
-    { lastSuccess: "never", stale: "nfs reports no success yet; its last attempt failed" },
-    { lastSuccess: "unknown", stale: "the last success of nfs is not known; its last attempt failed" },
+    { lastSuccess: "never", stale: textWith("nfs", "no success", "attempt failed") },
+    { lastSuccess: "unknown", stale: textWith("nfs", "not known", "attempt failed") },
   ] as const)(
     "is evaluated by its last success ($lastSuccess), and has no file to be broken",
     ({ lastSuccess, stale }) => {

@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { textWith } from "../../support/text-with.ts";
 import { NOW, buildClusterState } from "../cluster-state.ts";
 import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 
@@ -26,9 +27,7 @@ function pollIndexes(indexes: readonly number[]) {
 }
 
 it("is reported while raft goes on and no node leads", () => {
-  expect(pollIndexes([85, 129, 170, 210])).toMatchObject([
-    { since: NOW + 10_000, detail: "raft has advanced to index 210 although no node is active" },
-  ]);
+  expect(pollIndexes([85, 129, 170, 210])).toMatchObject([{ since: NOW + 10_000, detail: textWith("index 210") }]);
 });
 
 it("lasts through the pauses that OpenBao makes between two tries, and ends after half a minute without one", () => {

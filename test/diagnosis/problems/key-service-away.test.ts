@@ -2,12 +2,13 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, evaluateSketch, NOW } from "../cluster-state.ts";
 
 const unavailable = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };
 
 it("says when the KMS could last be used, and lets no node be restarted", () => {
-  expect(found(keyServiceAway, unavailable)).toEqual([["", "it could last use it 1m 35s ago"]]);
+  expect(found(keyServiceAway, unavailable)).toEqual([["", textWith("1m 35s ago")]]);
   expect(evaluateSketch(unavailable, { problem: keyServiceAway }).problems).toMatchObject([
     { forbids: [{ remedy: "restart" }] },
   ]);

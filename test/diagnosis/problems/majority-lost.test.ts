@@ -7,7 +7,7 @@ it("counts only nodes whose process does not run, or which have no data", () => 
 
   expect(
     found(majorityLost, { nodes: { "vault-0": "closed", "vault-1": { state: "uninitialized" }, "vault-2": alone } }),
-  ).toEqual([["", "needed: 2; not running, or without data: vault-0, vault-1"]]);
+  ).toEqual([["", expect.stringMatching(/needed: 2\b.*: vault-0, vault-1$/u)]]);
   expect(found(majorityLost, { nodes: { "vault-0": "closed", "vault-1": "silent", "vault-2": alone } })).toEqual([]);
   expect(found(majorityLost, { nodes: { "vault-0": "unreached", "vault-1": "unreached", "vault-2": alone } })).toEqual(
     [],

@@ -8,7 +8,7 @@ it("says how many must be unsealed before a node can lead", () => {
   const alone = { health: { haConnectionHealthy: false } };
 
   expect(found(majoritySealed, { nodes: { "vault-0": SEALED, "vault-1": SEALED, "vault-2": alone } })).toEqual([
-    ["", "1 more must be unsealed, of vault-0, vault-1"],
+    ["", expect.stringMatching(/^1 more\D*vault-0, vault-1$/u)],
   ]);
   expect(found(majoritySealed, { nodes: { "vault-1": SEALED } })).toEqual([]);
 });

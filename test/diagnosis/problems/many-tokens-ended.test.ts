@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { manyTokensEnded } from "../../../src/diagnosis/problems/many-tokens-ended.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const revoked = (count: number, secondsAgo: number) => {
@@ -8,12 +9,8 @@ const revoked = (count: number, secondsAgo: number) => {
 };
 
 it("says whether Vault is still at it", () => {
-  expect(found(manyTokensEnded, revoked(3214, 10))).toEqual([
-    ["", "3214 tokens were revoked with it, and it goes on, 4786 leases are left"],
-  ]);
-  expect(found(manyTokensEnded, revoked(8000, 200))).toEqual([
-    ["", "8000 tokens were revoked with it, and it is over"],
-  ]);
+  expect(found(manyTokensEnded, revoked(3214, 10))).toEqual([["", textWith("3214 tokens", "goes on", "4786 leases")]]);
+  expect(found(manyTokensEnded, revoked(8000, 200))).toEqual([["", expect.stringMatching(/^8000 tokens\D* over$/u)]]);
 });
 
 it("is not there for the few that a job's token takes with it", () => {

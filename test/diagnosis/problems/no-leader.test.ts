@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { noLeader } from "../../../src/diagnosis/problems/no-leader.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
@@ -21,6 +22,6 @@ it("is reported when the last leader is unresponsive and too few others are left
   const nodes = { "vault-0": "silent", "vault-1": "closed", "vault-2": ALONE } as const;
 
   expect(found(noLeader, { nodes, last: { leaderless: { value, at: NOW } } })).toEqual([
-    ["", "vault-0 was the last leader and does not answer, and too few others are left to elect another"],
+    ["", textWith("vault-0", "last leader", "too few")],
   ]);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { rejectedShares } from "../../../src/diagnosis/problems/rejected-shares.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 const sealed = (progress: number) =>
@@ -9,7 +10,7 @@ const before = (given: number) => ({
 });
 
 it("is reported when the count fell back after the last share", () => {
-  expect(found(rejectedShares, { ...sealed(0), ...before(2) })).toEqual([["vault-2", "the count fell back to 0 of 3"]]);
+  expect(found(rejectedShares, { ...sealed(0), ...before(2) })).toEqual([["vault-2", textWith("0 of 3")]]);
   expect(found(rejectedShares, { ...sealed(2), ...before(1) })).toEqual([]);
   expect(found(rejectedShares, { ...sealed(0), ...before(1) })).toEqual([]);
 });

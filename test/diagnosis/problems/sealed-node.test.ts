@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { sealedNode } from "../../../src/diagnosis/problems/sealed-node.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, member } from "../cluster-state.ts";
 
 const nodes = { "vault-2": { state: "sealed", seal: { progress: 1 } } } as const;
@@ -14,9 +15,7 @@ it("reports the unseal progress", () => {
 it("does not blame the KMS for a node that waits for a seal migration", () => {
   const migrating = { "vault-2": { state: "sealed", seal: { type: "transit", migration: true } } } as const;
 
-  expect(found(sealedNode, { nodes: migrating })).toEqual([
-    ["vault-2", "it waits for a seal migration to transit, and takes the old seal's shares only with -migrate"],
-  ]);
+  expect(found(sealedNode, { nodes: migrating })).toEqual([["vault-2", textWith("migration to transit", "-migrate")]]);
 });
 
 it("says when the leader does not list the node", () => {

@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { stalledStandby } from "../../../src/diagnosis/problems/stalled-standby.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const before = (index: number) => ({
@@ -10,9 +11,7 @@ const before = (index: number) => ({
 const nodes = { "vault-2": { leader: { raftAppliedIndex: 90 } } };
 
 it("is reported when a node did not move since the last poll, at which it was behind already", () => {
-  expect(found(stalledStandby, { nodes, ...before(90) })).toEqual([
-    ["vault-2", "it is stuck at index 90, the leader is at 100"],
-  ]);
+  expect(found(stalledStandby, { nodes, ...before(90) })).toEqual([["vault-2", textWith("index 90", "leader", "100")]]);
   expect(found(stalledStandby, { nodes, ...before(80) })).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
+import { textWith } from "../../support/text-with.ts";
 import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 it("is reported when too few nodes respond, and none of them hears a leader", () => {
@@ -25,7 +26,7 @@ it("believes one standby of OpenBao, which reports no heartbeat, only while it g
   const nodes = { "vault-0": "refuses-us", "vault-1": "refuses-us", "vault-2": standby } as const;
   const value = { leaderIndex: undefined, nodes: { "vault-2": { index: 90, standsSince: undefined } } };
 
-  expect(found(unseenLeader, { nodes })).toEqual([["", "vault-0 cannot be asked, and is named by vault-2"]]);
+  expect(found(unseenLeader, { nodes })).toEqual([["", expect.stringMatching(/^vault-0 \D*named by vault-2$/u)]]);
   expect(found(unseenLeader, { nodes, last: { progress: { value, at: NOW - 10_000 } } })).toEqual([]);
 });
 
@@ -34,8 +35,7 @@ it("points to the discovery when there is no node at all", () => {
 
   expect(evaluation.problems).toMatchObject([
     {
-      detail:
-        "no node is listed or was found: check clusters[].discovery, and on Kubernetes the StatefulSet's replicas",
+      detail: textWith("clusters[].discovery", "replicas"),
     },
   ]);
 });

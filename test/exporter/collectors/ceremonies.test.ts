@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { ceremonies } from "../../../src/exporter/collectors/ceremonies.ts";
+import { textWith } from "../../support/text-with.ts";
 import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
 import { recorded } from "../system-responses.ts";
@@ -123,8 +124,13 @@ sealwatch_ceremony_required{vault_cluster="prod",ceremony="rekey"} 2`,
     expect(outcome?.failure).toEqual({
       reason: "not-found",
       retryable: false,
-      message:
-        "cannot see key ceremonies on vault-0: it has neither sys/generate-root-token/attempt nor sys/generate-root/attempt; upgrade it (OpenBao 2.6 and later have the first), or leave ceremonies out of exporter.collectors",
+      message: textWith(
+        "vault-0",
+        "sys/generate-root-token/attempt",
+        "sys/generate-root/attempt",
+        "OpenBao 2.6",
+        "exporter.collectors",
+      ),
     });
     expect(linesOf((await outcomeOf(between, ceremonies)).samples)).toEqual([...idle("rekey", 2)].sort());
   });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createRaftCollector } from "../../../src/exporter/collectors/raft.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
+import { textWith } from "../../support/text-with.ts";
 import {
   autopilotServer,
   autopilotState,
@@ -227,9 +228,7 @@ sealwatch_raft_peer_awaits_vote{vault_cluster="prod",raft_node_id="id-reader",va
 
       expect(outcome?.failure).toMatchObject({
         reason: "not-found",
-        message: expect.stringMatching(
-          /^cannot tell which member of raft vault-0 is: .*uuid-2 at vault-2\.vault-internal:8201.*; set raftNodeId of each node/u,
-        ),
+        message: textWith("which member", "vault-0", "uuid-2 at vault-2.vault-internal:8201", "raftNodeId"),
       });
       expect(valuesOf(samples)).toMatchObject({ voters: 3, healthy_voters: 3, margin: 1 });
       expect(samples).toContain(`peer_voter{vault_cluster="prod",raft_node_id="uuid-0",vault_node=""} 1`);

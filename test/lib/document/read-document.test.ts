@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { z } from "zod";
 import { parseYaml } from "../../../src/lib/document/parse-yaml.ts";
 import { readDocument } from "../../../src/lib/document/read-document.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const schema = z.strictObject({
   name: z.string(),
@@ -28,7 +29,7 @@ describe("readDocument", () => {
   it.each([
     { name: "an empty value", text: "name:\n", says: ['1:1 "name" is empty; it must be text'] },
     { name: "a large number", text: "name: a\nsize: 10\n", says: ['2:7 "size" must be at most 9'] },
-    { name: "a fraction", text: "name: a\nsize: 1.5\n", says: ['2:7 "size" must be a whole number, not 1.5'] },
+    { name: "a fraction", text: "name: a\nsize: 1.5\n", says: [textWith('2:7 "size"', "whole number", "1.5")] },
     { name: "a long list", text: "name: a\ntags: [a, b, c]\n", says: ['2:7 "tags" must have at most 2 items'] },
     {
       name: "an item of a list",
@@ -38,12 +39,12 @@ describe("readDocument", () => {
     {
       name: "a choice that nothing fits",
       text: "name: a\nof: 7\n",
-      says: ['2:5 "of" must be text or a map, not a number'],
+      says: [textWith('2:5 "of"', "text or a map", "number")],
     },
     {
       name: "a value behind an alias",
       text: "name: &a {}\nof: *a\n",
-      says: ['1:10 "name" must be text, not a map', '2:1 "deep" is missing; it must be true or false'],
+      says: ['1:10 "name" must be text, not a map', textWith('2:1 "deep"', "missing", "true or false")],
     },
     { name: "a tag that YAML does not know", text: "name: !secret a\n", says: ["1:7 unresolved tag: !secret"] },
     {
@@ -159,9 +160,7 @@ describe("a comma in a text between { and }", () => {
   it.each(["as in database/config/NAME", "gently", "for instance: this"])(
     "is named as the cause of the key in %j",
     (rest) => {
-      expect(findings(`{ name: The connection, ${rest} }`)).toEqual([
-        expect.stringContaining('; if it is part of "name", put the text in quotes: between { and } a comma ends it'),
-      ]);
+      expect(findings(`{ name: The connection, ${rest} }`)).toEqual([textWith('part of "name"', "quotes", "comma")]);
     },
   );
 

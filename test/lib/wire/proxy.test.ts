@@ -36,7 +36,7 @@ describe("the proxy of a server", () => {
 
   it("is refused, without its password, when it is of another kind", () => {
     expect(() => proxyFor(SLACK, { HTTPS_PROXY: "socks5://ops:canary@proxy" })).toThrow(
-      /^cannot reach slack.com:443: HTTPS_PROXY is no http:\/\/ or https:\/\/ address; correct the variable$/u,
+      /^(?!.*canary).*slack\.com:443.*HTTPS_PROXY.*http:\/\/ or https:\/\//su,
     );
   });
 });

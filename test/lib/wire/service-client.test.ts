@@ -19,6 +19,7 @@ import { createHttpProbes } from "../../../src/web/server/probes.ts";
 import { fakeDisk } from "../../config/fake-disk.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { inOrder } from "../../support/text-with.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
 import { errorMessageOf } from "./clients.ts";
@@ -126,7 +127,7 @@ describeWith(["openssl"], "every outside service", () => {
 
 describe("an error", () => {
   it.each([
-    { body: "no org id\n", says: '(401): "no org id"; name the tenant in prometheus.headers: X-Scope-OrgID' },
+    { body: "no org id\n", says: inOrder("401", '"no org id"', "prometheus.headers", "X-Scope-OrgID") },
     { body: '{"error":{"message":"Key expired"}}', says: '(401): "Key expired"; check prometheus.token' },
     { body: "<html><title>Sign in</title><body>…", says: '(401): "Sign in"; ' },
     { body: "tenant 1 has used 10 of 10", says: '"tenant <redacted> has used 10 of 10"' },

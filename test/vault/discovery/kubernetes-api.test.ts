@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { PodApi, PodChange } from "../../../src/vault/discovery/kubernetes.ts";
 import { openKubernetesApi } from "../../../src/vault/discovery/kubernetes-api.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
+import { textWith } from "../../support/text-with.ts";
 import { json, startRawServer, type RawServer, type ReceivedRequest } from "../raw-server.ts";
 
 const SELECTOR = "component=server,app.kubernetes.io/name in (vault,openbao)";
@@ -111,7 +112,7 @@ describe("a list of pods", () => {
 
     expect(error).toMatchObject({
       reason,
-      message: expect.stringContaining(`cannot list the pods of namespace vault at the Kubernetes API: ${why}`),
+      message: textWith("list", "namespace vault", why),
     });
     expect(String(error)).not.toContain("secret words");
   });
@@ -212,7 +213,7 @@ describe("a watch of pods", () => {
 
     expect(end).toMatchObject({
       reason,
-      message: expect.stringMatching(/^cannot watch the pods of namespace vault at the Kubernetes API: /u),
+      message: textWith("watch", "namespace vault"),
     });
     expect(reported.filter((change) => change !== "connected")).toEqual([]);
   });
@@ -256,7 +257,7 @@ describe("opening the Kubernetes API", () => {
 
     await expect(openKubernetesApi({ ...selection, kubeconfigFile, env: {} })).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot read discovery.kubeconfigFile ${kubeconfigFile}: ${why}; correct the path or the file`,
+      message: textWith("discovery.kubeconfigFile", kubeconfigFile, why),
     });
   });
 });

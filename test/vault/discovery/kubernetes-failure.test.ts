@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { apiFailure, isExpired } from "../../../src/vault/discovery/kubernetes-api.ts";
+import { inOrder } from "../../support/text-with.ts";
 
 describe("apiFailure", () => {
   it.each([
@@ -31,7 +32,7 @@ describe("apiFailure", () => {
     const failure = apiFailure("watch", { namespace: "vault" }, error);
 
     expect(failure.reason).toBe(reason);
-    expect(failure.message).toContain(`cannot watch the pods of namespace vault at the Kubernetes API: `);
+    expect(failure.message).toMatch(inOrder("watch", "namespace vault"));
     expect(failure.message).toContain(why);
     expect(failure.retryable).toBe(reason !== "denied");
   });

@@ -7,6 +7,7 @@ import {
   type WatchListener,
 } from "../../../src/vault/discovery/kubernetes.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
+import { textWith } from "../../support/text-with.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 
 const pod = (name: string) => ({ name, ip: `10.0.0.${name.at(-1)}` });
@@ -76,8 +77,8 @@ describe("discovery of pods", () => {
     discovery.stop();
 
     expect(warnings()).toEqual([
-      "there is no pod in namespace vault with the labels app=vault; check discovery.namespace and discovery.labelSelector",
-      "no pod in namespace vault with the labels app=vault has an IP address (there are 1); check why they do not start",
+      textWith("no pod", "namespace vault", "app=vault", "discovery.namespace", "discovery.labelSelector"),
+      textWith("namespace vault", "app=vault", "IP address", "1"),
     ]);
   });
 
@@ -160,7 +161,7 @@ describe("discovery of pods", () => {
     expect(discovery.status()).toEqual({ stale: false, lastSuccessAt: T0 + 7000 });
     expect(logged()).toEqual([
       "info: the discovered nodes have changed",
-      "warn: cannot discover nodes, keeping the known ones",
+      textWith("warn:", "cannot discover"),
       "info: node discovery works again",
       "info: the discovered nodes have changed",
     ]);

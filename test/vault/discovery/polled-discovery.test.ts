@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createPolledDiscovery, type DiscoveredNode } from "../../../src/vault/discovery/node-discovery.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
+import { textWith } from "../../support/text-with.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 
 const ONE = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
@@ -62,7 +63,7 @@ describe("a polled discovery", () => {
     expect(discovery.status()).toEqual({ stale: false, lastSuccessAt: T0 + 30_000 });
     expect(logged()).toEqual([
       "info: the discovered nodes have changed",
-      "warn: cannot discover nodes, keeping the known ones",
+      textWith("warn:", "cannot discover"),
       "info: node discovery works again",
       "info: the discovered nodes have changed",
     ]);

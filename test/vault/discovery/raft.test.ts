@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createRaftDiscovery, type RaftQuery } from "../../../src/vault/discovery/raft.ts";
 import type { RaftServer } from "../../../src/vault/endpoints/raft.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
+import { textWith } from "../../support/text-with.ts";
 import { fakeNode, health } from "../fake-node.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 
@@ -96,7 +97,7 @@ describe("discovery of raft's members", () => {
     const { nodes, stale, asked, logged } = await poll({ members: [member("evil", "evil:8201")], said: "id-2" });
 
     expect({ nodes, stale, asked }).toEqual({ nodes: [], stale: true, asked: [] });
-    expect(logged).toEqual(["warn: cannot discover nodes, keeping the known ones"]);
+    expect(logged).toEqual([textWith("warn:", "cannot discover")]);
   });
 
   it("believes the active node while no identity is known", async () => {

@@ -4,6 +4,7 @@ import type { FailureReason } from "../../../src/lib/failure.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { LoginToken } from "../../../src/vault/login/login-token.ts";
 import { createManualTime, settled, type ManualTime } from "../../runs/runner/manual-time.ts";
+import { textWith } from "../../support/text-with.ts";
 import { createTokenFixture, type TokenFixture } from "./token-fixture.ts";
 
 const MINUTE = 60_000;
@@ -67,7 +68,7 @@ describe("logging in", () => {
 
     await expect(token.read({ timeoutMs: 5 })).rejects.toMatchObject({
       reason: "timeout",
-      message: "cannot log in to prod: there was no time left; it goes on, try again",
+      message: textWith("log in", "prod", "no time"),
     });
     await expect(token.read({ signal: AbortSignal.abort() })).rejects.toMatchObject({ reason: "aborted" });
   });

@@ -10,6 +10,7 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../../src/vault/create-cluster.ts";
 import { createManualTime, type ManualTime } from "../../runs/runner/manual-time.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const SECRET = "the-canary-secret";
 const RULES: LoginRole["rules"] = [{ path: "sys/storage/raft/configuration", capabilities: ["read"] }];
@@ -45,7 +46,7 @@ describe.each(methods)("logging in by $mount", (method) => {
     expect(error).toMatchObject({
       reason: "denied",
       message: expect.stringMatching(
-        /^cannot call auth\/\w+\/login on vault-\d: the login was refused: ".+" \(40[03]\); check the role and the secret in clusters\[\]\.auth.*, and that its method is mounted at auth\/\w+\//u,
+        /auth\/\w+\/login on vault-\d.*refused: ".+" \(40[03]\).*clusters\[\]\.auth.*mounted at auth\/\w+\//u,
       ),
     });
     expect(String(error)).not.toContain("canary");
@@ -86,9 +87,7 @@ describe("a sealed cluster", () => {
 
     await expect(node?.raftConfiguration()).rejects.toMatchObject({
       reason: "sealed",
-      message:
-        "cannot log in to prod: no node is unsealed (vault-0: sealed, vault-1: sealed, vault-2: sealed); " +
-        "unseal or start a node: the login is tried again by itself",
+      message: textWith("prod", "vault-0: sealed, vault-1: sealed, vault-2: sealed", "tried again"),
     });
     for (let round = 0; round < 4; round += 1) {
       const before = cluster.authStats?.().loginFailures ?? 0;

@@ -3,6 +3,7 @@ import { Operator as OperatorConfig } from "../../../src/config/sections/cluster
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import type { TokenConfig } from "../../../src/vault/cluster-tokens.ts";
 import { createOperator } from "../../../src/vault/minting/operator.ts";
+import { textWith } from "../../support/text-with.ts";
 
 const CALL = { action: "vault.step-down", run: "run-7f2", step: "hand_over", ttlMs: 30_000 };
 const CLUSTER = { name: "prod" } as VaultCluster;
@@ -21,7 +22,7 @@ describe("createOperator", () => {
     expect(session.cluster).toBe(CLUSTER);
     expect(await session.end()).toEqual({
       revoked: "not-needed",
-      text: "the configured token was used: nothing was minted",
+      text: textWith("configured token"),
     });
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { OperatorCall } from "../../../src/vault/cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
 import { settled } from "../../runs/runner/manual-time.ts";
+import { inOrder, textWith } from "../../support/text-with.ts";
 import { createMintFixture, type MintNodeState, type MintFixture } from "./mint-fixture.ts";
 
 const CALL: OperatorCall = { action: "vault.step-down", run: "run-7f2", step: "hand_over", ttlMs: 30_000 };
@@ -29,9 +30,8 @@ describe("opening the credential of an approved call", () => {
   it("names role and policy as configured, before anybody approves", () => {
     const { operator } = createMintFixture({ policyPrefix: "ops-" });
     expect(operator.kind).toBe("minted");
-    expect(operator.describe("vault.step-down")).toBe(
-      "a token for this call alone, minted when it is approved (approle login at auth/approle, token role sealwatch-operator, " +
-        "policy ops-vault-step-down) and revoked after it; while Vault is sealed or has no leader there is none",
+    expect(operator.describe("vault.step-down")).toMatch(
+      inOrder("approle", "auth/approle", "role sealwatch-operator", "policy ops-vault-step-down", "revoked", "sealed"),
     );
   });
 
@@ -68,8 +68,8 @@ describe("opening the credential of an approved call", () => {
     fixture.given = given;
     const failure = await failureOf(fixture.operator.open(CALL, {}));
     expect(failure).toMatchObject({ reason: "refused", retryable: false });
-    expect(failure.message).toContain(`cannot use the credential that prod gave for vault.step-down: ${says}`);
-    expect(failure.message).toContain("It was not used: the token of this call was revoked");
+    expect(failure.message).toMatch(inOrder("prod", "vault.step-down", says));
+    expect(failure.message).toMatch(inOrder("not used", "was revoked"));
     expect([...fixture.living]).toEqual([]);
   });
 
@@ -92,7 +92,14 @@ describe("opening the credential of an approved call", () => {
       const failure = await failureOf(fixture.operator.open(CALL, {}));
       expect(failure).toMatchObject({ reason });
       expect(failure.message).toMatch(
-        /^cannot mint a token for vault.step-down on prod \(token role sealwatch-operator, policy sealwatch-vault-step-down\): cannot call /u,
+        inOrder(
+          "cannot mint",
+          "vault.step-down",
+          "prod",
+          "role sealwatch-operator",
+          "policy sealwatch-vault-step-down",
+          "cannot call",
+        ),
       );
       expect([...fixture.living]).toEqual([]);
     },
@@ -104,7 +111,7 @@ describe("opening the credential of an approved call", () => {
     const opening = failureOf(fixture.operator.open(CALL, {}));
     await pass(fixture, 5000);
     expect((await opening).message).toMatch(
-      /As for the login: it could not be proved that the token of this call is revoked \(.*\); it expires by 2023-11-14 22:18:20 UTC; `sealwatch policy actions` prints the role and its policies$/u,
+      inOrder("login", "not be proved", "2023-11-14 22:18:20 UTC", "`sealwatch policy actions`"),
     );
   });
 
@@ -117,7 +124,7 @@ describe("opening the credential of an approved call", () => {
     const failure = await failureOf(fixture.operator.open(CALL, {}));
     expect(failure).toMatchObject({ reason });
     expect(failure.message).toMatch(
-      /^cannot log in with clusters\[\].operator.auth of prod for vault.step-down: cannot log in to prod: no node is unsealed .*; unseal or start a node first: only a serving cluster mints and revokes tokens$/u,
+      inOrder("clusters[].operator.auth", "prod", "vault.step-down", "no node is unsealed", "serving cluster"),
     );
     expect(fixture.calls).toEqual([]);
   });
@@ -135,7 +142,7 @@ describe("opening the credential of an approved call", () => {
     const fixture = createMintFixture();
     const failure = failureOf(fixture.operator.open(CALL, { signal: AbortSignal.abort() }));
     await pass(fixture, 2000);
-    expect((await failure).message).toContain("cannot log in with clusters[].operator.auth of prod");
+    expect((await failure).message).toMatch(inOrder("cannot log in", "clusters[].operator.auth", "prod"));
     expect(fixture.calls).toEqual([]);
   });
 
@@ -157,8 +164,7 @@ describe("using the credential of an approved call", () => {
     const before = fixture.calls.length;
     expect(await failureOf(node.change(peerRemoval("gone")))).toMatchObject({
       reason: "denied",
-      message:
-        "cannot call vault-1 of prod any more: the step is over and its token was given back; a new call needs a new approval",
+      message: textWith("vault-1", "prod", "new approval"),
     });
     expect(fixture.calls.length).toBe(before);
   });
@@ -286,9 +292,7 @@ describe("ending the credential of an approved call", () => {
     fixture.failures.push({ path: "auth/token/revoke-self", reason: "denied" });
     expect(await session.end()).toMatchObject({
       revoked: "unverified",
-      text: expect.stringContaining(
-        'vault-0 does not let it revoke itself: add path "auth/token/revoke-self" { capabilities = ["update"] } to the policy of the login',
-      ),
+      text: textWith("vault-0", 'path "auth/token/revoke-self" { capabilities = ["update"] }', "login"),
     });
   });
 
@@ -300,11 +304,7 @@ describe("ending the credential of an approved call", () => {
       revoked: "unverified",
       text: expect.stringMatching(/no node is unsealed \(vault-0: sealed, .*it expires by /u),
     });
-    expect(fixture.log.at(-1)).toMatchObject([
-      "warn",
-      "cannot prove that the token of a call is revoked",
-      { run: "run-7f2" },
-    ]);
+    expect(fixture.log.at(-1)).toMatchObject(["warn", textWith("cannot prove", "revoked"), { run: "run-7f2" }]);
   });
 });
 

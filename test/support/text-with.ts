@@ -1,0 +1,17 @@
+import { expect } from "@jest/globals";
+
+/** Matches text that has the parts in this order. Each must be whole: "term 3" is not found in "term 31". */
+export function inOrder(...parts: readonly string[]): RegExp {
+  return new RegExp(parts.map((part) => wholePart(part)).join(".*"), "su");
+}
+
+/** `inOrder` for a field of an expected object, or an item of an expected list. */
+export function textWith(...parts: readonly string[]): ReturnType<typeof expect.stringMatching> {
+  return expect.stringMatching(inOrder(...parts));
+}
+
+function wholePart(part: string): string {
+  const before = /^[\w/]/u.test(part) ? String.raw`(?<![\w/-]|\w\.)` : "";
+  const after = /[\w/]$/u.test(part) ? String.raw`(?![\w/-]|\.\w)` : "";
+  return before + part.replaceAll(/[$()*+.?[\\\]^{|}]/gu, String.raw`\$&`) + after;
+}
