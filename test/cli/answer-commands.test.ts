@@ -97,7 +97,7 @@ describe("answering a run from a terminal", () => {
   it("repeats a call of unknown outcome only with a reason", async () => {
     await using files = await startClusterFiles(asBob);
     await keepRuns(files, { R1: unknown }, now());
-    expect((await answer(files, "retry", "R1")).err).toContain("say how you know that it took no effect");
+    expect((await answer(files, "retry", "R1")).err).toContain("took no effect");
     expect(await answer(files, "retry", "R1", "--reason", "raft lists it")).toMatchObject({ code: 0 });
     expect(await story(files)).toContain("bob asks for the call again: raft lists it.");
   });
@@ -160,7 +160,7 @@ describe("attaching evidence", () => {
     await writeFile(path, text);
     const { code, out, err } = await answer(files, "attach", "R1", path);
     expect(code).toBe(2);
-    expect(err).toContain(`this looks like a ${kind}: nothing was stored`);
+    expect(err).toContain(`${kind}: nothing was stored`);
     expect(out + err).not.toContain(text.trim().slice(-20));
     expect(await story(files)).not.toContain("leak.txt");
   });

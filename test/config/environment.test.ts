@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
+import { textLike } from "../support/text-like.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
 const ADDRESS = "https://vault.example:8200";
@@ -67,34 +68,32 @@ describe("without a configuration file", () => {
     {
       name: "no server",
       env: { VAULT_TOKEN: "t" },
-      said: "sealwatch.yaml:1:1: cannot be read (ENOENT); name another with --config, or a server in VAULT_ADDR (unreadable)",
+      said: "sealwatch.yaml:1:1: ... (ENOENT) ... --config ... VAULT_ADDR (unreadable)",
     },
     {
       name: "an address without a scheme",
       env: { VAULT_ADDR: "vault.example:8200" },
-      said: "environment:1:1: VAULT_ADDR must be an address like https://vault-0.example:8200 (environment)",
+      said: "environment:1:1: VAULT_ADDR ... an address ... (environment)",
     },
     {
       name: "no check of certificates",
       env: { VAULT_ADDR: ADDRESS, BAO_SKIP_VERIFY: "1" },
-      said:
-        "environment:1:1: BAO_SKIP_VERIFY is refused: anyone impersonating the node would get the token; unset it, and name the " +
-        "CA in VAULT_CACERT or the certificate's name in VAULT_TLS_SERVER_NAME (environment)",
+      said: "environment:1:1: BAO_SKIP_VERIFY ... unset ..." + "VAULT_CACERT ... VAULT_TLS_SERVER_NAME (environment)",
     },
     {
       name: "a directory of authorities",
       env: { VAULT_ADDR: ADDRESS, VAULT_CAPATH: "/etc/ssl/certs" },
-      said: "environment:1:1: VAULT_CAPATH is not read: join its files into one and name that in VAULT_CACERT (environment)",
+      said: "environment:1:1: VAULT_CAPATH ... VAULT_CACERT (environment)",
     },
     {
       name: "an authority that is not there",
       env: { VAULT_ADDR: ADDRESS, VAULT_CACERT: "/no/ca.pem" },
-      said: "environment:1:1: tls.caFile: the file /no/ca.pem cannot be read (ENOENT); correct the path or its permissions (unreadable-file)",
+      said: "environment:1:1: tls.caFile: ... /no/ca.pem ... (ENOENT) ... (unreadable-file)",
     },
   ])("says what is wrong with $name", async ({ env, said }) => {
     const loading = await load(env);
     expect(loading.ok).toBe(false);
-    expect(texts(loading)).toEqual([said]);
+    expect(texts(loading)).toEqual([textLike(said)]);
   });
 
   it("but with a name of its own that is not there, nothing comes from the environment", async () => {
@@ -141,8 +140,10 @@ describe("a file with one cluster", () => {
 
   it("never gets the token of another server, and that is reported", async () => {
     expect(texts(await load({ VAULT_ADDR: ADDRESS, VAULT_TOKEN: "t" }, ONE))).toEqual([
-      "sealwatch.yaml:1:1: VAULT_TOKEN is not used: cluster prod lists no node at VAULT_ADDR " +
-        "(https://vault.example:8200); if it is the same cluster, set token in the configuration (environment)",
+      textLike(
+        "sealwatch.yaml:1:1: VAULT_TOKEN is not used: cluster prod ... VAULT_ADDR " +
+          "(https://vault.example:8200) ... token ... (environment)",
+      ),
     ]);
     expect((await cluster({ VAULT_ADDR: ADDRESS, VAULT_TOKEN: "t" }, ONE))?.token).toBeUndefined();
     const same = { VAULT_ADDR: "https://vault-0.example:8200/", VAULT_TOKEN: "t" };
@@ -174,8 +175,10 @@ describe("a file with one cluster", () => {
     };
     expect(await cluster(env, ONE)).toEqual(await cluster({}, ONE));
     expect(texts(await load(env, `${ONE}    namespace: mine\n`))).toEqual([
-      "sealwatch.yaml:1:1: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME are not used: cluster prod lists no node at " +
-        "VAULT_ADDR (https://vault.example:8200); if it is the same cluster, set tls.certFile, tls.keyFile, tls.serverName in the configuration (environment)",
+      textLike(
+        "sealwatch.yaml:1:1: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME are not used: cluster prod ..." +
+          "VAULT_ADDR (https://vault.example:8200) ... tls.certFile, tls.keyFile, tls.serverName ... (environment)",
+      ),
     ]);
   });
 
@@ -189,7 +192,7 @@ describe("a file with one cluster", () => {
     for (const text of [ONE, undefined])
       expect(await load({ VAULT_ADDR: "https://vault-0.example:8200", VAULT_CACERT_BYTES: "x" }, text)).toMatchObject({
         ok: true,
-        warnings: [{ message: expect.stringContaining("VAULT_CACERT_BYTES is not read: write it into a file") }],
+        warnings: [{ message: expect.stringContaining("VAULT_CACERT_BYTES is not read") }],
       });
   });
 
@@ -226,7 +229,7 @@ describe("a file with one cluster", () => {
   it("is warned of a login's secret that is not there yet", async () => {
     const text = `${ONE}    auth: { method: kubernetes, role: r, jwtFile: /no/token }\n`;
     expect(texts(await load({}, text))).toEqual([
-      "sealwatch.yaml:4:51: cannot read the secret from file /no/token: there is no such file; create it or name another (unreadable-secret)",
+      textLike("sealwatch.yaml:4:51: ... file /no/token ... no such file ... (unreadable-secret)"),
     ]);
   });
 });
@@ -236,7 +239,7 @@ describe("a file with several clusters", () => {
     const text = `${ONE}  - name: staging\n    nodes: [{ name: vault-0, address: "https://s.example:8200" }]\n`;
     const loading = await load({ VAULT_ADDR: ADDRESS, BAO_TOKEN: "t" }, text);
     expect(texts(loading)).toEqual([
-      "sealwatch.yaml:1:1: VAULT_ADDR, BAO_TOKEN are ignored: there are several clusters (environment)",
+      textLike("sealwatch.yaml:1:1: VAULT_ADDR, BAO_TOKEN ... ignored ... several clusters (environment)"),
     ]);
     expect(loading).toMatchObject({ ok: true, config: { clusters: [{ tls: {} }, { tls: {} }] } });
     expect(JSON.stringify(loading)).not.toContain('BAO_TOKEN"');

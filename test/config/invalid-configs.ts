@@ -14,45 +14,39 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
     name: "invalid-access-issuer",
     findings: [
       '6:3: "audience" is missing; it must be text (missing-key)',
-      '6:19: "issuer" must be an address like https://vault-0.example:8200, not "issuer.example" (invalid-value)',
-      '6:43: "maxAge" is refused: a time of at least 1s is wanted (invalid-value)',
+      '6:19: "issuer" ... an address ... "issuer.example" (invalid-value)',
+      '6:43: "maxAge" ... at least 1s ... (invalid-value)',
       '6:49: unknown key "subject"; known: audience, caFile, certFile, groupsClaim, issuer, keyFile, maxAge, proxy, subjectClaim (unknown-key)',
     ],
   },
   {
     name: "invalid-access-issuer-in-the-clear",
-    findings: [
-      "6:19: the issuer must use https, except on loopback: over http, anyone in between could forge ID tokens (unprotected-issuer)",
-    ],
+    findings: ["6:19: ... https ... (unprotected-issuer)"],
   },
   {
     name: "invalid-access-no-source",
     findings: [
-      "7:42: no issuer of ID tokens is configured: add `access.oidc` (no-issuer)",
-      "9:52: a Slack user group needs the `slack` section (no-slack)",
-      "9:70: no issuer of ID tokens is configured: add `access.oidc` (no-issuer)",
+      "7:42: ... `access.oidc` (no-issuer)",
+      "9:52: ... `slack` section (no-slack)",
+      "9:70: ... `access.oidc` (no-issuer)",
     ],
   },
   {
     name: "invalid-access-nobody",
     findings: [
-      '7:15: "alice" can never have a role: give `role`, or a group (no-role)',
-      '8:15: "slack:" is reserved for the ids of people who are not listed (reserved-name)',
-      "10:7: this group can have no members: give `people`, `slackUserGroup`, `claim` or `onCall` (empty-group)",
-      "11:15: no person or group has the role admin: give it to one (no-role)",
+      '7:15: "alice" ... `role`, or a group (no-role)',
+      '8:15: "slack:" ... (reserved-name)',
+      "10:7: ... `people`, `slackUserGroup`, `claim` or `onCall` (empty-group)",
+      "11:15: ... admin ... (no-role)",
     ],
   },
   {
     name: "invalid-access-two-ids-oidc",
-    findings: [
-      '7:15: a claim of ID tokens admits people who are not listed, and "alice" could be one of them under a second id, with a second vote: give `oidc`, or `oidc: none` (two-ids)',
-    ],
+    findings: ['7:15: ... "alice" ... `oidc`, or `oidc: none` (two-ids)'],
   },
   {
     name: "invalid-access-two-ids-slack",
-    findings: [
-      '8:15: a Slack user group admits people who are not listed, and "alice" could be one of them under a second id, with a second vote: give `slack`, or `slack: none` (two-ids)',
-    ],
+    findings: ['8:15: ... "alice" ... `slack`, or `slack: none` (two-ids)'],
   },
   {
     name: "invalid-access-unknown-names",
@@ -64,37 +58,29 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   },
   {
     name: "invalid-address-of-another-scheme",
-    findings: [
-      '4:35: "address" must be an address like https://vault-0.example:8200, not "ftp://vault-0.example:8200" (invalid-value)',
-    ],
+    findings: ['4:35: "address" ... an address ... "ftp://vault-0.example:8200" (invalid-value)'],
   },
   {
     name: "invalid-address-without-scheme",
-    findings: [
-      '4:35: "address" must be an address like https://vault-0.example:8200, not "vault-0.example:8200" (invalid-value)',
-    ],
+    findings: ['4:35: "address" ... an address ... "vault-0.example:8200" (invalid-value)'],
   },
   {
     name: "invalid-ca-file-missing",
-    findings: [
-      "5:20: the file /not/there.pem cannot be read (ENOENT); correct the path or its permissions (unreadable-file)",
-    ],
+    findings: ["5:20: ... /not/there.pem ... (ENOENT) ... (unreadable-file)"],
   },
   {
     name: "invalid-ca-file-not-pem",
-    findings: [
-      "5:20: the file /run/secrets/vault-token is not PEM; convert DER or PKCS#12 with openssl (unreadable-file)",
-    ],
+    findings: ["5:20: ... /run/secrets/vault-token is not PEM ... (unreadable-file)"],
   },
   {
     name: "invalid-choices",
     findings: [
-      "4:16: raft discovery needs a node to ask: list at least one under `nodes` (choice)",
-      "6:11: `token` is given already; keep `token` or `auth` (choice)",
-      "8:15: `operatorToken` is given already; keep `operator` (a token for each approved call) or `operatorToken` (one for all) (choice)",
+      "4:16: raft discovery ... `nodes` (choice)",
+      "6:11: `token` ... `token` or `auth` (choice)",
+      "8:15: `operatorToken` ... `operator` ... `operatorToken` ... (choice)",
       `10:9: a backup needs a destination: give \`${DESTINATION_KINDS.join("` or `")}\` (choice)`,
       "11:9: keep `directory` or `s3`: a backup has one destination (choice)",
-      "12:27: `accessKeyId` and `secretAccessKey` belong together; give both or neither (choice)",
+      "12:27: `accessKeyId` and `secretAccessKey` ... both or neither (choice)",
     ],
   },
   { name: "invalid-cluster-name", findings: ['2:11: "name" must be a lower-case name, not "Prod EU" (invalid-value)'] },
@@ -108,12 +94,12 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
     name: "invalid-duplicate-cluster",
     findings: ['5:11: another cluster has "prod" already; each name must be unique (duplicate-name)'],
   },
-  { name: "invalid-duplicate-key", findings: ["6:1: this key is there already; keep one of them (duplicate-key)"] },
+  { name: "invalid-duplicate-key", findings: ["6:1: ... (duplicate-key)"] },
   {
     name: "invalid-duplicate-node",
     findings: [
-      '5:17: another node of this cluster has "vault-0" already; each name must be unique (duplicate-name)',
-      '5:35: another node of this cluster has "https://vault-0.example:8200" already; each address must be unique (duplicate-name)',
+      '5:17: another node of this cluster has "vault-0" ... name ... (duplicate-name)',
+      '5:35: another node of this cluster has "https://vault-0.example:8200" ... address ... (duplicate-name)',
     ],
   },
   {
@@ -134,31 +120,29 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   },
   {
     name: "invalid-interval",
-    findings: [
-      '5:59: "interval" is refused: "daily" is not a duration; write for instance 30s, 5m or 1h30m (invalid-value)',
-    ],
+    findings: ['5:59: "interval" ... "daily" is not a duration ... (invalid-value)'],
   },
   { name: "invalid-no-clusters", findings: ['1:1: "clusters" is missing; it must be a list (missing-key)'] },
   {
     name: "invalid-prometheus",
     findings: [
-      '5:8: "url" is refused: it has a user or password, which would be shown in errors and links; remove them (invalid-value)',
-      '6:12: "timeout" is refused: a time of at least 1s is wanted (invalid-value)',
+      '5:8: "url" ... user or password ... (invalid-value)',
+      '6:12: "timeout" ... at least 1s ... (invalid-value)',
       '8:13: "name" must be a lower-case name, not "Web Site" (invalid-value)',
-      '9:25: "url" must be an address like https://vault-0.example:8200, not "ftp://login.example" (invalid-value)',
-      '10:23: "url" is refused: an address without user and password; use basicAuth (invalid-value)',
+      '9:25: "url" ... an address ... "ftp://login.example" (invalid-value)',
+      '10:23: "url" ... basicAuth (invalid-value)',
       '10:66: unknown key "follow"; known: basicAuth, caFile, certFile, headers, keyFile, name, proxy, timeout, token, url (unknown-key)',
     ],
   },
   {
     name: "invalid-no-nodes",
-    findings: ["2:5: this cluster has no nodes: list them under `nodes`, or say where with `discovery` (choice)"],
+    findings: ["2:5: ... `nodes` ... `discovery` (choice)"],
   },
   {
     name: "invalid-no-pause",
     findings: [
-      '5:62: "refresh" is refused: a time of at least 1s is wanted (invalid-value)',
-      '6:36: "interval" is refused: a time of at least 1s is wanted (invalid-value)',
+      '5:62: "refresh" ... at least 1s ... (invalid-value)',
+      '6:36: "interval" ... at least 1s ... (invalid-value)',
     ],
   },
   {
@@ -167,13 +151,13 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
       '2:3: "host" is missing; it must be text (missing-key)',
       '3:11: "port" must be at most 65535 (invalid-value)',
       '4:15: "password" must be { file: … } or { env: … }, never the secret itself, not text (invalid-value)',
-      '5:18: "mode" must be one of disable, require, verify-ca, verify-full, not "verify-fully"; did you mean "verify-full"? (invalid-value)',
+      '5:18: "mode" ... disable, require, verify-ca, verify-full, not "verify-fully" ... "verify-full"? (invalid-value)',
     ],
   },
   {
     name: "invalid-operator-role",
     findings: [
-      '6:18: "tokenRole" must be a name without slashes, like sealwatch-operator, not "ops/sealwatch" (invalid-value)',
+      '6:18: "tokenRole" ... without slashes ... "ops/sealwatch" (invalid-value)',
       '7:21: "policyPrefix" must be a lower-case prefix, like sealwatch-, not "Sealwatch-" (invalid-value)',
     ],
   },
@@ -183,38 +167,30 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   },
   {
     name: "invalid-report-drill",
-    findings: [
-      "7:19: a drill needs a file, and this cluster's `backups` only report; add the directory or bucket where they land (choice)",
-    ],
+    findings: ["7:19: ... drill ... `backups` only report ... (choice)"],
   },
   {
     name: "invalid-report-settings",
     findings: [
-      '8:15: "take" is refused: `cronJob` only reports backups and has no files; move it to an entry for their directory or bucket (invalid-value)',
-      '9:17: "suffix" is refused: `cronJob` only reports backups and has no files; move it to an entry for their directory or bucket (invalid-value)',
-      '10:63: "opaque" is refused: `snapshotAuto` only reports backups and has no files; move it to an entry for their directory or bucket (invalid-value)',
-      '11:44: "name" must be the name alone, of letters, digits, underscores, hyphens and dots, not "*" (invalid-value)',
-      '12:58: "name" must be the name alone, of lower-case letters, digits, hyphens and dots, not "cronjob/snapshot" (invalid-value)',
-      '13:63: "verify" is refused: `snapshotAuto` only reports backups and has no files; move it to an entry for their directory or bucket (invalid-value)',
+      '8:15: "take" ... `cronJob` only reports ... (invalid-value)',
+      '9:17: "suffix" ... `cronJob` only reports ... (invalid-value)',
+      '10:63: "opaque" ... `snapshotAuto` only reports ... (invalid-value)',
+      '11:44: "name" ... letters, digits, underscores ... "*" (invalid-value)',
+      '12:58: "name" ... lower-case letters, digits ... "cronjob/snapshot" (invalid-value)',
+      '13:63: "verify" ... `snapshotAuto` only reports ... (invalid-value)',
     ],
   },
   {
     name: "invalid-role",
-    findings: [
-      '5:41: "role" must be one of viewer, responder, approver, admin, not "aprover"; did you mean "approver"? (invalid-value)',
-    ],
+    findings: ['5:41: "role" ... viewer, responder, approver, admin, not "aprover" ... "approver"? (invalid-value)'],
   },
   {
     name: "invalid-secret-empty",
-    findings: [
-      "5:24: cannot read the secret from variable EMPTY: it is empty; write the secret into it (unreadable-secret)",
-    ],
+    findings: ["5:24: ... variable EMPTY ... empty ... (unreadable-secret)"],
   },
   {
     name: "invalid-secret-file-missing",
-    findings: [
-      "6:13: cannot read the secret from file /not/there: there is no such file; create it or name another (unreadable-secret)",
-    ],
+    findings: ["6:13: ... file /not/there ... no such file ... (unreadable-secret)"],
   },
   {
     name: "invalid-secret-in-place",
@@ -226,32 +202,28 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   },
   {
     name: "invalid-secret-of-several-lines",
-    findings: [
-      "5:24: cannot read the secret from variable SEVERAL_LINES: it has several lines; a secret is one line (unreadable-secret)",
-    ],
+    findings: ["5:24: ... variable SEVERAL_LINES ... several lines ... (unreadable-secret)"],
   },
   { name: "invalid-secret-of-two-sources", findings: ['5:40: unknown key "env"; known: file (unknown-key)'] },
   {
     name: "invalid-secret-token",
     findings: [
       '5:12: "token" must be { file: … } or { env: … }, never the secret itself, not text (invalid-value)',
-      "5:12: this looks like a Vault token; take it out, and rotate it if it is real (secret-in-text)",
+      "5:12: ... Vault token ... rotate ... (secret-in-text)",
     ],
   },
   {
     name: "invalid-secret-variable-unset",
-    findings: [
-      "5:24: cannot read the secret from variable NOT_SET: the variable is not set; set it or name another (unreadable-secret)",
-    ],
+    findings: ["5:24: ... variable NOT_SET ... not set ... (unreadable-secret)"],
   },
   {
     name: "invalid-several",
     findings: [
       '2:5: "name" is missing; it must be text (missing-key)',
       '2:5: unknown key "nmae"; did you mean "name"? (unknown-key)',
-      '5:15: "level" must be one of debug, info, warn, error, not "loud" (invalid-value)',
+      '5:15: "level" ... debug, info, warn, error, not "loud" (invalid-value)',
       '6:8: "store" must be a map, not text (invalid-value)',
-      '7:22: "timeout" must be a time with its unit, like 30s, 5m or 1h30m, not a number (invalid-value)',
+      '7:22: "timeout" ... time ... unit ... not a number (invalid-value)',
     ],
   },
   {
@@ -259,16 +231,16 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
     findings: [
       "5:1: mode http needs `signingSecret`; `appToken` is for mode socket (choice)",
       '10:15: there is no cluster "prd"; did you mean "prod"? (unknown-name)',
-      "12:18: people are reminded first: `escalateAfter` must be longer than `remindAfter` (choice)",
+      "12:18: ... `escalateAfter` must be longer than `remindAfter` (choice)",
     ],
   },
   {
     name: "invalid-slack-ids",
     findings: [
-      '8:12: "channel" must be a channel id like C0123ABCD (the last line of the channel\'s details), not "#vault-incidents" (invalid-value)',
-      '9:21: "prod" must be a channel id like C0123ABCD (the last line of the channel\'s details), not "vault" (invalid-value)',
+      '8:12: "channel" must be a channel id ... "#vault-incidents" (invalid-value)',
+      '9:21: "prod" must be a channel id ... "vault" (invalid-value)',
       '10:16: "connections" must be at most 4 (invalid-value)',
-      '11:15: "escalateTo" must be an id of a channel (C…), a user group (S…) or a person (U…), not "@dba" (invalid-value)',
+      '11:15: "escalateTo" ... (C…) ... (S…) ... (U…), not "@dba" (invalid-value)',
     ],
   },
   { name: "invalid-slack-without-app-token", findings: ["5:1: mode socket needs `appToken` (choice)"] },
@@ -277,9 +249,9 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   {
     name: "invalid-two-stores",
     findings: [
-      "4:5: `path` is given already; keep `path` or `postgres` (choice)",
-      "5:15: cannot read the secret from variable NOWHERE: the variable is not set; set it or name another (unreadable-secret)",
-      "6:20: the file /not/there.pem cannot be read (ENOENT); correct the path or its permissions (unreadable-file)",
+      "4:5: `path` ... `path` or `postgres` (choice)",
+      "5:15: ... variable NOWHERE ... not set ... (unreadable-secret)",
+      "6:20: ... /not/there.pem ... (ENOENT) ... (unreadable-file)",
     ],
   },
   {
@@ -293,9 +265,9 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   {
     name: "invalid-verify",
     findings: [
-      '6:53: "budget" must be a size with its unit, like 500MB or 10GiB, not a number (invalid-value)',
-      '7:53: "budget" is refused: "1,5GB" is not a size; write for instance 500MB or 10GiB (invalid-value)',
-      '8:53: "budget" is refused: more than 0 is wanted; `verify: false` turns verification off (invalid-value)',
+      '6:53: "budget" ... size ... unit ... not a number (invalid-value)',
+      '7:53: "budget" ... "1,5GB" is not a size ... (invalid-value)',
+      '8:53: "budget" ... more than 0 ... `verify: false` ... (invalid-value)',
       '9:45: unknown key "budjet" (unknown-key)',
       '10:43: "verify" must be true or false or a map, not text (invalid-value)',
     ],

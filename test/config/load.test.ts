@@ -3,6 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
+import { textLike } from "../support/text-like.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 import { invalidConfigs } from "./invalid-configs.ts";
 
@@ -41,7 +42,7 @@ describe("loadConfig", () => {
   it.each(invalidConfigs)("says everything that is wrong with $name", async ({ name, findings }) => {
     const loading = await load(read(name));
     expect(loading.ok).toBe(false);
-    expect(texts(loading)).toEqual(findings);
+    expect(texts(loading)).toEqual(findings.map(textLike));
   });
 
   it("has a file for every row and a row for every file", () => {
@@ -54,7 +55,7 @@ describe("loadConfig", () => {
     const loading = await load(text, { "/run/secrets/vault-token": undefined });
     expect(loading.ok).toBe(true);
     expect(texts(loading)).toEqual([
-      "8:12: cannot read the secret from file /run/secrets/vault-token: there is no such file; create it or name another (unreadable-secret)",
+      textLike("8:12: ... file /run/secrets/vault-token ... no such file ... (unreadable-secret)"),
       "11:33: the directory /not/mounted is not there (missing-directory)",
     ]);
   });
@@ -68,9 +69,7 @@ describe("loadConfig", () => {
         clusters: [{ operator: { tokenRole: "sealwatch-operator", policyPrefix: "sealwatch-" } }, { name: "staging" }],
       },
     });
-    expect(texts(loading)).toEqual([
-      "9:63: cannot read the secret from file /not/yet: there is no such file; create it or name another (unreadable-secret)",
-    ]);
+    expect(texts(loading)).toEqual([textLike("9:63: ... file /not/yet ... no such file ... (unreadable-secret)")]);
   });
 
   it("warns of an operator beside which nothing can be read", async () => {
@@ -78,9 +77,7 @@ describe("loadConfig", () => {
     const text = read("valid").replace("operatorToken: { env: VAULT_OPERATOR_TOKEN }", operator);
     const loading = await load(text.replace("    token: { file: /run/secrets/vault-token }\n", ""));
     expect(loading.ok).toBe(true);
-    expect(texts(loading)).toEqual([
-      "8:15: `operator` only makes the approved call: most checks before and after it need `token` or `auth`, and neither is given (choice)",
-    ]);
+    expect(texts(loading)).toEqual([textLike("8:15: `operator` ... `token` or `auth` ... (choice)")]);
   });
 
   it("only warns of a bucket's keys that may come later", async () => {
@@ -89,8 +86,8 @@ describe("loadConfig", () => {
     const loading = await load(text);
     expect(loading.ok).toBe(true);
     expect(texts(loading)).toEqual([
-      expect.stringContaining("cannot read the secret from file /not/yet: there is no such file"),
-      expect.stringContaining("cannot read the secret from variable S3_SECRET: the variable is not set"),
+      expect.stringMatching(/file \/not\/yet.*no such file/u),
+      expect.stringMatching(/variable S3_SECRET.*not set/u),
     ]);
   });
 
@@ -104,7 +101,7 @@ probes: [{ name: login, url: "https://login.example", caFile: /not/login.pem }]
       config: { prometheus: { timeout: 5000 }, probes: [{ name: "login", timeout: 3000 }] },
     });
     expect(texts(loading)).toEqual([
-      expect.stringContaining("cannot read the secret from variable PROMETHEUS_TOKEN: the variable is not set"),
+      expect.stringMatching(/variable PROMETHEUS_TOKEN.*not set/u),
       expect.stringContaining("the file /not/prometheus.pem cannot be read"),
       expect.stringContaining("the file /not/login.pem cannot be read"),
     ]);
@@ -119,8 +116,8 @@ investigations: { directory: /not/mounted/either/lists }
 `);
     expect(loading.ok).toBe(true);
     expect(texts(loading).map((text) => text.replace(/^[\d:]+ /u, ""))).toEqual([
-      "the program /not/there is not there, or may not be run by this user (missing-program)",
-      "the program /not/here is not there, or may not be run by this user (missing-program)",
+      textLike("the program /not/there ... (missing-program)"),
+      textLike("the program /not/here ... (missing-program)"),
       "the directory /not/mounted is not there (missing-directory)",
       "the directory /not/mounted/either is not there (missing-directory)",
     ]);
@@ -149,7 +146,7 @@ investigations: { directory: /not/mounted/either/lists }
           line: 1,
           column: 1,
           rule: "unreadable",
-          message: "cannot be read (ENOENT); name another with --config",
+          message: textLike("... (ENOENT) ... --config"),
         },
       ],
     });

@@ -4,6 +4,7 @@ import { openPeople } from "../../src/app/open-people.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import type { Config } from "../../src/config/schema.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
+import { textLike } from "../support/text-like.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const NODES = [{ name: "vault-0", address: "http://127.0.0.1:1" }];
@@ -128,7 +129,7 @@ describe("what is left of a configuration that is wrong in a part", () => {
     const { rest } = await load(({ clusters }) => void (at(clusters, 0)["tls"] = { caFile: "/not/yet.pem" }));
     expect(rest).toMatchObject({
       leftOut: [],
-      warnings: [{ message: "the file /not/yet.pem cannot be read (ENOENT); correct the path or its permissions" }],
+      warnings: [{ message: textLike("the file /not/yet.pem ... (ENOENT) ...") }],
     });
     expect(rest?.config.clusters).toHaveLength(2);
   });

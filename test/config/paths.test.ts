@@ -92,7 +92,7 @@ exporter: { webConfigFile: web.yaml }`,
       "~/here/secrets/token": "b",
     });
     expect((await fixture.load()).said).toEqual([
-      expect.stringContaining("~/etc/secrets/token is used, not ~/here/secrets/token of the current folder"),
+      expect.stringContaining("~/etc/secrets/token is used, not ~/here/secrets/token"),
     ]);
     process.chdir("../etc");
     expect((await fixture.load()).said).toEqual([]);

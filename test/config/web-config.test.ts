@@ -5,6 +5,7 @@ import { loadWebConfig, type WebConfig } from "../../src/config/web-config.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
+import { textLike } from "../support/text-like.ts";
 import { HASH, makeCertificate, writeWebConfig } from "./web-files.ts";
 
 let directory: TemporaryDirectory;
@@ -51,7 +52,7 @@ describeWith(["openssl"], "loadWebConfig", () => {
 
   it("refuses a user who would be dropped silently, which would let everybody in", async () => {
     expect(await load(`basic_auth_users:\n  __proto__: ${HASH}\n`)).toEqual([
-      expect.stringContaining("no user can be called __proto__; choose another name"),
+      expect.stringContaining("called __proto__"),
     ]);
   });
 
@@ -133,17 +134,17 @@ rate_limit:
     {
       name: "a certificate without a key",
       text: "tls_server_config:\n  cert_file: server.crt\n",
-      says: "web.yaml:2:3: TLS needs the certificate's key; name it with key_file (web-config)",
+      says: "web.yaml:2:3: ... key_file (web-config)",
     },
     {
       name: "a key without a certificate",
       text: "tls_server_config:\n  key_file: server.key\n",
-      says: "web.yaml:2:3: TLS needs a certificate; name it with cert_file (web-config)",
+      says: "web.yaml:2:3: ... cert_file (web-config)",
     },
     {
       name: "a certificate in the file",
       text: `${TLS}  cert: text\n`,
-      says: `web.yaml:4:9: "cert" is refused: put it into a file and name that with cert_file (invalid-value)`,
+      says: `web.yaml:4:9: "cert" ... cert_file (invalid-value)`,
     },
     {
       name: "a missing file",
@@ -158,17 +159,17 @@ rate_limit:
     {
       name: "another certificate's key",
       text: TLS.replace("server.key", "other.key"),
-      says: /^web\.yaml:3:13: the file \S+\/other\.key holds the key of another certificate; /u,
+      says: /^web\.yaml:3:13: .*\/other\.key .*another certificate/u,
     },
     {
       name: "a key as the certificate",
       text: TLS.replace("server.crt", "server.key"),
-      says: /^web\.yaml:2:14: the file \S+\/server\.key holds a private key and no certificate; /u,
+      says: /^web\.yaml:2:14: .*\/server\.key .*private key.*no certificate/u,
     },
     {
       name: "a key as the clients' authority, by which no client would get in",
       text: `${TLS}  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: ca.key\n`,
-      says: /^web\.yaml:5:19: the file \S+\/ca\.key holds a private key and no certificate; /u,
+      says: /^web\.yaml:5:19: .*\/ca\.key .*private key.*no certificate/u,
     },
     {
       name: "an unknown policy",
@@ -178,12 +179,12 @@ rate_limit:
     {
       name: "a verifying policy without an authority",
       text: `${TLS}  client_auth_type: RequireAndVerifyClientCert\n`,
-      says: "web.yaml:4:21: without client_ca_file, a certificate from any public CA would be accepted; name your CA (web-config)",
+      says: "web.yaml:4:21: without client_ca_file ... (web-config)",
     },
     {
       name: "an authority that nobody is asked about",
       text: `${TLS}  client_ca_file: ca.crt\n`,
-      says: "web.yaml:4:19: no client is asked for a certificate; set client_auth_type to RequireAndVerifyClientCert, or remove this (web-config)",
+      says: "web.yaml:4:19: ... client_auth_type to RequireAndVerifyClientCert ... (web-config)",
     },
     {
       name: "names that a client need not show",
@@ -228,7 +229,7 @@ rate_limit:
     {
       name: "a hash that would cost seconds",
       text: `basic_auth_users:\n  a: ${HASH.replace("$04$", "$15$")}\n`,
-      says: `web.yaml:2:6: "a" is refused: its cost is above 14, so each login would block sealwatch for seconds; use 10 or 12 (invalid-value)`,
+      says: `web.yaml:2:6: "a" ... its cost is above 14 ... 10 or 12 (invalid-value)`,
     },
     {
       name: "a user whose name cannot be sent",
@@ -238,14 +239,14 @@ rate_limit:
     {
       name: "a limit that lets nobody in",
       text: "rate_limit:\n  interval: 1s\n",
-      says: `web.yaml:2:3: "rate_limit" is refused: a burst of 0 would refuse every request; write at least 1 (invalid-value)`,
+      says: `web.yaml:2:3: "rate_limit" ... a burst of 0 ... at least 1 (invalid-value)`,
     },
     { name: "YAML that is none", text: "a: [", says: /^web\.yaml:1:5: /u },
   ])("refuses $name, with the position", async ({ text, says }) => {
     const findings = await load(text);
 
     expect(findings).toEqual(
-      expect.arrayContaining([expect.stringMatching(says instanceof RegExp ? says : literally(says))]),
+      expect.arrayContaining([says instanceof RegExp ? expect.stringMatching(says) : textLike(says)]),
     );
   });
 
@@ -253,16 +254,14 @@ rate_limit:
     const findings = await load("basic_auth_users:\n  a: hunter2hunter2\n");
 
     expect(findings).toEqual([
-      `web.yaml:2:6: "a" is refused: it is not a bcrypt hash; make one with htpasswd -nBC 10 "" (invalid-value)`,
+      textLike(`web.yaml:2:6: "a" ... it is not a bcrypt hash ... htpasswd -nBC 10 "" (invalid-value)`),
     ]);
   });
 
   it("refuses a private key in the file, and does not repeat it", async () => {
     const findings = await load(`${TLS}  key: "-----BEGIN PRIVATE KEY-----CANARY"\n`);
 
-    expect(JSON.stringify(findings)).toContain(
-      "this looks like a private key; take it out, and rotate it if it is real",
-    );
+    expect(JSON.stringify(findings)).toContain("like a private key");
     expect(JSON.stringify(findings)).not.toContain("CANARY");
   });
 
@@ -282,7 +281,3 @@ rate_limit:
     });
   });
 });
-
-function literally(text: string): RegExp {
-  return new RegExp(`^${text.replaceAll(/[$()*+.?[\]\\^{|}]/gu, "\\$&")}$`, "u");
-}

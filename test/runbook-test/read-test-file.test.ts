@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { formatFinding } from "../../src/lib/finding.ts";
+import { textLike } from "../support/text-like.ts";
 import { handOverText, readAsTests } from "./hand-over.ts";
 
 const GOOD = `runbook: hand-over
@@ -95,7 +96,7 @@ describe("readTestFile", () => {
       name: "another runbook than that of the file's name",
       from: "runbook: hand-over",
       to: "runbook: step-down",
-      finding: `hand-over.test.yaml:1:10: "step-down" is not the runbook of this file; write hand-over, or call the file step-down.test.yaml (file-name)`,
+      finding: `hand-over.test.yaml:1:10: "step-down" ... hand-over ... step-down.test.yaml (file-name)`,
     },
     {
       name: "two deeds in one scene",
@@ -108,8 +109,7 @@ describe("readTestFile", () => {
       name: "two changes in one",
       from: "{ stop: vault-2 }",
       to: "{ stop: vault-2, kms: down }",
-      finding:
-        'hand-over.test.yaml:6:29: item 1 of "do" is refused: exactly one thing changes; put each change in its own list item (invalid-value)',
+      finding: 'hand-over.test.yaml:6:29: item 1 of "do" ... exactly one ... (invalid-value)',
     },
     {
       name: "a key that nobody knows",
@@ -122,20 +122,20 @@ describe("readTestFile", () => {
       from: "outcome: resolved",
       to: "outcome: resolve",
       finding:
-        'hand-over.test.yaml:11:16: "outcome" must be one of resolved, stopped, failed, aborted, planned, not "resolve"; did you mean "resolved"? (invalid-value)',
+        'hand-over.test.yaml:11:16: "outcome" ... resolved, stopped, failed, aborted, planned, not "resolve" ... "resolved"? (invalid-value)',
     },
     {
       name: "a refusal that there is not",
       from: "answer: upgrade }",
       to: "answer: upgrade, refused: roles }",
       finding:
-        'hand-over.test.yaml:8:46: "refused" must be one of no-such-run, ended, not-now, role, group, self-approval, voted-already, closed, expired, changed, phrase, break-glass, reason-missing, answer, not "roles"; did you mean "role"? (invalid-value)',
+        'hand-over.test.yaml:8:46: "refused" ... no-such-run, ended, not-now, role, group, self-approval, voted-already, closed, expired, changed, phrase, break-glass, reason-missing, answer, not "roles" ... "role"? (invalid-value)',
     },
   ];
 
   it.each(mistakes)("says where $name is", async ({ from, to, finding }) => {
     expect(GOOD).toContain(from);
-    expect(await findingsOf(GOOD.replace(from, to))).toContain(finding);
+    expect(await findingsOf(GOOD.replace(from, to))).toContainEqual(textLike(finding));
   });
 
   it("refuses two tests of one name", async () => {

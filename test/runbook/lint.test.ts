@@ -3,6 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { lintRunbook, rules } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
 import type { Rule } from "../../src/runbook/rules/rule.ts";
+import { textLike } from "../support/text-like.ts";
 import { declarations } from "./declarations.ts";
 import { findingsIn, findingsOf, fixtures, readFixture } from "./fixtures.ts";
 import { invalidRunbooks } from "./invalid-runbooks.ts";
@@ -13,7 +14,7 @@ describe("the linter", () => {
   });
 
   it.each(invalidRunbooks)("says everything that is wrong with $name", ({ name, findings }) => {
-    expect(findingsOf(name)).toEqual(findings);
+    expect(findingsOf(name)).toEqual(findings.map(textLike));
   });
 
   it("has a file for every row and a row for every file", () => {

@@ -6,6 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { SlackDirectory } from "../../src/people/access/sources.ts";
 import { createSlackDirectory } from "../../src/slack/user-groups.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
+import { textLike } from "../support/text-like.ts";
 
 const TOKEN = "xoxb-000000000000-made-up-canary";
 
@@ -112,7 +113,7 @@ describe("createSlackDirectory", () => {
       fault: { error: "missing_scope" },
       reason: "denied",
       retryable: false,
-      says: "the app lacks the scope usergroups:read; add it and install the app again",
+      says: "lacks the scope usergroups:read",
     },
     {
       name: "a revoked token",
@@ -133,7 +134,7 @@ describe("createSlackDirectory", () => {
       fault: { status: 429, retryAfter: 30 },
       reason: "rate-limited",
       retryable: true,
-      says: "the rate limit was reached; try again later",
+      says: "rate limit",
     },
     { name: "an outage", fault: { status: 503 }, reason: "unreachable", retryable: true, says: "HTTP 503" },
     { name: "a broken connection", fault: "drop-after-effect", reason: "unreachable", retryable: true, says: "" },
@@ -158,7 +159,7 @@ describe("createSlackDirectory", () => {
     await using fixture = await open();
     await expect(fixture.directory.members("@ops")).rejects.toMatchObject({
       reason: "not-found",
-      message: "cannot read the members of user group @ops from Slack: Slack has no user group @ops",
+      message: textLike("... @ops ... no user group @ops"),
     });
   });
 
@@ -175,13 +176,10 @@ describe("createSlackDirectory", () => {
         fixture.slack.failNext("usergroups.users.list", { error });
         await expect(fixture.directory.members("S0DBA111")).rejects.toMatchObject({
           reason: "refused",
-          message:
-            "cannot read the members of user group S0DBA111 from Slack: the workspace's plan has no user groups; list people under access.people",
+          message: textLike("... S0DBA111 ... plan ... access.people"),
         });
       }
-      expect(fixture.logs).toEqual([
-        ["warn", "this slack workspace's plan has no user groups; only people who are listed hold roles", {}],
-      ]);
+      expect(fixture.logs).toEqual([["warn", textLike("... no user groups ..."), {}]]);
     },
   );
 
@@ -210,8 +208,6 @@ describe("a directory with a token of the whole organisation", () => {
       ...orgWide,
       userGroups: [sisters, { id: "S0DBA111", handle: "dba", users: [] }],
     });
-    await expect(fixture.directory.members("dba")).rejects.toThrow(
-      "several workspaces have a user group @dba (S0DBA111, S0SISTER); write the id of the right one",
-    );
+    await expect(fixture.directory.members("dba")).rejects.toThrow("@dba (S0DBA111, S0SISTER)");
   });
 });

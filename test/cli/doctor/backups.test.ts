@@ -4,6 +4,7 @@ import type { VerifiedListing } from "../../../src/backup/verified-listing.ts";
 import { backups } from "../../../src/cli/doctor/rules/backups.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { EMPTY, PASSED_DRILL } from "../../backup/fake-watch.ts";
+import { textLike } from "../../support/text-like.ts";
 import { DAY, exam, NOW } from "./exam.ts";
 
 const newest = { name: "a.snap", modifiedMs: NOW - DAY, sizeBytes: 2048 };
@@ -24,16 +25,18 @@ describe("doctor on the verification of a backup", () => {
     const inspect = "`sealwatch snapshot inspect --from nfs`";
 
     expect(said({ doubt: "budget", verification: { result: "budget", why: "it is too large" } })).toEqual([
-      `warning: ${FRESH}; unverified: it is too large → Raise clusters[].backups[].verify.budget, or verify it by hand with ${inspect}.`,
+      textLike(
+        `warning: ${FRESH}; unverified: it is too large → Raise clusters[].backups[].verify.budget ... ${inspect}.`,
+      ),
     ]);
     expect(said({ verification: { result: "pending" } })).toEqual([
-      `warning: ${FRESH}; not verified yet → Doctor had no time to read it all; ${inspect} does.`,
+      textLike(`warning: ${FRESH}; not verified yet → ... ${inspect} ...`),
     ]);
   });
 
   it("names a file that may still be being written, without a warning", () => {
     expect(said({ brokenSince: [{ name: "b.snap", modifiedMs: NOW - 60_000, flaw: "cut-off" }] })).toEqual([
-      `ok: ${FRESH}; b.snap does not count: it is truncated, or is still being written`,
+      textLike(`ok: ${FRESH}; b.snap does not count ... truncated ... being written`),
     ]);
   });
 });

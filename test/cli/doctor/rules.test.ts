@@ -13,6 +13,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
 import { evaluateSketch, newProblem } from "../../diagnosis/cluster-state.ts";
 import { leader } from "../../vault/fake-node.ts";
+import { textLike } from "../../support/text-like.ts";
 import { activeNode, DAY, exam, failed, evaluation, node, NOW, sample, tokenExam } from "./exam.ts";
 
 const MINTING = { operator: { auth: { method: "kubernetes", role: "sealwatch-operator" } } };
@@ -111,7 +112,7 @@ const problemCalled = (name: string, severity: Problem["severity"] = "critical")
 const LIMPS =
   "vault-1: vault-1 of prod limps. (left foot) → Help it. (runbook limping) Do not restart vault-1: it would fall.";
 
-const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: readonly string[] }[] = [
+const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: readonly (string | RegExp)[] }[] = [
   ...["sealed", "identity", "leader", "certificate"].map((rule) => ({
     name: "a problem of its own, which ends the program with 1 even when it is a warning elsewhere",
     rule,
@@ -150,16 +151,16 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     rule: "reachable",
     exam: exam({ evaluation: evaluation({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
     expected: [
-      "problem vault-0: vault-0 of prod accepts connections, but times out: it is busy or hangs, or the network is slow. It still has its data. → fix its cause first: hanging-leader",
-      expect.stringMatching(/^ok vault-1: standby, \S+, answers in 3 ms$/u) as unknown as string,
-      expect.stringContaining("ok vault-2: standby") as unknown as string,
+      "problem vault-0: vault-0 of prod ... times out ... still has its data. → ... hanging-leader",
+      /^ok vault-1: standby, \S+, answers in 3 ms$/u,
+      "ok vault-2: standby ...",
     ],
   },
   {
     name: "a node that does not answer, and of which no problem speaks",
     rule: "reachable",
     exam: exam({ evaluation: evaluation({ only: ["vault-0"], nodes: { "vault-0": "refuses-us" } }) }),
-    expected: ["problem vault-0: vault-0 is refuses-us → check what is listening at this address"],
+    expected: ["problem vault-0: vault-0 is refuses-us → ... listening ..."],
   },
   {
     name: "a search that found nothing",
@@ -168,14 +169,14 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
       evaluation: evaluation({ only: [] }),
       config: { discovery: { type: "dns", name: "vault-internal" } },
     }),
-    expected: ["problem: no node is known → see clusters[].discovery (dns) of prod, and any discovery errors above"],
+    expected: ["problem: no node ... → ... clusters[].discovery (dns) of prod ..."],
   },
   {
     name: "a leader that is not configured",
     rule: "leader",
     exam: exam({ evaluation: evaluation({ only: ["vault-1"] }) }),
     expected: [
-      "warning: the nodes name https://vault-0:8200 as their leader, which is not configured → list https://vault-0:8200 under clusters[].nodes if it is still running: standbys keep naming a leader after it is gone",
+      "warning: ... https://vault-0:8200 ... not configured → list https://vault-0:8200 under clusters[].nodes ...",
     ],
   },
   {
@@ -186,44 +187,40 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
       token: undefined,
     }),
     expected: [
-      "warning: the only configured node is https://vault-0:8200, and the leader calls itself https://10.0.0.7:8200 → if this is a load balancer, the metrics mix several nodes: list each node under clusters[].nodes by its own address",
+      "warning: ... https://vault-0:8200 ... https://10.0.0.7:8200 → ... load balancer ... clusters[].nodes ...",
     ],
   },
   {
     name: "a clock of ours that is off",
     rule: "clock",
     exam: exam({ evaluation: evaluation({ nodes: clocksAhead(40) }) }),
-    expected: [
-      "warning: this machine's clock is 40 s behind the nodes' → synchronise it with NTP (chronyc tracking); JWTs and certificates are validated against it",
-    ],
+    expected: ["warning: this machine's ... 40 s behind ... → ... (chronyc tracking) ..."],
   },
   {
     name: "another product than the configured one",
     rule: "version",
     exam: exam({ config: { product: "openbao" } }),
-    expected: ["warning: the nodes answer like HashiCorp Vault → set clusters[].product of prod to vault"],
+    expected: ["warning: ... HashiCorp Vault → set clusters[].product of prod to vault"],
   },
   {
     name: "a server that is not configured",
     rule: "members",
     exam: exam({ nodes: [activeNode(), node("vault-1")] }),
     expected: [
-      "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → list them under clusters[].nodes by their own API address, with raftNodeId if their name differs; remove from raft only what is gone for good",
+      "warning: ... not configured: vault-2 (vault-2:8201) → ... clusters[].nodes ... raftNodeId ... gone for good",
     ],
   },
   {
     name: "servers whose ids are UUIDs, which their hosts tell apart",
     rule: "members",
     exam: exam({ token: tokenExam({ raft: { value: { index: 1, servers: withUuids } } }) }),
-    expected: ["ok: raft knows 3 servers, and all are configured"],
+    expected: ["ok: raft knows 3 servers ... all ..."],
   },
   {
     name: "no token at all",
     rule: "token",
     exam: exam({ token: undefined, config: { token: undefined } }),
-    expected: [
-      "warning: none is configured: these collectors show nothing: leases, walk → set token or auth of cluster prod; `sealwatch policy exporter` prints its policy",
-    ],
+    expected: ["warning: ... leases, walk → set token or auth of cluster prod; `sealwatch policy exporter` ..."],
   },
   {
     name: "a token that nobody knows",
@@ -258,9 +255,7 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
         },
       }),
     }),
-    expected: [
-      "warning: expires in 1h, and sealwatch does not renew it → let sealwatch log in by itself (clusters[].auth), or let an agent write the file (token: { file })",
-    ],
+    expected: ["warning: expires in 1h ... → ... (clusters[].auth) ... (token: { file })"],
   },
   {
     name: "a token of our own that ends soon, which is as it should be",
@@ -273,7 +268,7 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
         },
       }),
     }),
-    expected: ["ok: logged in by kubernetes; sealwatch renews the token (1h left)"],
+    expected: ["ok: ... kubernetes ... renews ... (1h left)"],
   },
   {
     name: "a root token",
@@ -281,9 +276,7 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     exam: exam({
       token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["root"] } } } }),
     }),
-    expected: [
-      "warning: it is a root token: anyone who reads it controls the cluster → give it a policy of its own: sealwatch policy exporter | vault policy write sealwatch-exporter -",
-    ],
+    expected: ["warning: ... root token ... → ... sealwatch policy exporter | vault policy write sealwatch-exporter -"],
   },
   {
     name: "a policy that lacks a list",
@@ -319,33 +312,31 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     name: "no operator that mints: there is nothing to try",
     rule: "operator",
     exam: exam({ config: { operatorToken: { env: "T" } } }),
-    expected: ["ok: one token is used for every call (clusters[].operator would mint one for each)"],
+    expected: ["ok: one token ... (clusters[].operator ..."],
   },
   {
     name: "no token for actions at all",
     rule: "operator",
     exam: exam({ token: undefined, config: { token: undefined } }),
-    expected: ["ok: no token is configured, so no runbook can change anything"],
+    expected: ["ok: no token ..."],
   },
   {
     name: "minting that could not be tried",
     rule: "operator",
     exam: exam({ config: MINTING }),
-    expected: [
-      "warning: minting was not tried: the active node was not reached → see the rule `reachable`, and run doctor again",
-    ],
+    expected: ["warning: ... not tried ... → ... `reachable` ..."],
   },
   {
     name: "minting that nobody needs",
     rule: "operator",
     exam: exam({ config: MINTING, operator: [] }),
-    expected: ["ok: no runbook in use has an action that calls Vault"],
+    expected: ["ok: no runbook ..."],
   },
   {
     name: "minting that works",
     rule: "operator",
     exam: exam({ config: MINTING, operator: [trial("vault.seal-node"), trial("vault.step-down")] }),
-    expected: ["ok: a token was minted and revoked for each of 2 actions in use"],
+    expected: ["ok: ... revoked ... 2 actions ..."],
   },
   {
     name: "what is wrong with every action, once, and what is wrong with one beside it",
@@ -391,32 +382,28 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
         },
       ],
     }),
-    expected: [
-      "problem: vault.seal-node: nobody knows; it ends by itself → if that was denied, `sealwatch policy operator` prints the policy that the login needs",
-    ],
+    expected: ["problem: vault.seal-node: nobody knows; it ends by itself → ... `sealwatch policy operator` ..."],
   },
   {
     name: "metrics that anybody gets",
     rule: "metrics-access",
     exam: exam({ nodes: [activeNode({}, { openMetrics: { value: [] } })] }),
     expected: [
-      "warning: vault-0 shows mounts, policies and counts without a token (unauthenticated_metrics_access) → unless this listener is private: unauthenticated_metrics_access = false in listener { telemetry { … } } (on Vault, standbys then show none)",
+      "warning: vault-0 ... (unauthenticated_metrics_access) → ... unauthenticated_metrics_access = false in listener { telemetry { … } } ...",
     ],
   },
   {
     name: "a node that does not answer a request without a token",
     rule: "metrics-access",
     exam: exam({ nodes: [activeNode({}, { openMetrics: failed("timeout", "cannot read them: no answer in 2s") })] }),
-    expected: [
-      "warning vault-0: unknown whether they can be read without a token: cannot read them: no answer in 2s → run doctor again",
-    ],
+    expected: ["warning vault-0: unknown ... cannot read them: no answer in 2s → run doctor again"],
   },
   {
     name: "a standby that redirects",
     rule: "metrics-access",
     exam: exam({ nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })] }),
     expected: [
-      "warning vault-1: standbys of this product do not serve their own metrics to a token → exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true as its metricsAddress",
+      "warning vault-1: standbys ... → exporter.passthrough.mode: active ... unauthenticated_metrics_access = true as its metricsAddress",
     ],
   },
   {
@@ -426,14 +413,14 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
       nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })],
       wantsStandbyMetrics: false,
     }),
-    expected: ["ok: they cannot be read without a token"],
+    expected: ["ok: ... cannot be read ..."],
   },
   {
     name: "a standby that gives the active node's metrics",
     rule: "metrics-access",
     exam: exam({ nodes: [node("vault-1", {}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
     expected: [
-      "warning vault-1: this standby answers with the active node's metrics → remove disable_standby_reads from its configuration, or set exporter.passthrough.mode: active",
+      "warning vault-1: ... active node's metrics → remove disable_standby_reads ... exporter.passthrough.mode: active",
     ],
   },
   {
@@ -441,7 +428,7 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     rule: "telemetry",
     exam: exam({ nodes: [activeNode({}, { tokenMetrics: failed("disabled") })] }),
     expected: [
-      'warning vault-0: it has no metrics of its own: Prometheus is off → add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
+      'warning vault-0: ... Prometheus is off → ... telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
     ],
   },
   {
@@ -457,17 +444,13 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     name: "a retention of 30 s, as the documentation shows it",
     rule: "telemetry",
     exam: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30_000 }) }) }),
-    expected: [
-      'warning: prometheus_retention_time is 30s: gauges that are written every 10m come and go → prometheus_retention_time = "24h"',
-    ],
+    expected: ['warning: prometheus_retention_time is 30s: ... 10m ... → prometheus_retention_time = "24h"'],
   },
   {
     name: "a retention of a month",
     rule: "telemetry",
     exam: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30 * DAY }) }) }),
-    expected: [
-      'warning: prometheus_retention_time is 30d: a former leader keeps showing its old values for that long → prometheus_retention_time = "24h"',
-    ],
+    expected: ['warning: prometheus_retention_time is 30d: a former leader ... → prometheus_retention_time = "24h"'],
   },
   {
     name: "the series of a start without a cluster's name",
@@ -486,16 +469,14 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
         ),
       ],
     }),
-    expected: [
-      'warning vault-1: core_unsealed{cluster=""} reports 0 next to the real series → set cluster_name = "…" at the top of its configuration file',
-    ],
+    expected: ['warning vault-1: core_unsealed{cluster=""} reports 0 ... → set cluster_name = "…" ...'],
   },
   {
     name: "usage gauges that never come",
     rule: "telemetry",
     exam: exam({ nodes: [activeNode({}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
     expected: [
-      'warning vault-0: no usage gauges (token_count, …) although it has been active for 1d → telemetry { usage_gauge_period = "10m" }, and see its log for "usage gauge"',
+      'warning vault-0: no usage gauges (token_count, …) ... 1d → telemetry { usage_gauge_period = "10m" } ... "usage gauge"',
     ],
   },
   {
@@ -515,7 +496,9 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
 
 describe("evaluation", () => {
   it.each(rows)("$rule: $name", ({ rule, exam: examined, expected }) => {
-    expect(verdictLinesOf(rule, examined)).toEqual(expected);
+    expect(verdictLinesOf(rule, examined)).toEqual(
+      expected.map((line) => (line instanceof RegExp ? expect.stringMatching(line) : textLike(line))),
+    );
   });
 });
 

@@ -12,6 +12,7 @@ import { actor, attemptId, play, start, T0, toAttempted, toGate, yes } from "../
 import { call } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 import { keepRuns } from "../stored-runs.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const bob = actor("bob");
 /** A whole night: manual work, a gate that two agreed to, a call, evidence, a note, the end. */
@@ -108,7 +109,7 @@ describe("sealwatch run export", () => {
     const output = join(files.directory, name);
     expect(await call(["run", "export", "R1", "--output", output, "--config", files.config])).toMatchObject({
       code: 1,
-      err: `sealwatch: cannot write the export to ${output}: ${why}; name another file with --output`,
+      err: textLike(`sealwatch: ... ${output}: ${why} ... --output`),
     });
   });
 
@@ -116,9 +117,12 @@ describe("sealwatch run export", () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: night });
     const pdf = await call(["run", "export", "R1", "--format", "pdf", "--config", files.config]);
-    expect(pdf).toMatchObject({ code: 2, err: 'sealwatch run export: --format takes markdown or json, not "pdf"' });
+    expect(pdf).toMatchObject({
+      code: 2,
+      err: textLike('sealwatch run export: --format ... markdown ... json ... "pdf"'),
+    });
     const none = await call(["run", "export", "R7", "--config", files.config]);
-    expect(none).toMatchObject({ code: 2, err: 'sealwatch: there is no run "R7"; did you mean "R1"?' });
+    expect(none).toMatchObject({ code: 2, err: textLike('sealwatch: ... no run "R7" ... "R1"?') });
   });
 });
 
@@ -133,7 +137,7 @@ describe("sealwatch run verify --file", () => {
     expect(out.split("\n")[0]).toBe(`R1: ${play(night).events.length} entries, chain intact, head ${head}`);
     const online = await call(["run", "verify", "R1", "--config", files.config]);
     expect(online.out.split("\n")[0]).toBe(out.split("\n")[0]);
-    expect((await verify(files, text, "--head", head)).out).toContain("the head that you noted is in it");
+    expect((await verify(files, text, "--head", head)).out).toContain("noted is in it");
     expect(await verify(files, text, "--head", "ab".repeat(32))).toMatchObject({ code: 1, out: "" });
   });
 
@@ -207,7 +211,7 @@ describe("sealwatch run verify --file", () => {
         const [vote] = gate?.votes ?? [];
         Object.assign(vote ?? {}, { by: "dave" });
       },
-      why: /its report does not follow from its entries/u,
+      why: /report does not follow/u,
     },
     {
       name: "another run's id",

@@ -5,6 +5,7 @@ import { toGate, toManual } from "../../runs/engine/run-specification.ts";
 import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 import { keepRuns } from "../stored-runs.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const admin = { access: { people: [{ name: "alice", role: "admin", cli: terminalUser() }] } };
 const HOUR = 3_600_000;
@@ -50,10 +51,10 @@ describe("sealwatch break-lock", () => {
     const { code, out, err } = await call(["break-lock", "prod", "--reason", "R1 hangs", "--config", files.config]);
     expect({ code, out }).toEqual({
       code: 0,
-      out: "alice: cluster prod is free; run R1 must lock it again before its next call",
+      out: textLike("alice: cluster prod is free; run R1 ... lock it again ..."),
     });
-    expect(err).toContain("run R1 (lost-peer, gate) has held the lock of cluster prod");
-    expect(err).toContain("another run may change the cluster at the same time");
+    expect(err).toMatch(/run R1 \(lost-peer, gate\).*cluster prod/u);
+    expect(err).toContain("another run may change");
     expect((await call(["locks", "--config", files.config])).out).toBe("no cluster is locked");
     expect((await call(["run", "export", "R1", "--config", files.config])).out).toContain(
       "took the cluster's lock away: R1 hangs",

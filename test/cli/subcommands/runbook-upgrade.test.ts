@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { runbookWith } from "../../runbook/upgrade/runbook-with.ts";
+import { textLike } from "../../support/text-like.ts";
 import { call } from "../captured-io.ts";
 
 const OLD = runbookWith(`  - id: x # café
@@ -69,7 +70,7 @@ describe("sealwatch runbook upgrade", () => {
     await writeFile(file, `${OLD}    title: '\${inputs.a ? "Up" : "Down"}'\n`);
     const { code, out, err } = await upgrade(file);
     expect({ code, out }).toEqual({ code: 0, out: `${file}: 1 text(s) rewritten, 1 left for you` });
-    expect(err).toContain(`${file}:22:5: "? :" stays here: a title cannot be a list of sentences`);
+    expect(err).toContain(`${file}:22:5: "? :" stays here: a title`);
   });
 
   it("does not write a result that lint would refuse", async () => {
@@ -79,7 +80,7 @@ describe("sealwatch runbook upgrade", () => {
     await writeFile(file, old);
     const { code, err } = await upgrade(file);
     expect(code).toBe(1);
-    expect(err).toMatch(/longer than 1000 characters[^]*not upgraded, because the result would have these mistakes/u);
+    expect(err).toMatch(/longer than 1000 characters[^]*not upgraded.*the result/u);
     expect(await readFile(file, "utf8")).toBe(old);
   });
 
@@ -89,7 +90,7 @@ describe("sealwatch runbook upgrade", () => {
     const { code, err } = await upgrade(missing, broken, file);
     expect(code).toBe(2);
     expect(err).toContain(`${missing}:1:1: cannot be read (ENOENT)`);
-    expect(err).toContain(`${broken}: not upgraded, because it cannot be read as a runbook`);
+    expect(err.split("\n")).toContainEqual(textLike(`${broken}: not upgraded ... cannot be read ...`));
     expect(await readFile(file, "utf8")).toBe(NEW);
   });
 

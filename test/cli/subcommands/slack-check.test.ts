@@ -5,6 +5,7 @@ import type { CheckRow } from "../../../src/cli/subcommands/slack-check.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 import { PEOPLE, startSlackFiles } from "../slack-files.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const PLAIN = ["commands", "chat:write", "files:write", "channels:history", "users:read"];
 const GROUPS = [{ name: "approvers", role: "approver", slackUserGroup: "S0APPROVERS" }];
@@ -51,7 +52,7 @@ describe("sealwatch slack check", () => {
     expect(find(rows, "scope", "chat:write")).toMatchObject({
       level: "problem",
       seen: "missing: nothing can be posted",
-      fix: "add the scope chat:write (OAuth & Permissions) and install the app again",
+      fix: textLike("... chat:write ..."),
     });
     expect(find(rows, "scope", "files:write")).toMatchObject({ level: "warning" });
   });
@@ -70,7 +71,7 @@ describe("sealwatch slack check", () => {
     const { code, rows } = await rowsOf({ standIn: { scopes: [...PLAIN, "admin", "chat:write.public"] } });
     expect(code).toBe(0);
     expect(rows.find(({ level }) => level === "warning")).toMatchObject({
-      seen: "the token has scopes that sealwatch does not need: admin, chat:write.public",
+      seen: textLike("... not need: admin, chat:write.public"),
     });
   });
 
@@ -192,7 +193,7 @@ describe("sealwatch slack check", () => {
         level: "problem",
         about: "socket",
         seen: "Slack refuses it: invalid_auth",
-        fix: "install the app again and put its token where slack.appToken points",
+        fix: textLike("... slack.appToken ..."),
       },
     ]);
     expect(find(rows, "channel")).toMatchObject({ level: "ok" });

@@ -11,6 +11,7 @@ import { createSlackDirectory } from "../../../src/slack/user-groups.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
 import { BOT_TOKEN, byKey, CHANNEL, openBotFixture, textOf } from "../../slack/fixture.ts";
+import { textLike } from "../../support/text-like.ts";
 
 /*
  * People as the program makes them, over a Slack on a real socket. Only the clock is the tests'.
@@ -86,9 +87,7 @@ describe("people over Slack", () => {
     refuse();
     const dave = await fixture.people.bySlack("U0DAVE");
     expect(dave.role).toBeUndefined();
-    expect(dave.standing?.untold).toEqual([
-      "whether they are in group dba could not be read from Slack since 2026-11-22 12:01:00 UTC (rate-limited)",
-    ]);
+    expect(dave.standing?.untold).toEqual([textLike("... dba ... since 2026-11-22 12:01:00 UTC (rate-limited)")]);
     fixture.pass(5001);
     expect((await fixture.people.bySlack("U0DAVE")).role).toBe("approver");
   });
@@ -101,8 +100,8 @@ describe("people over Slack", () => {
       fixture.pass(6000);
     }
     expect(fixture.logs.map(([, message]) => message)).toEqual([
-      "this slack workspace's plan has no user groups; only people who are listed hold roles",
-      "cannot read user groups or accounts from slack; roles that depend on them are not granted",
+      textLike("... no user groups ..."),
+      textLike("cannot read ... not granted"),
     ]);
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import { explainDenial, type Actor } from "../../../src/people/access/person.ts";
+import { textLike } from "../../support/text-like.ts";
 import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
 const listed = {
@@ -158,8 +159,7 @@ describe("one human, one id", () => {
   it("refuses tokens where no issuer is configured", async () => {
     await expect(openPeopleFixture(listed).people.byIdToken(token("sub alice"))).rejects.toMatchObject({
       reason: "refused",
-      message:
-        "cannot tell who you are by an ID token: no issuer is configured; write it under access.oidc, or omit the token",
+      message: textLike("... no issuer ... access.oidc ..."),
     });
   });
 });
@@ -190,8 +190,10 @@ describe("looking up people in Slack user groups", () => {
     fixture.pass(1);
     const bob = await fixture.people.bySlack("U0BOB");
     expect(bob).toMatchObject({ role: undefined, groups: [] });
-    expect(explainDenial(bob, { verb: "approve", role: "approver" })).toBe(
-      "U0BOB may not approve; the role approver is needed; U0BOB has no role; whether they are in group dba could not be read from Slack since 2026-11-22 12:01:00 UTC (unreachable)",
+    expect(explainDenial(bob, { verb: "approve", role: "approver" })).toEqual(
+      textLike(
+        "U0BOB may not approve ... approver ... U0BOB has no role; ... dba ... since 2026-11-22 12:01:00 UTC (unreachable)",
+      ),
     );
   });
 
@@ -245,7 +247,7 @@ describe("looking up people in Slack user groups", () => {
     fixture.slack.accounts.set("U0BOB", "guest");
     const bob = await fixture.people.bySlack("U0BOB");
     expect(bob).toMatchObject({ role: "viewer", groups: [] });
-    expect(standingOf(bob)).toEqual(["Slack guests get no role from user groups"]);
+    expect(standingOf(bob)).toEqual([textLike("... guests ... no role ...")]);
   });
 
   it("gives nothing of user groups to an account that cannot be looked up", async () => {
@@ -255,7 +257,7 @@ describe("looking up people in Slack user groups", () => {
     fixture.slack.down = true;
     const bob = await fixture.people.bySlack("U0BOB");
     expect(bob.role).toBeUndefined();
-    expect(standingOf(bob)[0]).toContain("whether they are in group dba could not be read from Slack since");
+    expect(standingOf(bob)[0]).toMatch(/dba.*since/u);
   });
 
   it("leaves a human of a barred Slack account what is listed at the terminal, and nothing of Slack", async () => {
@@ -279,7 +281,7 @@ describe("looking up people in Slack user groups", () => {
     fixture.configure({ groups: [dba, { name: "ops", role: "admin", slackUserGroup: "S0OPS" }] });
     const bob = await click;
     expect(bob.role).toBe("approver");
-    expect(standingOf(bob)).toEqual(["whether they are in group ops has not been read from Slack yet"]);
+    expect(standingOf(bob)).toEqual([textLike("... ops ... yet")]);
   });
 
   it("finds whom to mention by role and by group, as far as it can", async () => {

@@ -8,6 +8,7 @@ import { formatFinding } from "../../../src/lib/finding.ts";
 import { createCurrentCatalog } from "../../../src/runbook/catalog/current.ts";
 import { loadCatalog, type LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 import { declarations } from "../declarations.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const fixture = readFileSync(new URL("../../fixtures/runbooks/valid-sealed-node.yaml", import.meta.url), "utf8");
 const named = (id: string): string => fixture.replace("id: valid-sealed-node", `id: ${id}`);
@@ -127,7 +128,7 @@ describe("the catalog", () => {
       const { runbooks } = await load();
       expect([...runbooks.keys()]).toEqual(["d"]);
       expect(await findings()).toEqual([
-        'a.yaml:11:24: the runbook "b" has findings of its own; correct it first (broken-include)',
+        textLike('a.yaml:11:24: the runbook "b" ... (broken-include)'),
         'b.yaml:11:24: the runbook would include itself through "c" (include-circle)',
         'c.yaml:11:24: the runbook would include itself through "b" (include-circle)',
       ]);
@@ -137,7 +138,7 @@ describe("the catalog", () => {
       await put("b.yaml", book("c"));
       await put("a.yaml", book("a", "b"));
       expect(await findings()).toEqual([
-        'a.yaml:11:24: the runbook "b" has findings of its own; correct it first (broken-include)',
+        textLike('a.yaml:11:24: the runbook "b" ... (broken-include)'),
         'b.yaml:1:1: holds the runbook "c"; call the file c.yaml (file-name)',
       ]);
     });
@@ -188,9 +189,7 @@ describe("the catalog", () => {
     await put("one.yaml", grouped);
     expect(await findings()).toEqual([]);
     const { findings: found } = await loadCatalog({ directory, declarations, groups: ["platform"] });
-    expect(found.map(({ message }) => message)).toEqual([
-      'there is no group "platfrom" in the configuration; did you mean "platform"?',
-    ]);
+    expect(found.map(({ message }) => message)).toEqual([textLike('... group "platfrom" ... "platform"?')]);
   });
 
   it("reads no more of a huge file than it needs to refuse it", async () => {

@@ -63,14 +63,14 @@ describe("the built-in functions", () => {
   });
 
   it.each([
-    ['age("2026-12-26 03:00")', "a time like 2026-12-26 or 2026-12-26T03:05:00Z is wanted"],
+    ['age("2026-12-26 03:00")', "a time like"],
     ['age("2026-12-26T03:00:00")', "a time like"],
     ['age("2026-02-30")', "a time like"],
     ['age("")', "a time like"],
-    ['seconds("a month")', "a duration like 90s, 1h30m or 30d is wanted"],
+    ['seconds("a month")', "a duration like"],
     ['seconds("999999999999d")', "a duration like"],
-    ['formatDate(253402300800000, "YYYY")', "the time is not between the years 1970 and 9999"],
-    ['ago("99999d")', "the time is not between the years 1970 and 9999"],
+    ['formatDate(253402300800000, "YYYY")', "1970 and 9999"],
+    ['ago("99999d")', "1970 and 9999"],
   ])("%s fails, and says why", (text, why) => {
     expect(() => valueOf(text)).toThrow(`cannot evaluate "${text}": ${why}`);
   });

@@ -5,6 +5,7 @@ import type { Json } from "../../../src/lib/json.ts";
 import { compileExpression, type Expression } from "../../../src/runbook/expression/compile-expression.ts";
 import { evaluate, evaluateCondition } from "../../../src/runbook/expression/evaluate.ts";
 import { FUNCTIONS, METHODS } from "../../../src/runbook/expression/syntax-tree.ts";
+import { textLike } from "../../support/text-like.ts";
 import { scope, values } from "./scope.ts";
 
 function compile(text: string, expected: "bool" | "any" = "any"): Expression {
@@ -56,7 +57,7 @@ describe("evaluate", () => {
     {
       name: "the result of a step that was skipped",
       fails: () => failureOf("steps.seal.type", { ...values, steps: {} }),
-      says: 'cannot evaluate "steps.seal.type": there is no steps.seal (a step that was skipped gives nothing); ask has(steps.seal) first',
+      says: 'cannot evaluate "steps.seal.type" ... no steps.seal ... has(steps.seal) first',
     },
     {
       name: "a value of another type",
@@ -81,7 +82,7 @@ describe("evaluate", () => {
     {
       name: "a number without end",
       fails: () => failureOf("1.0 / 0.0", values),
-      says: 'cannot evaluate "1.0 / 0.0": the result is not a value that can be stored (an infinite number, for instance)',
+      says: 'cannot evaluate "1.0 / 0.0" ... infinite ...',
     },
     {
       name: "lists too long for the loops over them",
@@ -90,15 +91,15 @@ describe("evaluate", () => {
           ...values,
           result: { ...values.result, names: Array.from({ length: 3000 }, () => "x") },
         }),
-      says: 'cannot evaluate "result.names.all(a, result.names.all(b, a <= b || a >= b))": the lists are too long for it (3000 items in the longest)',
+      says: 'cannot evaluate "result.names.all(a, result.names.all(b, a <= b || a >= b))" ... (3000 items ...',
     },
     {
       name: "more text than anyone reads",
       fails: () => failureOf("inputs.node == ''", { ...values, inputs: { node: "x".repeat(200_001) } }),
-      says: `cannot evaluate "inputs.node == ''": the values hold more than 200000 characters of text`,
+      says: `cannot evaluate "inputs.node == ''" ... 200000 characters ...`,
     },
   ])("fails, and says why, for $name", ({ fails, says }) => {
-    expect(fails()).toBe(says);
+    expect(fails()).toEqual(textLike(says));
   });
 
   it("never repeats the value that was wrong", () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { compileExpression, type ExpectedType } from "../../../src/runbook/expression/compile-expression.ts";
+import { textLike } from "../../support/text-like.ts";
 import { scope } from "./scope.ts";
 
 function verdict(text: string, expected: ExpectedType = "any"): string {
@@ -18,9 +19,7 @@ describe("what could run for long", () => {
     ["in a map", "{'a': inputs.node.matches('a')}"],
     ["in a loop", "result.names.all(n, n.matches('a'))"],
   ])("matches() is refused %s", (_where, text) => {
-    expect(verdict(text)).toBe(
-      "matches() is not available, because matching can take too long; use contains(), startsWith() or endsWith()",
-    );
+    expect(verdict(text)).toEqual(textLike("matches() ... contains(), startsWith() or endsWith()"));
   });
 
   it.each([

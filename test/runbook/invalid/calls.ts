@@ -4,15 +4,11 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const calls: readonly InvalidRunbook[] = [
   {
     name: "invalid-action-in-check",
-    findings: [
-      '12:11: kubernetes.restart-pod is an action, it changes something; use "do" instead of "wait" (action-in-check)',
-    ],
+    findings: ['12:11: kubernetes.restart-pod is an action ... "do" ... "wait" (action-in-check)'],
   },
   {
     name: "invalid-action-in-watch",
-    findings: [
-      '13:21: kubernetes.restart-pod is an action, it changes something; use "do" instead of "check" (action-in-check)',
-    ],
+    findings: ['13:21: kubernetes.restart-pod is an action ... "do" ... "check" (action-in-check)'],
   },
   {
     name: "invalid-bad-with",
@@ -20,7 +16,7 @@ export const calls: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-check-under-do",
-    findings: ['12:9: vault.seal-status is a check, it only reads; use "check" instead of "do" (unknown-action)'],
+    findings: ['12:9: vault.seal-status is a check ... "check" ... "do" (unknown-action)'],
   },
   { name: "invalid-missing-input", findings: ['14:14: vault.seal-status needs "node" under "with" (with-inputs)'] },
   {

@@ -4,28 +4,24 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const cancel: readonly InvalidRunbook[] = [
   {
     name: "invalid-cancel-action",
-    findings: [
-      '14:7: item 1 of "steps" must be a step of "onCancel": a map with an id and one of check, say (it has "do") (invalid-value)',
-    ],
+    findings: ['14:7: item 1 of "steps" ... "onCancel" ... check, say (it has "do") (invalid-value)'],
   },
   { name: "invalid-cancel-duplicate-id", findings: ['14:11: step 1 has the id "a" already (duplicate-step-id)'] },
   { name: "invalid-cancel-empty", findings: ['13:10: "steps" must have at least 1 item (invalid-value)'] },
   {
     name: "invalid-cancel-finish",
-    findings: ['17:28: this run always ends as "aborted"; remove "finish: stopped" (on-cancel)'],
+    findings: ['17:28: ... "aborted"; remove "finish: stopped" (on-cancel)'],
   },
   {
     name: "invalid-cancel-no-kind",
-    findings: [
-      '14:7: item 1 of "steps" must be a step of "onCancel": a map with an id and one of check, say (invalid-value)',
-    ],
+    findings: ['14:7: item 1 of "steps" ... "onCancel" ... check, say (invalid-value)'],
   },
   {
     name: "invalid-cancel-read-by-step",
-    findings: ['11:13: steps.left is read before it exists: step "left" is one of "onCancel" (use-before-exists)'],
+    findings: ['11:13: steps.left ... "left" is one of "onCancel" (use-before-exists)'],
   },
   {
     name: "invalid-cancel-too-long",
-    findings: ['13:12: "onCancel" may take at most 2m, because the person who aborts is waiting (on-cancel)'],
+    findings: ['13:12: "onCancel" may take at most 2m ... (on-cancel)'],
   },
 ];

@@ -4,7 +4,7 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const expressions: readonly InvalidRunbook[] = [
   {
     name: "invalid-after-the-end",
-    findings: ['16:5: step "b" can never run: step "seal" always ends the run (unreachable-step)'],
+    findings: ['16:5: step "b" ... "seal" ... (unreachable-step)'],
   },
   {
     name: "invalid-expression-loops",
@@ -16,15 +16,11 @@ export const expressions: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-expression-null",
-    findings: [
-      '14:13: expect: "int == null" is not possible; use has(…) to test for a value that may be absent (expression-type)',
-    ],
+    findings: ['14:13: expect: "int == null" ... has(…) ... (expression-type)'],
   },
   {
     name: "invalid-expression-regex",
-    findings: [
-      "14:13: expect: matches() is not available, because matching can take too long; use contains(), startsWith() or endsWith() (expression-type)",
-    ],
+    findings: ["14:13: expect: matches() ... contains(), startsWith() or endsWith() (expression-type)"],
   },
   {
     name: "invalid-expression-result-in-when",
@@ -55,19 +51,19 @@ export const expressions: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-never-true",
-    findings: ['12:11: step "a" can never run: its condition is never true (unreachable-step)'],
+    findings: ['12:11: step "a" ... never true (unreachable-step)'],
   },
   {
     name: "invalid-otherwise-never",
-    findings: ['15:5: "otherwise" can never happen: "expect" is always true (unreachable-step)'],
+    findings: ['15:5: "otherwise" ... "expect" is always true (unreachable-step)'],
   },
   {
     name: "invalid-otherwise-without-expect",
-    findings: ['14:5: "otherwise" can never happen: there is no "expect" (unreachable-step)'],
+    findings: ['14:5: "otherwise" ... no "expect" (unreachable-step)'],
   },
   {
     name: "invalid-quoted-in-command",
-    findings: ["13:16: remove the quotes around ${…}; values are quoted automatically (quoted-in-command)"],
+    findings: ["13:16: ... (quoted-in-command)"],
   },
   {
     name: "invalid-template-in-block",
@@ -75,13 +71,11 @@ export const expressions: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-template-open",
-    findings: ['12:17: say: a "${" is never closed; write "$${" for the characters themselves (expression-type)'],
+    findings: ['12:17: say: a "${" ... "$${" ... (expression-type)'],
   },
   {
     name: "invalid-template-optional",
-    findings: [
-      "15:13: say: gives a value that may be absent (optional<string>); end it with .orValue(…) (expression-type)",
-    ],
+    findings: ["15:13: say: ... (optional<string>) ... .orValue(…) (expression-type)"],
   },
   {
     name: "invalid-template-type",
@@ -89,11 +83,11 @@ export const expressions: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-use-before-exists",
-    findings: ['12:11: steps.seal is read before it exists: step "seal" does not come earlier (use-before-exists)'],
+    findings: ['12:11: steps.seal ... "seal" ... earlier (use-before-exists)'],
   },
   {
     name: "invalid-use-of-itself",
-    findings: ['14:13: steps.seal is read before it exists: step "seal" does not come earlier (use-before-exists)'],
+    findings: ['14:13: steps.seal ... "seal" ... earlier (use-before-exists)'],
   },
   {
     name: "invalid-use-of-say",

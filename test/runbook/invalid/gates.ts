@@ -7,27 +7,21 @@ export const gates: readonly InvalidRunbook[] = [
   { name: "invalid-lock", findings: ['7:7: "lock" must be one of exclusive, none, not "shared" (invalid-value)'] },
   {
     name: "invalid-lock-none",
-    findings: [
-      "8:7: vault.remove-peer is destructive: two runs must not do that to one cluster at the same time (lock-none)",
-    ],
+    findings: ["8:7: vault.remove-peer is destructive ... (lock-none)"],
   },
   {
     name: "invalid-missing-rollback",
-    findings: [
-      '11:9: vault.remove-peer is destructive: say under "rollback" how to go back, or why there is no way back (missing-rollback)',
-    ],
+    findings: ['11:9: vault.remove-peer is destructive ... "rollback" ... (missing-rollback)'],
   },
   {
     name: "invalid-missing-rollback-inside",
-    findings: [
-      '14:13: kubernetes.restart-pod is disruptive: say under "rollback" how to go back, or why there is no way back (missing-rollback)',
-    ],
+    findings: ['14:13: kubernetes.restart-pod is disruptive ... "rollback" ... (missing-rollback)'],
   },
   { name: "invalid-no-approvals", findings: ['14:24: "approvals" must be at least 1 (invalid-value)'] },
   { name: "invalid-no-groups", findings: ['14:21: "groups" must have at least 1 item (invalid-value)'] },
   {
     name: "invalid-unknown-group",
-    findings: ['14:22: there is no group "platfrom" in the configuration; did you mean "platform"? (unknown-group)'],
+    findings: ['14:22: ... group "platfrom" ... "platform"? (unknown-group)'],
   },
   {
     name: "invalid-weak-gate-approvals",

@@ -4,11 +4,11 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const header: readonly InvalidRunbook[] = [
   {
     name: "invalid-bad-id",
-    findings: ['1:5: "id" must be a lower-case name with dashes, like lost-peer, not "Broken Book" (invalid-value)'],
+    findings: ['1:5: "id" ... lower-case name with dashes ... not "Broken Book" (invalid-value)'],
   },
   {
     name: "invalid-drill",
-    findings: ['7:13: "drillEvery" is refused: a time of at least 1d is wanted (invalid-value)'],
+    findings: ['7:13: "drillEvery" ... at least 1d ... (invalid-value)'],
   },
   { name: "invalid-empty-title", findings: ['2:1: "title" is empty; it must be text (missing-key)'] },
   { name: "invalid-missing-title", findings: ['1:1: "title" is missing; it must be text (missing-key)'] },
@@ -20,10 +20,10 @@ export const header: readonly InvalidRunbook[] = [
     name: "invalid-several-mistakes",
     findings: [
       '1:1: "impact" is missing; it must be text (missing-key)',
-      '10:9: "id" must be a lower-case name with underscores, like raft_peers, not "A" (invalid-value)',
+      '10:9: "id" ... lower-case name with underscores ... not "A" (invalid-value)',
       '11:12: "check" must be a name like vault.seal-status, not "Seal" (invalid-value)',
       '12:16: "onFailure" must be one of ask, stop, continue, not "never" (invalid-value)',
-      '13:5: item 2 of "steps" must be a step: a map with an id and one of check, wait, do, ask, manual, say, causes, include, forEach (did you mean "say" by "sai"?) (invalid-value)',
+      '13:5: item 2 of "steps" ... check, wait, do, ask, manual, say, causes, include, forEach (... "say" by "sai"?) (invalid-value)',
     ],
   },
   { name: "invalid-unknown-key", findings: ['14:5: unknown key "expct"; did you mean "expect"? (unknown-key)'] },

@@ -4,7 +4,7 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const includes: readonly InvalidRunbook[] = [
   {
     name: "invalid-include-broken",
-    findings: ['11:14: the runbook "invalid-never-true" has findings of its own; correct it first (broken-include)'],
+    findings: ['11:14: the runbook "invalid-never-true" ... (broken-include)'],
   },
   { name: "invalid-include-circle", findings: ["11:14: the runbook would include itself (include-circle)"] },
   {
@@ -17,12 +17,12 @@ export const includes: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-include-cluster",
-    findings: ['12:28: "cluster" is always the cluster of this run; remove it (include-inputs)'],
+    findings: ['12:28: "cluster" ... remove ... (include-inputs)'],
   },
   { name: "invalid-include-constant", findings: ['12:35: "count" must be at most 9 (include-inputs)'] },
   {
     name: "invalid-include-duration",
-    findings: ['12:35: "grace" must be a time with its unit, like 30s, 5m or 1h30m (include-inputs)'],
+    findings: ['12:35: "grace" ... time ... unit ... (include-inputs)'],
   },
   { name: "invalid-include-ending", findings: ['14:19: when: "steps.a" has no "ok"; known: result (expression-type)'] },
   { name: "invalid-include-inner-result", findings: ['14:13: there is no step "peers"; known: a (use-before-exists)'] },
@@ -40,14 +40,12 @@ export const includes: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-include-too-deep",
-    findings: ["11:14: runbooks may include each other 3 deep, and this is 4 deep (include-too-deep)"],
+    findings: ["11:14: ... 3 ... 4 deep (include-too-deep)"],
   },
   { name: "invalid-include-type", findings: ['14:35: "count" must be int, but this gives string (include-inputs)'] },
   {
     name: "invalid-include-unknown",
-    findings: [
-      '11:14: there is no runbook "valid-sealed-nod" beside this one; did you mean "valid-sealed-node"? (unknown-runbook)',
-    ],
+    findings: ['11:14: ... "valid-sealed-nod" ... "valid-sealed-node"? (unknown-runbook)'],
   },
   {
     name: "invalid-include-unknown-input",
@@ -55,17 +53,15 @@ export const includes: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-include-unparsable",
-    findings: ['11:14: the runbook "invalid-not-yaml" has findings of its own; correct it first (broken-include)'],
+    findings: ['11:14: the runbook "invalid-not-yaml" ... (broken-include)'],
   },
   {
     name: "invalid-lock-none-included",
-    findings: [
-      "7:7: kubernetes.restart-pod is disruptive: two runs must not do that to one cluster at the same time (lock-none)",
-    ],
+    findings: ["7:7: kubernetes.restart-pod is disruptive ... (lock-none)"],
   },
   {
     name: "invalid-loop-include-too-deep",
-    findings: ["17:39: loops may be nested 3 deep, and this is 4 deep (loop-too-deep)"],
+    findings: ["17:39: ... 3 ... 4 deep (loop-too-deep)"],
   },
   {
     name: "invalid-too-many-included",

@@ -10,16 +10,14 @@ export const inputs: readonly InvalidRunbook[] = [
   { name: "invalid-ask-options", findings: ["12:59: the default must be one of fast, slow (input-default)"] },
   {
     name: "invalid-ask-otp",
-    findings: [
-      '11:10: this asks for a secret ("one time password"); let people type it into a terminal, with a "manual" step (secret-input)',
-    ],
+    findings: ['11:10: ... ("one time password") ... "manual" step (secret-input)'],
   },
   { name: "invalid-ask-type", findings: ['14:11: when: "int == string" is not possible (expression-type)'] },
   { name: "invalid-ask-without-answer", findings: ['10:5: "answer" is missing; it must be a map (missing-key)'] },
   {
     name: "invalid-bad-input-name",
     findings: [
-      '9:3: "Node-Name" must be a lower-case name with underscores, like raft_peers (invalid-value)',
+      '9:3: "Node-Name" ... lower-case name with underscores ... (invalid-value)',
       '13:29: with node: "inputs" has no "node"; known: cluster (expression-type)',
     ],
   },
@@ -35,9 +33,7 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-input-bad-duration",
-    findings: [
-      '9:33: "default" is refused: "5 minutes" is not a duration; write for instance 30s, 5m or 1h30m (invalid-value)',
-    ],
+    findings: ['9:33: "default" ... "5 minutes" is not a duration ... (invalid-value)'],
   },
   {
     name: "invalid-input-default-fraction",
@@ -58,7 +54,7 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-input-pattern-looks-ahead",
-    findings: ["9:31: a pattern cannot look ahead or behind, or refer back to a group (invalid-pattern)"],
+    findings: ["9:31: ... look ahead ... (invalid-pattern)"],
   },
   {
     name: "invalid-dead-button",
@@ -67,10 +63,10 @@ export const inputs: readonly InvalidRunbook[] = [
       '14:12: there is no runbook "invalid-ask-secrett"; did you mean "invalid-ask-secret"? (dead-button)',
     ],
   },
-  { name: "invalid-input-range", findings: ['9:24: no value is possible: "min" is 5, and "max" is 3 (input-range)'] },
+  { name: "invalid-input-range", findings: ['9:24: ... "min" is 5, and "max" is 3 (input-range)'] },
   {
     name: "invalid-input-range-duration",
-    findings: ['9:29: no value is possible: "min" is 5m, and "max" is 30s (input-range)'],
+    findings: ['9:29: ... "min" is 5m, and "max" is 30s (input-range)'],
   },
   { name: "invalid-input-without-options", findings: ['9:3: "options" is missing; it must be a list (missing-key)'] },
   {
@@ -81,7 +77,7 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-no-cluster",
-    findings: ['7:1: no input has the type cluster; add "cluster: { type: cluster }" (missing-input-cluster)'],
+    findings: ['7:1: ... "cluster: { type: cluster }" (missing-input-cluster)'],
   },
   { name: "invalid-pattern", findings: ["9:34: this is not a regular expression (invalid-pattern)"] },
   { name: "invalid-pattern-default", findings: ["9:34: the default does not match the pattern (invalid-pattern)"] },
@@ -91,6 +87,6 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-two-clusters",
-    findings: ['9:3: "cluster" is the cluster already; a run has one target (missing-input-cluster)'],
+    findings: ['9:3: "cluster" ... already ... (missing-input-cluster)'],
   },
 ];

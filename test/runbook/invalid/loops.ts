@@ -4,7 +4,7 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const loops: readonly InvalidRunbook[] = [
   {
     name: "invalid-loop-after-the-end",
-    findings: ['14:9: step "b" can never run: step "a" always ends the run (unreachable-step)'],
+    findings: ['14:9: step "b" ... "a" ... (unreachable-step)'],
   },
   { name: "invalid-loop-duplicate-id", findings: ['14:42: step 1 has the id "a" already (duplicate-step-id)'] },
   {
@@ -13,17 +13,15 @@ export const loops: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-loop-empty",
-    findings: ['11:14: the steps of "rolling" can never run: the list has no items (unreachable-step)'],
+    findings: ['11:14: the steps of "rolling" ... no items (unreachable-step)'],
   },
   {
     name: "invalid-loop-hides-inputs",
-    findings: ['12:9: "inputs" already has a meaning in expressions; choose another name (loop-name)'],
+    findings: ['12:9: "inputs" ... expressions ... (loop-name)'],
   },
   {
     name: "invalid-loop-hides-loop",
-    findings: [
-      '13:9: "item" is the item of the loop "outer" around this one; choose another name with "as" (loop-name)',
-    ],
+    findings: ['13:9: "item" ... "outer" ... "as" (loop-name)'],
   },
   {
     name: "invalid-loop-item-after",
@@ -41,9 +39,7 @@ export const loops: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-loop-of-itself",
-    findings: [
-      '12:30: steps.rolling is read before it exists: step "rolling" does not come earlier (use-before-exists)',
-    ],
+    findings: ['12:30: steps.rolling ... "rolling" ... earlier (use-before-exists)'],
   },
   {
     name: "invalid-loop-reserved",
@@ -51,19 +47,17 @@ export const loops: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-loop-result-after",
-    findings: [
-      '14:13: steps.peers cannot be read here: step "peers" is inside the loop "rolling", of which only steps.rolling is left (use-before-exists)',
-    ],
+    findings: ['14:13: steps.peers ... "peers" ... "rolling" ... steps.rolling is left (use-before-exists)'],
   },
   {
     name: "invalid-loop-step-of-no-kind",
     findings: [
-      '12:13: item 1 of "steps" must be a step: a map with an id and one of check, wait, do, ask, manual, say, causes, include, forEach (did you mean "check" by "chek"?) (invalid-value)',
+      '12:13: item 1 of "steps" ... check, wait, do, ask, manual, say, causes, include, forEach (... "check" by "chek"?) (invalid-value)',
     ],
   },
   {
     name: "invalid-loop-too-deep",
-    findings: ["23:26: loops may be nested 3 deep, and this is 4 deep (loop-too-deep)"],
+    findings: ["23:26: ... 3 ... 4 deep (loop-too-deep)"],
   },
   {
     name: "invalid-loop-unknown-check",

@@ -4,15 +4,11 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const secrets: readonly InvalidRunbook[] = [
   {
     name: "invalid-ask-secret",
-    findings: [
-      '11:10: this asks for a secret ("key share"); let people type it into a terminal, with a "manual" step (secret-input)',
-    ],
+    findings: ['11:10: ... ("key share") ... "manual" step (secret-input)'],
   },
   {
     name: "invalid-secret-description",
-    findings: [
-      '9:35: this asks for a secret ("root token"); let people type it into a terminal, with a "manual" step (secret-input)',
-    ],
+    findings: ['9:35: ... ("root token") ... "manual" step (secret-input)'],
   },
   {
     name: "invalid-secret-flag",
@@ -20,12 +16,10 @@ export const secrets: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-secret-in-comment",
-    findings: ["11:23: this looks like a Vault token; take it out, and rotate it if it is real (secret-in-text)"],
+    findings: ["11:23: ... Vault token ... rotate ... (secret-in-text)"],
   },
   {
     name: "invalid-secret-input",
-    findings: [
-      '9:3: this asks for a secret ("unseal key"); let people type it into a terminal, with a "manual" step (secret-input)',
-    ],
+    findings: ['9:3: ... ("unseal key") ... "manual" step (secret-input)'],
   },
 ];

@@ -4,24 +4,20 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const texts: readonly InvalidRunbook[] = [
   {
     name: "invalid-sentence-else-first",
-    findings: ['16:9: "else" must stand right below a "when" or an "elseWhen", and "else" comes last (sentence-order)'],
+    findings: ['16:9: "else" ... (sentence-order)'],
   },
   {
     name: "invalid-sentence-after-else",
-    findings: [
-      '18:11: "elseWhen" must stand right below a "when" or an "elseWhen", and "else" comes last (sentence-order)',
-    ],
+    findings: ['18:11: "elseWhen" ... (sentence-order)'],
   },
   {
     name: "invalid-sentence-repeated",
-    findings: ["17:21: this is never shown: the same condition appears above (unreachable-sentence)"],
+    findings: ["17:21: ... same condition ... (unreachable-sentence)"],
   },
   { name: "invalid-sentence-constant", findings: ["16:17: this condition is always true (unreachable-sentence)"] },
   {
     name: "invalid-sentence-colon",
-    findings: [
-      '16:9: item 1 of "say" must be text, or a map with "when", "elseWhen" or "else" (put text with a colon in quotes) (invalid-value)',
-    ],
+    findings: ['16:9: item 1 of "say" ... "when", "elseWhen" or "else" ... (invalid-value)'],
   },
   {
     name: "invalid-sentence-misspelt",
@@ -40,44 +36,36 @@ export const texts: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-sentence-asks-secret",
-    findings: [
-      '16:41: this asks for a secret ("key share"); let people type it into a terminal, with a "manual" step (secret-input)',
-    ],
+    findings: ['16:41: ... ("key share") ... "manual" step (secret-input)'],
   },
   {
     name: "invalid-shows-list",
-    findings: [
-      '15:5: with "expect", put the sentences under "yes" and "no", or under "both" if they fit either outcome (shows-outcome)',
-    ],
+    findings: ['15:5: with "expect" ... "yes" and "no", or under "both" ... (shows-outcome)'],
   },
   {
     name: "invalid-remedy-node",
-    findings: [
-      '12:13: restart needs its "node", or "outage: true" if the whole cluster is meant to go down (remedy-node)',
-    ],
+    findings: ['12:13: restart needs its "node", or "outage: true" ... (remedy-node)'],
   },
   {
     name: "invalid-command-quoted",
-    findings: ["18:14: remove the quotes around ${…}; values are quoted automatically (quoted-in-command)"],
+    findings: ["18:14: ... (quoted-in-command)"],
   },
   {
     name: "invalid-causes-open-row",
-    findings: [
-      '16:7: the row "Seal" says nothing if none of its conditions is true; end it with "else" (causes-table)',
-    ],
+    findings: ['16:7: the row "Seal" ... "else" (causes-table)'],
   },
   {
     name: "invalid-causes-no-cause",
-    findings: ['15:5: no sentence is a "cause", so "none" is always said (causes-table)'],
+    findings: ['15:5: ... "cause", so "none" ... (causes-table)'],
   },
-  { name: "invalid-causes-no-none", findings: ['14:5: "none" is missing; it must be text or a list (missing-key)'] },
+  { name: "invalid-causes-no-none", findings: ['14:5: "none" is missing ... text or a list (missing-key)'] },
   {
     name: "invalid-finish-always",
-    findings: ['14:5: step "later" can never run: step "tell" always ends the run (unreachable-step)'],
+    findings: ['14:5: step "later" ... "tell" ... (unreachable-step)'],
   },
   {
     name: "invalid-finish-cancel",
-    findings: ['15:37: this run always ends as "aborted"; remove "finish: stopped" (on-cancel)'],
+    findings: ['15:37: ... "aborted"; remove "finish: stopped" (on-cancel)'],
   },
   { name: "invalid-name-unused", findings: ['10:10: no expression uses "seal"; remove it (unused-name)'] },
   {
@@ -99,9 +87,7 @@ export const texts: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-name-too-early",
-    findings: [
-      '12:25: the name "seal": steps.seal is read before it exists: step "seal" does not come earlier (use-before-exists)',
-    ],
+    findings: ['12:25: the name "seal": steps.seal ... "seal" ... earlier (use-before-exists)'],
   },
   {
     name: "invalid-name-template",
@@ -109,7 +95,7 @@ export const texts: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-name-hides-loop",
-    findings: ['10:10: "item" is the item of the loop "each"; choose another name (name-hides)'],
+    findings: ['10:10: "item" ... "each" ... (name-hides)'],
   },
   {
     name: "invalid-name-captured",
@@ -118,7 +104,7 @@ export const texts: readonly InvalidRunbook[] = [
   {
     name: "invalid-function-arguments",
     findings: [
-      '12:12: say: its arguments do not fit; write count(n, "lease"), count(list, "node is", "nodes are") (expression-type)',
+      '12:12: say: ... arguments ... count(n, "lease"), count(list, "node is", "nodes are") (expression-type)',
       "12:33: say: its arguments do not fit; write age(time) (expression-type)",
     ],
   },

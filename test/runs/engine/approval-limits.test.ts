@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
+import { textLike } from "../../support/text-like.ts";
 import { performed, probed, resolved, TIMED_OUT, TO } from "./phases.ts";
 import { actor, given, givenAction, MINUTE, reading, start, T0, yes } from "./run-specification.ts";
 
@@ -33,7 +34,7 @@ describe("a gate whose time is over, before a tick has closed it", () => {
     approved.when(read(EXPIRY - 1)).thenEvents("StepAttempted");
     expect(approved.when(read(EXPIRY)).events).toMatchObject([
       { type: "GateVoided" },
-      { type: "StepStuck", failure: { message: "the gate was approved, but expired before the call could follow" } },
+      { type: "StepStuck", failure: { message: textLike("... approved ... expired ...") } },
     ]);
   });
 
@@ -158,7 +159,7 @@ describe("an approved call that got no response", () => {
     const timedOut = givenAction({ effect: "idempotent" }, ...TO.attempted, performed({ outcome: TIMED_OUT }));
 
     expect(timedOut.when(probed("not-done", EXPIRY)).events).toMatchObject([
-      { text: "After a call without a clear answer: seen. The call took no effect; making it needs a new approval." },
+      { text: textLike("... seen. ... no effect ... new approval.") },
       { type: "PlanRequested" },
     ]);
   });

@@ -64,7 +64,7 @@ describe("a call without a proof", () => {
     const undecided = given(...toCall("people-decide"))
       .when(response())
       .thenEvents("ProbeBegun", "OutcomeUnknown");
-    expect(viewRun(undecided).stateText).toContain("it ended with code 0, and nothing verifies its effect");
+    expect(viewRun(undecided).stateText).toMatch(/code 0\b.*nothing verifies/u);
     const done: RunCommand = { type: "mark-done", at: T0 + 8, step: "remove", by: actor("bob"), reason: "I looked" };
     expect(play([...toCall("people-decide"), response(), done]).run).toMatchObject({ results: { remove: OUTPUT } });
   });

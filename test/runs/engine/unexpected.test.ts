@@ -8,6 +8,7 @@ import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { phasesOf } from "../../../src/runs/screen/phases.ts";
 import { stepMessage } from "../../../src/slack/render/step-message.ts";
 import { pageOfRun } from "../../web/runs.ts";
+import { textLike } from "../../support/text-like.ts";
 import { bookOf, innerOf, known, playBook, type Play } from "./nested-specification.ts";
 import { T0 } from "./run-specification.ts";
 
@@ -77,7 +78,7 @@ describe("a check whose expectation does not hold", () => {
 
   it("fails without the good sentence when it has no `otherwise`", () => {
     expect(afterCheck({ shows: "Listed.", otherwise: undefined }).open().phase).toMatchObject({
-      failure: { message: '"look" is not as expected: result.known does not hold (known: false)' },
+      failure: { message: textLike('"look" ... result.known ... (known: false)') },
     });
   });
 

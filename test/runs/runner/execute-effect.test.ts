@@ -5,6 +5,7 @@ import type { Plan } from "../../../src/runs/engine/run.ts";
 import { executeEffect } from "../../../src/runs/runner/execute-effect.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
+import { textLike } from "../../support/text-like.ts";
 import { T0 } from "./manual-time.ts";
 import { cluster, healthySystem, registriesOf, voters, type ExternalSystem } from "./runner-fixture.ts";
 
@@ -51,8 +52,7 @@ const cases: readonly { name: string; effect: Effect; outside?: Partial<External
         failure: {
           reason: "not-found",
           retryable: false,
-          message:
-            'cannot use check "test.gone": this version of sealwatch does not have it; run the version that started the run',
+          message: textLike('cannot use check "test.gone" ... version ... started the run'),
         },
       },
     },

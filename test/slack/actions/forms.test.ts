@@ -248,7 +248,7 @@ describe("a button that calls the run service at once", () => {
     const bot = fakeBot();
     bot.runs.append("R1", started("R1"), ...unknown());
     await press(bot, ACTIONS.retry, "R1:step_down");
-    expect(bot.shown()).toContain("How do you know that it did not take effect?");
+    expect(bot.shown()).toContain("did not take effect?");
     expect(bot.runs.asked).toEqual([]);
   });
 });

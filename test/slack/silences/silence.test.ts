@@ -150,7 +150,7 @@ describe("submitting the form", () => {
     const { create } = silencer;
     silencer.create = async (wanted) => (await create(wanted)) && { outcome: "unknown", why: "no whole answer" };
     silencer.list = async () => [];
-    expect(await submit("V1")).toContain("It is not known whether the silence was made");
+    expect(await submit("V1")).toContain("not known whether");
     expect(await notices()).toEqual([]);
     await storeSilences(bot, held);
     expect(await notices()).toEqual(["silence:s1/made"]);

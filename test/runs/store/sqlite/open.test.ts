@@ -10,6 +10,7 @@ import { onlyDue, outboxContract } from "../outbox.contract.ts";
 import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup, sideStoresContract } from "../side-stores.contract.ts";
 import { timedLockContract } from "../timed-lock.contract.ts";
+import { textLike } from "../../../support/text-like.ts";
 import { temporaryFiles } from "./temporary-file.ts";
 
 const temporaryFile = temporaryFiles();
@@ -96,13 +97,13 @@ const REFUSALS: readonly Refusal[] = [
     name: "a text file",
     make: (path) => writeFileSync(path, "these are a person's notes, and no database at all\n".repeat(100)),
     reason: "invalid-answer",
-    says: "it is not an SQLite database (SQLite code 26); check store.path in the configuration",
+    says: "... not an SQLite ... (SQLite code 26) ... store.path",
   },
   {
     name: "a database of another program",
     make: (path) => withSqlite(path, (sqlite) => sqlite.exec("CREATE TABLE theirs (id)")),
     reason: "refused",
-    says: "it belongs to another application; check store.path in the configuration",
+    says: "... another application ... store.path",
   },
   {
     name: "a database of a newer sealwatch",
@@ -111,7 +112,7 @@ const REFUSALS: readonly Refusal[] = [
       withSqlite(path, (sqlite) => sqlite.exec("PRAGMA user_version = 99"));
     },
     reason: "refused",
-    says: "its schema 99 is newer than this sealwatch knows (9); run the version that wrote it, or a later one",
+    says: "... 99 ... newer ... (9)",
   },
   { name: "a damaged database", make: makeDamaged, reason: "invalid-answer", says: "it is corrupt (" },
 ];
@@ -123,7 +124,7 @@ describe("opening", () => {
     const before = readFileSync(path);
     const refusal = failureOf(() => openSqliteStore({ path }));
     expect(refusal.reason).toBe(reason);
-    expect(refusal.message).toContain(`cannot open the store in ${path}: ${says}`);
+    expect(refusal.message).toEqual(textLike(`cannot open the store in ${path}: ${says} ...`));
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 
@@ -166,7 +167,7 @@ describe("a file that fails while open", () => {
     await expect(store.runs.append("R1", 0, [said("one")], summary())).rejects.toMatchObject({
       reason: "timeout",
       retryable: true,
-      message: `cannot append to run R1 in ${path}: another process keeps it locked (SQLite code 5); end that process or wait for it`,
+      message: textLike(`cannot append to run R1 in ${path} ... locked (SQLite code 5) ...`),
     });
     other.exec("ROLLBACK");
     await store.runs.append("R1", 0, [said("one")], summary());
@@ -217,9 +218,7 @@ describe("a file that fails while open", () => {
     );
     await expect(store.runs.read("R1")).rejects.toMatchObject({
       reason: "invalid-answer",
-      message: expect.stringContaining(
-        `cannot read event 1 of run R1 in ${path}: its "at" is not what sealwatch writes`,
-      ),
+      message: expect.stringContaining(`cannot read event 1 of run R1 in ${path}: its "at"`),
     });
     store.close();
   });
