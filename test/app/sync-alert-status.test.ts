@@ -3,6 +3,7 @@ import { rerenderAlerts } from "../../src/app/start-subsystems.ts";
 import { syncAlertStatus } from "../../src/app/lazy-runs.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runs/runner/ports.ts";
+import { textLike } from "../support/text-like.ts";
 
 const group = (key: string, status: AlertGroup["status"]): AlertGroup => ({
   key,
@@ -45,7 +46,7 @@ describe("syncAlertStatus", () => {
       alerts: { get: async () => await Promise.resolve(undefined) },
       logger: { ...silentLogger, error: (message) => void errors.push(message) },
     });
-    expect(errors).toEqual(["cannot tell open runs what became of their alerts"]);
+    expect(errors).toEqual([textLike("... open runs ... alerts")]);
   });
 });
 

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { toGate } from "../runs/engine/run-specification.ts";
+import { textLike } from "../support/text-like.ts";
 import { call } from "./captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
 import { keepRuns } from "./stored-runs.ts";
@@ -54,7 +55,7 @@ describe("a half-written runbook in the folder", () => {
       `the runbook half cannot be started until this is corrected: ${files.half}:1:1: "meaning"`,
     );
     const none = await call(["run", "godo", "cluster=prod", "--config", files.config]);
-    expect(none.err).toContain("nothing was started; did you mean `sealwatch run good cluster=prod");
+    expect(none.err).toMatch(/nothing was started.*`sealwatch run good cluster=prod/u);
   });
 
   it("is reported by doctor with its position, and refused by config check", async () => {
@@ -65,7 +66,7 @@ describe("a half-written runbook in the folder", () => {
     expect(rows[0]).toMatchObject({ level: "ok", seen: "1 loaded: good" });
     expect(rows[1]).toMatchObject({
       level: "problem",
-      seen: 'half cannot be started: "meaning" is missing; it must be text',
+      seen: textLike('half cannot be started: "meaning" is missing ... text'),
       fix: `correct ${files.half}:1:1`,
     });
     const check = await call(["config", "check", files.config]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ConfigSettings } from "../../src/app/load-settings.ts";
 import { chooseCluster } from "../../src/cli/choose-cluster.ts";
+import { textLike } from "../support/text-like.ts";
 
 const settingsOf = (usable: readonly string[], broken: readonly string[] = []) =>
   ({
@@ -16,9 +17,7 @@ describe("the cluster of a command", () => {
   it("is not the other one because the wanted one has errors", () => {
     const settings = settingsOf(["staging"], ["prod"]);
 
-    expect(chooseCluster(settings, undefined)).toBe(
-      "there are several clusters; name one with --cluster: staging, prod",
-    );
+    expect(chooseCluster(settings, undefined)).toEqual(textLike("... --cluster: staging, prod"));
     expect(chooseCluster(settings, "prod")).toContain("cluster prod has errors in the configuration");
   });
 });

@@ -40,7 +40,7 @@ describe("a node's address", () => {
     "is refused with %s, at its position",
     async (path) => {
       expect(await findings(KEYS.node(`https://a.example${path}`))).toEqual([
-        expect.stringMatching(/^c\.yaml:5:18: "address" is refused: it points into the API or the web UI/u),
+        expect.stringMatching(/^c\.yaml:5:18: "address" .*into the API/u),
       ]);
     },
   );

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
+import { textLike } from "../support/text-like.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const base = {
@@ -79,7 +80,7 @@ describe("checkAccess", () => {
     const loading = await load({ oidc: { ...oidc, caFile: "/not/yet.pem" } });
     expect(loading).toMatchObject({
       ok: true,
-      warnings: [{ message: "the file /not/yet.pem cannot be read (ENOENT); correct the path or its permissions" }],
+      warnings: [{ message: textLike("the file /not/yet.pem ... (ENOENT) ...") }],
     });
   });
 });

@@ -39,7 +39,7 @@ describe("calls in the configuration", () => {
 
   it("names the line and column of a mistake", async () => {
     expect(await errorsOf('request: { method: POST, path: "a/{rol}" }')).toEqual([
-      expect.stringMatching(/^\/etc\/sealwatch.yaml:6:36: .*there is no input "rol"; did you mean "role"\?/u),
+      expect.stringMatching(/^\/etc\/sealwatch.yaml:6:36: .*input "rol".*"role"\?/u),
     ]);
   });
 

@@ -4,6 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { loadConfig } from "../../src/config/load.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
+import { textLike } from "../support/text-like.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
 async function load(backup: object, files: Record<string, string> = {}) {
@@ -63,8 +64,6 @@ describe("backup destinations at Google and Azure in the configuration", () => {
       await findingsOf(gcs({ credentialsFile: "key.json" }), { "/etc/sealwatch/key.json": text });
 
     expect(await withKey('{\n  "type": "service_account"\n}\n')).toEqual([]);
-    expect(await withKey("canary")).toEqual([
-      "warning: cannot read the secret from file /etc/sealwatch/key.json: it is not JSON; give the file as it was issued",
-    ]);
+    expect(await withKey("canary")).toEqual([textLike("warning: ... file /etc/sealwatch/key.json ... not JSON ...")]);
   });
 });

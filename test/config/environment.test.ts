@@ -78,7 +78,7 @@ describe("without a configuration file", () => {
     {
       name: "no check of certificates",
       env: { VAULT_ADDR: ADDRESS, BAO_SKIP_VERIFY: "1" },
-      said: "environment:1:1: BAO_SKIP_VERIFY ... unset ..." + "VAULT_CACERT ... VAULT_TLS_SERVER_NAME (environment)",
+      said: "environment:1:1: BAO_SKIP_VERIFY ... unset ... VAULT_CACERT ... VAULT_TLS_SERVER_NAME (environment)",
     },
     {
       name: "a directory of authorities",

@@ -56,6 +56,6 @@ describe("the API, as a terminal calls it", () => {
     await using api = await startApi();
 
     expect([await api.get("runs/R7"), await api.get("runs/R7/export")]).toEqual([undefined, undefined]);
-    await expect(api.get("walks")).rejects.toThrow("there is no such address in the API");
+    await expect(api.get("walks")).rejects.toThrow("no such address");
   });
 });

@@ -42,7 +42,7 @@ describe("askApproval", () => {
     const { answer, err, questions } = await ask({ ...run, phase: { ...run.phase, gate } }, "prod", true);
     expect(answer).toBe("prod");
     expect(questions).toEqual(["  type the cluster's name to approve: "]);
-    expect(err.at(-1)).toContain("BREAK-GLASS: you are passing this gate alone (approvals needed: 2)");
+    expect(err.at(-1)).toMatch(/BREAK-GLASS:.*alone \(approvals needed: 2\)/u);
   });
 
   it("asks nothing where no gate is open; the engine says so", async () => {

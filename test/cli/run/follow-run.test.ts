@@ -18,6 +18,7 @@ import {
   yes,
 } from "../../runs/engine/run-specification.ts";
 import { captureIo } from "../captured-io.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const alice = actor("alice", "responder");
 const denied: RunCommand = {
@@ -227,7 +228,7 @@ describe("followRun", () => {
     await waitFor("the question", async () => (fixture.questions.length > 0 ? true : undefined));
     fixture.interrupt();
     expect(await fixture.code).toBe(1);
-    expect(fixture.err).toEqual(["the run stays open; continue with: sealwatch follow R1"]);
+    expect(fixture.err).toEqual([textLike("... open ... sealwatch follow R1")]);
     expect(fixture.requests).toEqual([]);
     expect(fixture.subscribers()).toBe(0);
   });

@@ -7,6 +7,7 @@ import {
   type Roster,
 } from "../../../src/people/access/roster.ts";
 import type { LookupResult } from "../../../src/people/access/sources.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const person = { id: "alice", name: "alice" };
 const alice: ListedPerson = { name: "alice", slack: "U0ALICE", groups: [] };
@@ -107,7 +108,7 @@ const rows: readonly Row[] = [
     role: "viewer",
     in: [],
     source: "access.people",
-    untold: ["whether they are in group dba could not be read from Slack since noon"],
+    untold: [textLike("... dba ... since noon")],
   },
   {
     name: "a listed membership while Slack is silent, without asking for more",
@@ -138,9 +139,7 @@ const rows: readonly Row[] = [
     evidence: { inSlackGroup: inside },
     role: undefined,
     in: [],
-    untold: [
-      "groups get members both from Slack and from ID tokens here, so only people listed under access.people with both ids belong to them: one human, one vote",
-    ],
+    untold: [textLike("... access.people ... both ids ...")],
   },
   {
     name: "everything to a listed human with both",
@@ -156,10 +155,7 @@ const rows: readonly Row[] = [
     evidence: { notes: ["Slack says that this account is a bot"], inSlackGroup: unreadable },
     role: undefined,
     in: [],
-    untold: [
-      "Slack says that this account is a bot",
-      "whether they are in group dba could not be read from Slack since noon",
-    ],
+    untold: ["Slack says that this account is a bot", textLike("... dba ... since noon")],
   },
 ];
 

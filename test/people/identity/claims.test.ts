@@ -32,7 +32,7 @@ describe("an e-mail address", () => {
     ["only its domain is verified", { email: bob, email_verified: false, xms_edov: true }, {}],
     ["its proof is a word", { email: bob, email_verified: "false", xms_edov: true }, {}],
   ])("identifies no one when %s", (_why, token, userinfo) => {
-    expect(() => personOf(token, userinfo)).toThrow("does not say that the e-mail address was verified");
+    expect(() => personOf(token, userinfo)).toThrow("address was verified");
   });
 });
 

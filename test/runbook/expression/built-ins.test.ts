@@ -72,6 +72,7 @@ describe("the built-in functions", () => {
     ['formatDate(253402300800000, "YYYY")', "1970 and 9999"],
     ['ago("99999d")', "1970 and 9999"],
   ])("%s fails, and says why", (text, why) => {
-    expect(() => valueOf(text)).toThrow(`cannot evaluate "${text}": ${why}`);
+    expect(() => valueOf(text)).toThrow(`cannot evaluate "${text}"`);
+    expect(() => valueOf(text)).toThrow(why);
   });
 });

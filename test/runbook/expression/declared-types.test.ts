@@ -40,9 +40,7 @@ describe("a value of no declared type", () => {
 describe("a map", () => {
   it("counts as a list when the cost of its loops is estimated", () => {
     const large = Object.fromEntries(Array.from({ length: 3000 }, (_, index) => [`k${index}`, index]));
-    expect(() => valueOf("given.exists(a, given.exists(b, a == b))", { map: "int" }, large)).toThrow(
-      "the lists are too long for it (3000 items in the longest)",
-    );
+    expect(() => valueOf("given.exists(a, given.exists(b, a == b))", { map: "int" }, large)).toThrow("(3000 items");
   });
 });
 

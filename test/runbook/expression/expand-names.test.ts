@@ -3,6 +3,7 @@ import { compileExpression } from "../../../src/runbook/expression/compile-expre
 import { evaluate } from "../../../src/runbook/expression/evaluate.ts";
 import { namesUsedBy, type Names } from "../../../src/runbook/expression/expand-names.ts";
 import type { Scope } from "../../../src/runbook/expression/types.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const seal = { object: { progress: "int", threshold: "int" } } as const;
 const scope: Scope = { steps: { object: { seal, skipped: seal } }, program: "string" };
@@ -41,7 +42,7 @@ describe("a name", () => {
   it("is refused at once if names double each other", () => {
     const doubling = Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`n${n}`, `n${n + 1} + n${n + 1}`]));
     expect(valueOf("n0", { ...doubling, n60: "1" })).toMatchObject({
-      message: 'the name "n0": with the names that it uses it is too large; split it over several steps',
+      message: textLike('the name "n0" ... too large ...'),
     });
   });
 

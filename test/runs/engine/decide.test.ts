@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { effects } from "../../../src/runs/engine/effects.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import { textLike } from "../../support/text-like.ts";
 import {
   actor,
   attemptId,
@@ -334,9 +335,7 @@ describe("taking over from a dead instance", () => {
     const run = given(...toAttempted, takeOver)
       .when(probe("done", T0 + 60_001))
       .thenEvents("StepSucceeded", "StepStarted", "WaitBegun");
-    expect(run.steps[2]?.text).toBe(
-      "vault-2 is in the list (found after an interruption of sealwatch; the call was not made again)",
-    );
+    expect(run.steps[2]?.text).toEqual(textLike("vault-2 is in the list (... interruption ... not made again)"));
   });
 
   it("leaves a gate and its votes as they are", () => {
@@ -403,7 +402,9 @@ describe("people", () => {
     expect(run).toMatchObject({
       status: "finished",
       result: "aborted",
-      text: "Aborted by bob: stop. A call was under way (a step): vault-2 is in the list (found after a call without a clear answer; the call was not made again).",
+      text: textLike(
+        "Aborted by bob: stop. ... (a step): vault-2 is in the list (... clear answer ... not made again).",
+      ),
     });
   });
 

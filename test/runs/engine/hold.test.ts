@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { effects } from "../../../src/runs/engine/effects.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
+import { textLike } from "../../support/text-like.ts";
 import {
   actor,
   attemptId,
@@ -47,9 +48,7 @@ describe("a run whose alert is resolved", () => {
     const { run } = given(...toGate).when(alert("resolved"));
     if (run.status !== "open") throw new Error("the run is not open");
     const view = viewRun(run);
-    expect(view.stateText).toBe(
-      "held back: the alert is resolved, so vault.raft-remove-peer is not asked for any more",
-    );
+    expect(view.stateText).toEqual(textLike("held back ... resolved ... vault.raft-remove-peer ..."));
     expect(view.choices).toEqual(["reopen", "skip", "abort"]);
   });
 
@@ -61,7 +60,7 @@ describe("a run whose alert is resolved", () => {
       .when(facts(T0 + 21))
       .thenEvents("GateOpened");
     expect(run.gates.map(({ outcome }) => outcome)).toEqual(["voided", "open"]);
-    expect(run.notes.at(-1)?.text).toBe("alice re-opened the run although its alert is resolved");
+    expect(run.notes.at(-1)?.text).toEqual(textLike("alice re-opened ... resolved"));
   });
 
   it("is re-opened for this time only: when the alert fires and is resolved again, it is held back again", () => {

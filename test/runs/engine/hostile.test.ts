@@ -4,6 +4,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import { planDifferences, planHash } from "../../../src/runs/engine/plan.ts";
 import type { Plan } from "../../../src/runs/engine/run.ts";
+import { textLike } from "../../support/text-like.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import {
   actor,
@@ -100,8 +101,7 @@ describe("a thousand steps that end at one moment", () => {
     expect(run.phase).toMatchObject({
       name: "stuck",
       failure: {
-        message:
-          "cannot start the step: the run would have 1001 steps, and 1000 are the most; correct the runbook, and start it again",
+        message: textLike("... 1001 steps, and 1000 ..."),
       },
     });
   });

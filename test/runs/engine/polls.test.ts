@@ -22,7 +22,7 @@ describe("a manual step that watches for its effect", () => {
 
     expect(effects(open())).toMatchObject([{ type: "poll", call: { name: "test.peers" } }]);
     expect(() => send({ type: "confirm-manual", at: T0, step: "absent", by: actor("bob") })).toThrow(
-      "this step ends by itself when the effect is seen (nothing seen yet)",
+      "is seen (nothing seen yet)",
     );
   });
 

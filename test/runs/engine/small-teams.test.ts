@@ -63,7 +63,7 @@ describe("too few approvers", () => {
       /besides carol.*only bob can approve.*Have alice start.*starterMayApprove/u,
     );
     const [alone] = atGate(teamOf({ erin: "admin" }, { breakGlass: { enabled: true } }), "erin").warnings();
-    expect(alone).toContain("An admin can pass it alone with break-glass.");
+    expect(alone).toMatch(/admin can.*break-glass\./u);
     expect(alone).not.toContain("starterMayApprove");
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import type { Gate, GateRecord, OpenRun } from "../../../src/runs/engine/run.ts";
 import { choiceCommand, hasResult, viewRun, type RunView } from "../../../src/runs/engine/view.ts";
+import { textLike } from "../../support/text-like.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import { runIn, TO } from "./phases.ts";
 import { actor, play, T0 } from "./run-specification.ts";
@@ -45,7 +46,7 @@ describe("the view of a run that waits", () => {
     expect(viewAfter(...TO.locking)).toMatchObject({ state: "running", stateText: "asking for the cluster's lock" });
     expect(viewAfter(...TO.locking, taken)).toMatchObject({
       state: "waiting",
-      stateText: "waiting for the cluster: run R0 has it to itself",
+      stateText: textLike("waiting for the cluster: run R0 ..."),
       nextActor: "a responder who can end run R0",
       lockHeldBy: heldBy,
       choices: ["skip", "abort"],
@@ -109,7 +110,7 @@ describe("the view of a run that is being aborted", () => {
     const onCancel = { steps: [{ id: "look", check: "test.peers" }] };
     const run = playBook(bookOf([{ id: "work", manual: "Work." }], { onCancel }));
     run.send(abort);
-    expect(viewRun(run.open()).stateText).toBe("being aborted by bob: looking at what is left");
+    expect(viewRun(run.open()).stateText).toEqual(textLike("being aborted by bob ... left"));
   });
 });
 

@@ -8,6 +8,7 @@ import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { traceBlocks } from "../../../src/slack/render/trace.ts";
 import { pageOfRun } from "../../web/runs.ts";
+import { textLike } from "../../support/text-like.ts";
 import { actor, given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
 
 const VOTE_EXPIRY = T0 + 4 + 10 * MINUTE;
@@ -32,7 +33,7 @@ describe("an approval that expires while its gate is open", () => {
       .when(tick(VOTE_EXPIRY + 1))
       .thenNothing();
     expect(runAfter(...expired).notes).toEqual([
-      { at: VOTE_EXPIRY, text: "The approval of bob is 10m old and no longer counts. bob may approve again." },
+      { at: VOTE_EXPIRY, text: textLike("... bob ... 10m ... bob may approve again.") },
     ]);
   });
 

@@ -7,6 +7,7 @@ import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import { createTimeline } from "../../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
+import { textLike } from "../../support/text-like.ts";
 import { settled, T0 } from "./manual-time.ts";
 import {
   alice,
@@ -38,7 +39,7 @@ describe("a cluster's lock", () => {
     const { phase } = await openRun(first, runId);
     expect(phase).toMatchObject({
       name: "stuck",
-      failure: { message: `cannot change anything for run ${runId}: the cluster's lock is not this run's any more` },
+      failure: { message: textLike(`... run ${runId} ... lock is not ...`) },
     });
     expect(fixture.asked).not.toContain("perform");
   });

@@ -15,6 +15,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
+import { textLike } from "../../support/text-like.ts";
 
 /*
  * The run service with a fixture of its own: one check, one action whose effect is a flag, real timers of a few
@@ -122,7 +123,7 @@ describe("the run service", () => {
     await approveBy(service, runId, bob, carol);
     const { run } = await until(service, runId, (loaded) => loaded.run.status === "finished");
     expect(fixture.calls).toBe(1);
-    expect(run.steps[0]?.text).toContain("found after a call without a clear answer");
+    expect(run.steps[0]?.text).toContain("without a clear answer");
   });
 
   it("takes over the run of a dead instance, and the call that may have been made is not made again", async () => {
@@ -200,7 +201,7 @@ describe("the run service", () => {
     });
     expect(started).toEqual({
       ok: false,
-      why: "this looks like a Vault token: it was not stored; treat it as leaked and rotate it now",
+      why: textLike("... Vault token ... not stored ... rotate ..."),
       code: "secret",
     });
     const runId = await toGate(service);

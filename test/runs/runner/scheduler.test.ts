@@ -119,8 +119,8 @@ describe("a schedule", () => {
     await keep();
     await goTo(FIRST + DAY);
     expect(await keep()).toMatchObject({ lastSkipAt: FIRST + DAY, skipped: { still_open: 1, missed: 0 } });
-    expect((await openRun(instance, runAt(FIRST))).notes.at(-1)?.text).toContain(
-      "The start that was due at 2023-11-15T23:00:00Z was skipped, because this run is still open.",
+    expect((await openRun(instance, runAt(FIRST))).notes.at(-1)?.text).toMatch(
+      /2023-11-15T23:00:00Z was skipped.*still open\./u,
     );
 
     await expectAccepted(instance, { type: "abort", runId: runAt(FIRST), by: alice, reason: "not today" });

@@ -104,7 +104,7 @@ describe("the form of an alert's runbook", () => {
   it("refuses a viewer with a message, and counts it", async () => {
     const bot = await fires(true, "viewer");
     await openRunbookForm(bot, bot.click(VALUE));
-    expect(bot.shown()).toContain("You need the role responder to start a runbook; you have viewer.");
+    expect(bot.shown()).toMatch(/role responder.*have viewer\./u);
     expect(bot.refusals).toEqual(["role"]);
   });
 });

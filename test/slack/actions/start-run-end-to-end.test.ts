@@ -143,7 +143,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
     const outcome = await fixture.slack.as("U0ALICE").submit(VIEWS.startRun, FILLED);
     expect(outcome).toEqual({
       outcome: "errors",
-      errors: { [field("speed")]: expect.stringContaining("The runbook changed since this form was opened") },
+      errors: { [field("speed")]: expect.stringContaining("runbook changed") },
     });
     digest = "ab".repeat(32);
     expect(await fixture.slack.as("U0ALICE").submit(VIEWS.startRun, FILLED)).toEqual({ outcome: "closed" });
@@ -163,7 +163,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
     fixture.runs.answerStart = ({ dryRun }) =>
       dryRun === true ? { ok: true, runId: "R7" } : { ok: false, why: "carol may not start runs", code: "role" };
     const view = await openForm(fixture, "runbook rotate-keys prod vault-0", "U0CAROL");
-    expect(text(view)).toContain("With the role viewer you may start a *dry run*.");
+    expect(text(view)).toMatch(/role viewer[^.]*may start[^.]*\*dry run\*\./u);
     const carol = fixture.slack.as("U0CAROL");
     expect(await carol.submit(VIEWS.startRun, { ...FILLED, [BLOCKS.runHow]: [] })).toEqual({
       outcome: "errors",

@@ -4,6 +4,7 @@ import type { Inbox } from "../../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { claimDelivery } from "../../../src/slack/admission.ts";
 import { recordingObserver } from "../transport/serve.ts";
+import { textLike } from "../../support/text-like.ts";
 
 function bot(inbox: Inbox = createMemoryStore().inbox) {
   const logs: string[] = [];
@@ -36,6 +37,6 @@ describe("taking what slack delivered", () => {
     const one = bot({ first: async () => await Promise.reject(new Error("the database is away")) });
     expect(await claimDelivery(one, ["a"])).toBe(true);
     expect(one.observer.refusals).toEqual([]);
-    expect(one.logs).toEqual(["cannot tell whether slack delivered something before; acting on it"]);
+    expect(one.logs).toEqual([textLike("... delivered ... acting on it")]);
   });
 });

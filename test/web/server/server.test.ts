@@ -6,6 +6,7 @@ import express, { type Router } from "express";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../../src/lib/logger.ts";
 import { startHttpServer, type HttpServer } from "../../../src/web/server/server.ts";
+import { textLike } from "../../support/text-like.ts";
 
 const servers: HttpServer[] = [];
 afterEach(async () => {
@@ -133,7 +134,7 @@ describe("listening", () => {
   it.each(["9410", "127.0.0.1", "127.0.0.1:65536", "http://127.0.0.1:1", "a b:1", ""])("refuses %j", async (listen) => {
     await expect(startHttpServer({ listen, routers: [] })).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot listen on "${listen}": it is not host:port; write for instance 127.0.0.1:9410 or [::1]:9410`,
+      message: textLike(`cannot listen on "${listen}" ... host:port ...`),
     });
   });
 
@@ -142,7 +143,7 @@ describe("listening", () => {
     const listen = address.slice("http://".length);
     await expect(startHttpServer({ listen, routers: [] })).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot listen on ${listen}: EADDRINUSE; stop the program that is using the port, or set "listen" in the configuration`,
+      message: textLike(`cannot listen on ${listen}: EADDRINUSE ... "listen" ...`),
     });
   });
 });

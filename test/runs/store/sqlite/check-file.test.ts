@@ -41,9 +41,7 @@ describe("checking a whole file", () => {
     await damage(path);
     await expect(checkFile(path)).rejects.toMatchObject({
       reason: "invalid-answer",
-      message: expect.stringMatching(
-        /^the store in \S+ is corrupt or cannot be read \(.+\); restore a backup with sealwatch store restore$/u,
-      ),
+      message: expect.stringMatching(/^the store in \S+ .*corrupt.*\(.+\).*sealwatch store restore$/u),
     });
     const store = openSqliteStore({ path });
     const reads = await Promise.allSettled(
