@@ -6,7 +6,7 @@ import { createCollectors } from "../../src/exporter/registry.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
-import { inOrder } from "../support/text-with.ts";
+import { inOrder } from "../support/text-matchers.ts";
 
 describe("policyFor", () => {
   it("requires nothing when every step works without a token", () => {

@@ -7,7 +7,7 @@ import { prometheusQueryRange } from "../../src/actions/checks/prometheus-query-
 import type { ActionServices, SeriesPoint } from "../../src/actions/services.ts";
 import { exampleOf } from "../contracts/action-examples.ts";
 import { contextOf, settle } from "../contracts/action.contract.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 
 const NOW = 1_767_225_600_000;

@@ -6,7 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { AlertGroup } from "../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
-import { inOrder } from "../support/text-with.ts";
+import { inOrder } from "../support/text-matchers.ts";
 import { alert, payload } from "./payloads.ts";
 
 const TOKEN = "a-token-for-the-webhook";

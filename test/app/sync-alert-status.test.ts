@@ -3,7 +3,7 @@ import { rerenderAlerts } from "../../src/app/start-subsystems.ts";
 import { syncAlertStatus } from "../../src/app/lazy-runs.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runs/runner/ports.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 
 const group = (key: string, status: AlertGroup["status"]): AlertGroup => ({
   key,

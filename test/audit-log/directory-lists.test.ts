@@ -6,7 +6,7 @@ import { createDirectoryLists } from "../../src/audit-log/directory-lists.ts";
 import type { RevocationList } from "../../src/audit-log/revocation-list.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { ACTOR, aList } from "./a-list.ts";
 
 const SIGNAL = new AbortController().signal;

@@ -6,7 +6,7 @@ import { createDirectoryDestination } from "../../src/backup/destinations/direct
 import type { BackupListing } from "../../src/backup/listing.ts";
 import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { inOrder, textWith } from "../support/text-with.ts";
+import { inOrder, textWith } from "../support/text-matchers.ts";
 import { wholeSnapshot } from "./make-snapshot.ts";
 
 const never = new AbortController().signal;

@@ -6,7 +6,7 @@ import type { DestinationClient, StorageDestination } from "../../src/backup/des
 import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { damaged, DAY, metadataOf, snapshotOfDay } from "./dated-snapshot.ts";
 
 let home: Awaited<ReturnType<typeof temporaryDirectory>>;

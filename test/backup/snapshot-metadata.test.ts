@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readMetadata } from "../../src/backup/snapshot-metadata.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { inPieces, wholeSnapshot } from "./make-snapshot.ts";
 import { createBucket, createLog, ID } from "./take/job.ts";
 

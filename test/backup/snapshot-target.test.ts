@@ -6,7 +6,7 @@ import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import { createSnapshotTarget } from "../../src/backup/snapshot-target.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { inPieces, packSnapshot, snapshotParts } from "./make-snapshot.ts";
 
 const snapshotsIn = (directory: string) =>

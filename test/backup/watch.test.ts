@@ -4,7 +4,7 @@ import { createBackupWatch, type BackupWatch } from "../../src/backup/watch.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 const MINUTE = 60_000;
 const LISTING: BackupListing = {

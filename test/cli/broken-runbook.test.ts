@@ -2,7 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { toGate } from "../runs/engine/run-specification.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { call } from "./captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
 import { keepRuns } from "./stored-runs.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ConfigSettings } from "../../src/app/load-settings.ts";
 import { chooseCluster } from "../../src/cli/choose-cluster.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 
 const settingsOf = (usable: readonly string[], broken: readonly string[] = []) =>
   ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const base = {

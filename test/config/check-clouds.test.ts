@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { loadConfig } from "../../src/config/load.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
 async function load(backup: object, files: Record<string, string> = {}) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
 const ADDRESS = "https://vault.example:8200";

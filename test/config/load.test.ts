@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 import { invalidConfigs } from "./invalid-configs.ts";
 

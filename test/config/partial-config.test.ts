@@ -4,7 +4,7 @@ import { openPeople } from "../../src/app/open-people.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import type { Config } from "../../src/config/schema.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const NODES = [{ name: "vault-0", address: "http://127.0.0.1:1" }];

@@ -5,7 +5,7 @@ import { loadWebConfig, type WebConfig } from "../../src/config/web-config.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { HASH, makeCertificate, writeWebConfig } from "./web-files.ts";
 
 let directory: TemporaryDirectory;

@@ -4,7 +4,7 @@ import { gauge, withValue, type Collector } from "../../src/exporter/collector.t
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { FailureError } from "../../src/lib/failure.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { clock, scrape } from "./scrape.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createCollectorLifecycle } from "../../src/exporter/collector-lifecycle.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 function begin() {
   const events: string[] = [];

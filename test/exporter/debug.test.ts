@@ -8,7 +8,7 @@ import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { createCallRecorder, createProbeHistory } from "../../src/exporter/probe-history.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
-import { inOrder } from "../support/text-with.ts";
+import { inOrder } from "../support/text-matchers.ts";
 import { clock } from "./scrape.ts";
 import { serve } from "./serve.ts";
 

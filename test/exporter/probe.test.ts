@@ -3,7 +3,7 @@ import { gauge, withValue, type Collector } from "../../src/exporter/collector.t
 import { createLeadershipCollector } from "../../src/exporter/collectors/leadership.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
 import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
-import { inOrder } from "../support/text-with.ts";
+import { inOrder } from "../support/text-matchers.ts";
 import { fakeCluster, type FakeCluster } from "./cluster-fixture.ts";
 import { withoutHelp } from "./scrape.ts";
 import { serve } from "./serve.ts";

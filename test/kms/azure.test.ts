@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "@jest/globals";
 import { createAzureConnections, createAzureKey, type AzureConnections } from "../../src/kms/azure.ts";
 import { serveHttp } from "../backup/fault-server.ts";
 import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import {
   handleAsKeyVault,
   bundle,

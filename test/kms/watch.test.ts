@@ -4,7 +4,7 @@ import { createKeyWatch } from "../../src/kms/watch.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 const ENABLED: KeyDescription = { state: "enabled", deletionAt: undefined };
 const UNREACHABLE = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the key" });

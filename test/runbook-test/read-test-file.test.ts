@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { formatFinding } from "../../src/lib/finding.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { handOverText, readAsTests } from "./hand-over.ts";
 
 const GOOD = `runbook: hand-over

@@ -6,7 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { SlackDirectory } from "../../src/people/access/sources.ts";
 import { createSlackDirectory } from "../../src/slack/user-groups.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 
 const TOKEN = "xoxb-000000000000-made-up-canary";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ClusterIdentity, IdentityMemory } from "../../src/vault/cluster.ts";
 import { readClusterIdentity } from "../../src/vault/cluster-identity.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { fakeNode, health } from "./fake-node.ts";
 
 const PROD: ClusterIdentity = { clusterId: "id-1", clusterName: "prod" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import { peerRemoval } from "../../src/vault/endpoints/raft.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { json, startRawServer } from "./raw-server.ts";
 
 const IDENTITY_MEMORY = { load: () => undefined, save: () => {} };

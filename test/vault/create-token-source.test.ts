@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { createTokenSource } from "../../src/vault/cluster-tokens.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 describe("a token from a file", () => {
   it("is read again when the file changed, by writing or by swapping", async () => {

@@ -15,7 +15,7 @@ import type { VaultResponse } from "../../src/vault/call.ts";
 import { createVaultTransport, type TransportOptions } from "../../src/vault/transport.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { json, startRawServer, type RawServer } from "./raw-server.ts";
 
 const run = promisify(execFile);

@@ -3,7 +3,7 @@ import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
 import { findActiveNode } from "../../src/vault/active-node.ts";
 import type { CallOptions } from "../../src/vault/call.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 import { fakeNode, health, leader } from "./fake-node.ts";
 
 describe("findActiveNode", () => {

@@ -6,7 +6,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import type { TokenSource, VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { readSysHealth } from "../../src/vault/endpoints/health.ts";
 import { createVaultTransport, type TransportOptions } from "../../src/vault/transport.ts";
-import { inOrder, textWith } from "../support/text-with.ts";
+import { inOrder, textWith } from "../support/text-matchers.ts";
 import { json, startRawServer } from "./raw-server.ts";
 
 const READ_TOKEN = "hvs.readreadreadreadreadread";

@@ -3,7 +3,7 @@ import { FailureError } from "../../src/lib/failure.ts";
 import type { VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { respectRateLimits } from "../../src/vault/rate-limits.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
-import { inOrder } from "../support/text-with.ts";
+import { inOrder } from "../support/text-matchers.ts";
 
 /** A node that lets so many requests through a second, and then refuses all for a while, as a quota with `block_interval` does. */
 function limitedNode({ rate, blockMs, retryAfter }: { rate: number; blockMs: number; retryAfter?: string }) {

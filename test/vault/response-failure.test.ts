@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { responseFailure } from "../../src/vault/response-failure.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 const CALL = {
   method: "GET",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../src/lib/failure.ts";
 import { CallAbortedError } from "../../src/lib/wire/send.ts";
 import { connectionFailure } from "../../src/vault/connection-failure.ts";
-import { textWith } from "../support/text-with.ts";
+import { textWith } from "../support/text-matchers.ts";
 
 const CALL = { method: "GET", path: "sys/leader", nodeName: "vault-1", address: "https://v:8200" } as const;
 const LIMITS = { connectMs: 2000, timeoutMs: 5000, maxBytes: 100 };

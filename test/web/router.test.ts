@@ -9,7 +9,7 @@ import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { IS_SEALED, SEALED, problemView } from "../slack/status-views.ts";
 import { positionOf } from "../support/position.ts";
-import { textLike } from "../support/text-like.ts";
+import { textLike } from "../support/text-matchers.ts";
 import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
 import {
   asking,

@@ -3,7 +3,7 @@ import { createBackupAge } from "../../../src/actions/adapters/backup-age.ts";
 import type { BackupDestination, BackupListing } from "../../../src/backup/listing.ts";
 import { listingOfReport } from "../../../src/backup/report.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { inOrder } from "../../support/text-with.ts";
+import { inOrder } from "../../support/text-matchers.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 import { replicating } from "../replicating.ts";

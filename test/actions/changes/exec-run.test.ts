@@ -4,7 +4,7 @@ import type { ActionServices, ExecCommand, ProcessResult } from "../../../src/ac
 import { systemClock } from "../../../src/app/system.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { settle } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

@@ -4,7 +4,7 @@ import type { ActionServices, ListedToken, RevocationList } from "../../../src/a
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { settle } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { rotateKeyring } from "../../../src/actions/changes/rotate-keyring.ts";
-import { inOrder, textWith } from "../../support/text-with.ts";
+import { inOrder, textWith } from "../../support/text-matchers.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 

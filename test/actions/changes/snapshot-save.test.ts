@@ -3,7 +3,7 @@ import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { snapshotSave } from "../../../src/actions/changes/snapshot-save.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 

@@ -8,7 +8,7 @@ import type { ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 import { readNodesWithoutToken } from "./nodes-without-token.ts";
 

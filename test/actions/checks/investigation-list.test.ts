@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { investigationList } from "../../../src/actions/checks/investigation-list.ts";
 import type { ActionServices, RevocationList } from "../../../src/actions/services.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = 1_767_225_600_000;

@@ -4,7 +4,7 @@ import type { KeyReading } from "../../../src/kms/read.ts";
 import { reportOn } from "../../../src/kms/report.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const failing = (reason: FailureReason) => ({ reason, retryable: false, message: "cannot ask: why; advice" });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { leader } from "../../../src/actions/checks/leader.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 describe("vault.leader", () => {

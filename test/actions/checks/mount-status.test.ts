@@ -6,7 +6,7 @@ import { policyRuleOf } from "../../../src/vault/response-failure.ts";
 import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
 import { NOW } from "../../diagnosis/cluster-state.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const TABLES = {
   "sys/mounts": { "pki/": { type: "pki", accessor: "p" }, "team/db/": { type: "database", accessor: "d" } },

@@ -3,7 +3,7 @@ import type { ActionContext, Values } from "../../../src/actions/action.ts";
 import { runLatest } from "../../../src/actions/checks/run-latest.ts";
 import type { PastRun } from "../../../src/actions/services.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = Date.UTC(2026, 0, 1, 3, 30);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { survivors } from "../../../src/actions/checks/survivors.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const peer = (id: string, address: string) => ({ id, address, non_voter: false });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { remedyPrecondition } from "../../../src/actions/shared/preconditions.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const WRITES = { leader: "vault-0", begun: 9, ended: 4, begunAtLastEnd: 4, waitingSince: 0 };

@@ -7,7 +7,7 @@ import { createKeyedMutex } from "../../../src/lib/keyed-mutex.ts";
 import { LOCK_TTL_MS } from "../../../src/lib/timed-lock.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { wholeSnapshot } from "../make-snapshot.ts";
 import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from "./job.ts";
 

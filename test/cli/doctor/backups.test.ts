@@ -4,7 +4,7 @@ import type { VerifiedListing } from "../../../src/backup/verified-listing.ts";
 import { backups } from "../../../src/cli/doctor/rules/backups.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { EMPTY, PASSED_DRILL } from "../../backup/fake-watch.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { DAY, exam, NOW } from "./exam.ts";
 
 const newest = { name: "a.snap", modifiedMs: NOW - DAY, sizeBytes: 2048 };

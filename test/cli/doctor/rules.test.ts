@@ -13,7 +13,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
 import { evaluateSketch, newProblem } from "../../diagnosis/cluster-state.ts";
 import { leader } from "../../vault/fake-node.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { activeNode, DAY, exam, failed, evaluation, node, NOW, sample, tokenExam } from "./exam.ts";
 
 const MINTING = { operator: { auth: { method: "kubernetes", role: "sealwatch-operator" } } };

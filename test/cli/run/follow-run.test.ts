@@ -18,7 +18,7 @@ import {
   yes,
 } from "../../runs/engine/run-specification.ts";
 import { captureIo } from "../captured-io.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const alice = actor("alice", "responder");
 const denied: RunCommand = {

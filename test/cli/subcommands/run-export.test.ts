@@ -12,7 +12,7 @@ import { actor, attemptId, play, start, T0, toAttempted, toGate, yes } from "../
 import { call } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 import { keepRuns } from "../stored-runs.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const bob = actor("bob");
 /** A whole night: manual work, a gate that two agreed to, a call, evidence, a note, the end. */

@@ -5,7 +5,7 @@ import { toGate, toManual } from "../../runs/engine/run-specification.ts";
 import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 import { keepRuns } from "../stored-runs.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const admin = { access: { people: [{ name: "alice", role: "admin", cli: terminalUser() }] } };
 const HOUR = 3_600_000;

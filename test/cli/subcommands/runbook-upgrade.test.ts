@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { runbookWith } from "../../runbook/upgrade/runbook-with.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { call } from "../captured-io.ts";
 
 const OLD = runbookWith(`  - id: x # café

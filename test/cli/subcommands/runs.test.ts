@@ -5,7 +5,7 @@ import { actor, play, T0, toGate, toManual } from "../../runs/engine/run-specifi
 import { call } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 import { keepRuns } from "../stored-runs.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const aborted: RunCommand = { type: "abort", at: T0 + 9, by: actor("bob"), reason: "enough" };
 

@@ -5,7 +5,7 @@ import type { CheckRow } from "../../../src/cli/subcommands/slack-check.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 import { PEOPLE, startSlackFiles } from "../slack-files.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const PLAIN = ["commands", "chat:write", "files:write", "channels:history", "users:read"];
 const GROUPS = [{ name: "approvers", role: "approver", slackUserGroup: "S0APPROVERS" }];

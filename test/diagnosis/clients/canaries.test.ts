@@ -6,7 +6,7 @@ import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const auth = { method: "approle", roleId: "canary", secretId: { env: "SECRET" } };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { walk } from "../../../src/diagnosis/hardening/walk.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 /** Walks over keys, of which `denied` and `not-found` fail with that reason. */
 async function walkOver(keys: readonly string[], limits: object = {}) {

@@ -3,7 +3,7 @@ import { listingOfReport } from "../../../src/backup/report.ts";
 import { summarizeListing, type ListedDestination } from "../../../src/diagnosis/facts/backups.ts";
 import { brokenBackup } from "../../../src/diagnosis/problems/broken-backup.ts";
 import { staleBackup } from "../../../src/diagnosis/problems/stale-backup.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const HOUR_MS = 3_600_000;

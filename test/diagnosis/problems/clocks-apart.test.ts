@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { clocksApart } from "../../../src/diagnosis/problems/clocks-apart.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found } from "../cluster-state.ts";
 
 it("is reported when nodes differ, and not when sealwatch's own clock is wrong", () => {

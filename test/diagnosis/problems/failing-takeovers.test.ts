@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { NOW, buildClusterState } from "../cluster-state.ts";
 import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, evaluateSketch, NOW } from "../cluster-state.ts";
 
 const unavailable = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };

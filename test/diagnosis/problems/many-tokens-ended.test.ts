@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { manyTokensEnded } from "../../../src/diagnosis/problems/many-tokens-ended.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const revoked = (count: number, secondsAgo: number) => {

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { noLeader } from "../../../src/diagnosis/problems/no-leader.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };

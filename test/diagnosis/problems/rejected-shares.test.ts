@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { rejectedShares } from "../../../src/diagnosis/problems/rejected-shares.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 const sealed = (progress: number) =>

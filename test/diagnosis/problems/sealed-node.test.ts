@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { sealedNode } from "../../../src/diagnosis/problems/sealed-node.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, member } from "../cluster-state.ts";
 
 const nodes = { "vault-2": { state: "sealed", seal: { progress: 1 } } } as const;

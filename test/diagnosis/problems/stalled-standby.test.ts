@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { stalledStandby } from "../../../src/diagnosis/problems/stalled-standby.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW } from "../cluster-state.ts";
 
 const before = (index: number) => ({

@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW, buildClusterState } from "../cluster-state.ts";
 
 it("is reported when too few nodes respond, and none of them hears a leader", () => {

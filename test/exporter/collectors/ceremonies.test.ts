@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { ceremonies } from "../../../src/exporter/collectors/ceremonies.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
 import { recorded } from "../system-responses.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createRaftCollector } from "../../../src/exporter/collectors/raft.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import {
   autopilotServer,
   autopilotState,

@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { z } from "zod";
 import { parseYaml } from "../../../src/lib/document/parse-yaml.ts";
 import { readDocument } from "../../../src/lib/document/read-document.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const schema = z.strictObject({
   name: z.string(),

@@ -19,7 +19,7 @@ import { createHttpProbes } from "../../../src/web/server/probes.ts";
 import { fakeDisk } from "../../config/fake-disk.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { inOrder } from "../../support/text-with.ts";
+import { inOrder } from "../../support/text-matchers.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
 import { errorMessageOf } from "./clients.ts";

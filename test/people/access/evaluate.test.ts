@@ -7,7 +7,7 @@ import {
   type Roster,
 } from "../../../src/people/access/roster.ts";
 import type { LookupResult } from "../../../src/people/access/sources.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const person = { id: "alice", name: "alice" };
 const alice: ListedPerson = { name: "alice", slack: "U0ALICE", groups: [] };

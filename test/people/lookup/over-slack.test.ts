@@ -11,7 +11,7 @@ import { createSlackDirectory } from "../../../src/slack/user-groups.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
 import { BOT_TOKEN, byKey, CHANNEL, openBotFixture, textOf } from "../../slack/fixture.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 /*
  * People as the program makes them, over a Slack on a real socket. Only the clock is the tests'.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import { explainDenial, type Actor } from "../../../src/people/access/person.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
 const listed = {

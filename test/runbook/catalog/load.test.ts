@@ -8,7 +8,7 @@ import { formatFinding } from "../../../src/lib/finding.ts";
 import { createCurrentCatalog } from "../../../src/runbook/catalog/current.ts";
 import { loadCatalog, type LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 import { declarations } from "../declarations.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const fixture = readFileSync(new URL("../../fixtures/runbooks/valid-sealed-node.yaml", import.meta.url), "utf8");
 const named = (id: string): string => fixture.replace("id: valid-sealed-node", `id: ${id}`);

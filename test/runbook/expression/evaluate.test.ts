@@ -5,7 +5,7 @@ import type { Json } from "../../../src/lib/json.ts";
 import { compileExpression, type Expression } from "../../../src/runbook/expression/compile-expression.ts";
 import { evaluate, evaluateCondition } from "../../../src/runbook/expression/evaluate.ts";
 import { FUNCTIONS, METHODS } from "../../../src/runbook/expression/syntax-tree.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { scope, values } from "./scope.ts";
 
 function compile(text: string, expected: "bool" | "any" = "any"): Expression {

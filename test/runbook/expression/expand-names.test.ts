@@ -3,7 +3,7 @@ import { compileExpression } from "../../../src/runbook/expression/compile-expre
 import { evaluate } from "../../../src/runbook/expression/evaluate.ts";
 import { namesUsedBy, type Names } from "../../../src/runbook/expression/expand-names.ts";
 import type { Scope } from "../../../src/runbook/expression/types.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const seal = { object: { progress: "int", threshold: "int" } } as const;
 const scope: Scope = { steps: { object: { seal, skipped: seal } }, program: "string" };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { compileExpression, type ExpectedType } from "../../../src/runbook/expression/compile-expression.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { scope } from "./scope.ts";
 
 function verdict(text: string, expected: ExpectedType = "any"): string {

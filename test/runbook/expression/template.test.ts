@@ -10,7 +10,7 @@ import {
   renderValue,
   type Template,
 } from "../../../src/runbook/expression/template.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { scope, values } from "./scope.ts";
 
 function compile(text: string): Template {

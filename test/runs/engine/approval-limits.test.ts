@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { performed, probed, resolved, TIMED_OUT, TO } from "./phases.ts";
 import { actor, given, givenAction, MINUTE, reading, start, T0, yes } from "./run-specification.ts";
 

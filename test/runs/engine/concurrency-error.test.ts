@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { ConcurrencyError } from "../../../src/runs/engine/concurrency-error.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 describe("ConcurrencyError", () => {
   it("says which run moved on, from where to where, and what to do", () => {

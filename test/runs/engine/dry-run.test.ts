@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { effects } from "../../../src/runs/engine/effects.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { bookOf, known, playBook } from "./nested-specification.ts";
 import { actor, reading, T0 } from "./run-specification.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { effects } from "../../../src/runs/engine/effects.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import {
   actor,
   attemptId,

@@ -4,7 +4,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import { planDifferences, planHash } from "../../../src/runs/engine/plan.ts";
 import type { Plan } from "../../../src/runs/engine/run.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import {
   actor,

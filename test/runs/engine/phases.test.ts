@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";
 import { effects, wakeAt } from "../../../src/runs/engine/effects.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import { performed, probed, runIn, TIMED_OUT, TO, type PhaseName } from "./phases.ts";
 import {

@@ -8,7 +8,7 @@ import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { phasesOf } from "../../../src/runs/screen/phases.ts";
 import { stepMessage } from "../../../src/slack/render/step-message.ts";
 import { pageOfRun } from "../../web/runs.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { bookOf, innerOf, known, playBook, type Play } from "./nested-specification.ts";
 import { T0 } from "./run-specification.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import type { Gate, GateRecord, OpenRun } from "../../../src/runs/engine/run.ts";
 import { choiceCommand, hasResult, viewRun, type RunView } from "../../../src/runs/engine/view.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import { runIn, TO } from "./phases.ts";
 import { actor, play, T0 } from "./run-specification.ts";

@@ -8,7 +8,7 @@ import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { traceBlocks } from "../../../src/slack/render/trace.ts";
 import { pageOfRun } from "../../web/runs.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { actor, given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
 
 const VOTE_EXPIRY = T0 + 4 + 10 * MINUTE;

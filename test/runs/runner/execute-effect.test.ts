@@ -5,7 +5,7 @@ import type { Plan } from "../../../src/runs/engine/run.ts";
 import { executeEffect } from "../../../src/runs/runner/execute-effect.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { T0 } from "./manual-time.ts";
 import { cluster, healthySystem, registriesOf, voters, type ExternalSystem } from "./runner-fixture.ts";
 

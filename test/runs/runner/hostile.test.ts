@@ -7,7 +7,7 @@ import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import { createTimeline } from "../../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 import { settled, T0 } from "./manual-time.ts";
 import {
   alice,

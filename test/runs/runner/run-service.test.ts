@@ -15,7 +15,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 /*
  * The run service with a fixture of its own: one check, one action whose effect is a flag, real timers of a few

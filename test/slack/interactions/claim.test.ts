@@ -4,7 +4,7 @@ import type { Inbox } from "../../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { claimDelivery } from "../../../src/slack/admission.ts";
 import { recordingObserver } from "../transport/serve.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 function bot(inbox: Inbox = createMemoryStore().inbox) {
   const logs: string[] = [];

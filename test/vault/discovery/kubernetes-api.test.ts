@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { PodApi, PodChange } from "../../../src/vault/discovery/kubernetes.ts";
 import { openKubernetesApi } from "../../../src/vault/discovery/kubernetes-api.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { json, startRawServer, type RawServer, type ReceivedRequest } from "../raw-server.ts";
 
 const SELECTOR = "component=server,app.kubernetes.io/name in (vault,openbao)";

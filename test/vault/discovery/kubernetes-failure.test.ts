@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { apiFailure, isExpired } from "../../../src/vault/discovery/kubernetes-api.ts";
-import { inOrder } from "../../support/text-with.ts";
+import { inOrder } from "../../support/text-matchers.ts";
 
 describe("apiFailure", () => {
   it.each([

@@ -7,7 +7,7 @@ import {
   type WatchListener,
 } from "../../../src/vault/discovery/kubernetes.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 
 const pod = (name: string) => ({ name, ip: `10.0.0.${name.at(-1)}` });

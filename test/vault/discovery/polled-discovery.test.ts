@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createPolledDiscovery, type DiscoveredNode } from "../../../src/vault/discovery/node-discovery.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 
 const ONE = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createRaftDiscovery, type RaftQuery } from "../../../src/vault/discovery/raft.ts";
 import type { RaftServer } from "../../../src/vault/endpoints/raft.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { fakeNode, health } from "../fake-node.ts";
 import { failure, createManualFixture } from "./fixture.ts";
 

@@ -4,7 +4,7 @@ import type { FailureReason } from "../../../src/lib/failure.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { LoginToken } from "../../../src/vault/login/login-token.ts";
 import { createManualTime, settled, type ManualTime } from "../../runs/runner/manual-time.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 import { createTokenFixture, type TokenFixture } from "./token-fixture.ts";
 
 const MINUTE = 60_000;

@@ -10,7 +10,7 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../../src/vault/create-cluster.ts";
 import { createManualTime, type ManualTime } from "../../runs/runner/manual-time.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const SECRET = "the-canary-secret";
 const RULES: LoginRole["rules"] = [{ path: "sys/storage/raft/configuration", capabilities: ["read"] }];

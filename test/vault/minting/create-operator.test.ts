@@ -3,7 +3,7 @@ import { Operator as OperatorConfig } from "../../../src/config/sections/cluster
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import type { TokenConfig } from "../../../src/vault/cluster-tokens.ts";
 import { createOperator } from "../../../src/vault/minting/operator.ts";
-import { textWith } from "../../support/text-with.ts";
+import { textWith } from "../../support/text-matchers.ts";
 
 const CALL = { action: "vault.step-down", run: "run-7f2", step: "hand_over", ttlMs: 30_000 };
 const CLUSTER = { name: "prod" } as VaultCluster;

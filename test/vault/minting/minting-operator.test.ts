@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { OperatorCall } from "../../../src/vault/cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
 import { settled } from "../../runs/runner/manual-time.ts";
-import { inOrder, textWith } from "../../support/text-with.ts";
+import { inOrder, textWith } from "../../support/text-matchers.ts";
 import { createMintFixture, type MintNodeState, type MintFixture } from "./mint-fixture.ts";
 
 const CALL: OperatorCall = { action: "vault.step-down", run: "run-7f2", step: "hand_over", ttlMs: 30_000 };

@@ -6,7 +6,7 @@ import express, { type Router } from "express";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../../src/lib/logger.ts";
 import { startHttpServer, type HttpServer } from "../../../src/web/server/server.ts";
-import { textLike } from "../../support/text-like.ts";
+import { textLike } from "../../support/text-matchers.ts";
 
 const servers: HttpServer[] = [];
 afterEach(async () => {

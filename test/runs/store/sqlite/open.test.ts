@@ -10,7 +10,7 @@ import { onlyDue, outboxContract } from "../outbox.contract.ts";
 import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup, sideStoresContract } from "../side-stores.contract.ts";
 import { timedLockContract } from "../timed-lock.contract.ts";
-import { textLike } from "../../../support/text-like.ts";
+import { textLike } from "../../../support/text-matchers.ts";
 import { temporaryFiles } from "./temporary-file.ts";
 
 const temporaryFile = temporaryFiles();

@@ -10,6 +10,12 @@ export function textWith(...parts: readonly string[]): ReturnType<typeof expect.
   return expect.stringMatching(inOrder(...parts));
 }
 
+/** Matches a whole text in which each `...` stands for wording on one line that the test does not depend on. */
+export function textLike(pattern: string): string {
+  const parts = pattern.split(/ ?\.\.\. ?/u).map((part) => wholePart(part));
+  return expect.stringMatching(new RegExp(`^${parts.join(".*")}$`, "u")) as unknown as string;
+}
+
 function wholePart(part: string): string {
   const before = /^[\w/]/u.test(part) ? String.raw`(?<![\w/-]|\w\.)` : "";
   const after = /[\w/]$/u.test(part) ? String.raw`(?![\w/-]|\.\w)` : "";
