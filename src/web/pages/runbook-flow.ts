@@ -44,7 +44,7 @@ function stepItem(step: FlowStep): Html {
     details(step),
     isFolded(step) ? folded(inner) : stepList(inner),
   ];
-  return html`<li><span class="number">${number}</span><div><b>${inline(title)}</b> ${parts}</div></li>`;
+  return html`<li><span>${number}</span><div><b>${inline(title)}</b> ${parts}</div></li>`;
 }
 
 /** An included runbook has its details on its own page. Here they would make a page too large for a phone. */
@@ -57,9 +57,12 @@ function withoutDetails(step: FlowStep): FlowStep {
 function details({ kind, call, texts, meanings }: FlowStep): Html | undefined {
   const uses = kind === "do" ? undefined : call;
   if (uses === undefined && texts.length + meanings.length === 0) return undefined;
-  return html`<details><summary>${texts.length > 0 ? "Texts and details" : "Details"}</summary>${texts.map(textBlock)}
-    ${uses !== undefined && html`<p class="soft">Uses ${inline(uses)}.</p>`}
-    ${meanings.length > 0 && html`<div class="soft">${prose(meanings.join("\n"))}</div>`}</details>`;
+  const parts = [
+    texts.map(textBlock),
+    uses !== undefined && html`<p class="soft">Uses ${inline(uses)}.</p>`,
+    meanings.length > 0 && html`<div class="soft">${prose(meanings.join("\n"))}</div>`,
+  ];
+  return html`<details><summary>${texts.length > 0 ? "Texts and details" : "Details"}</summary>${parts}</details>`;
 }
 
 /** Steps with a gate are never collapsed. */
