@@ -22,9 +22,17 @@ const KEY = "a-key-for-every-receiver";
 
 /** Alerts that fire at once: a page that names two nodes, a ticket, a note, and a page about sealwatch itself. */
 const RULES = [
-  ["VaultNodeSealed", "vault-1 is sealed.", { severity: "critical", runbook: "sealed-node", vault_node: "vault-1" }],
-  ["VaultNodeSealed", "vault-2 is sealed.", { severity: "critical", runbook: "sealed-node", vault_node: "vault-2" }],
-  ["VaultBackupShrunk", "The backup has shrunk.", { severity: "warning", runbook: "diagnose" }],
+  [
+    "VaultNodeSealed",
+    "vault-1 is sealed.",
+    { severity: "critical", runbook: "sealed-node", vault_cluster: "prod", vault_node: "vault-1" },
+  ],
+  [
+    "VaultNodeSealed",
+    "vault-2 is sealed.",
+    { severity: "critical", runbook: "sealed-node", vault_cluster: "prod", vault_node: "vault-2" },
+  ],
+  ["VaultBackupShrunk", "The backup has shrunk.", { severity: "warning", runbook: "diagnose", vault_cluster: "prod" }],
   ["SealwatchDrillOverdue", "A drill is overdue.", { severity: "info" }],
   ["SealwatchDown", "sealwatch is down.", { severity: "critical" }],
 ] as const;
@@ -198,7 +206,12 @@ describeWith(
       const [gone, left] = pair;
       await gone?.stop();
 
-      const labels = { alertname: "VaultClusterSealed", severity: "critical", runbook: "no-leader" };
+      const labels = {
+        alertname: "VaultClusterSealed",
+        severity: "critical",
+        runbook: "no-leader",
+        vault_cluster: "prod",
+      };
       await postAlerts(left?.address ?? "", [{ labels, annotations: { summary: "prod is sealed." } }]);
 
       await waitFor("the third card", async () => (await receivers.alerts.list())[2]);
