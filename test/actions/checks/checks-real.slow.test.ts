@@ -82,6 +82,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       namespace: "",
       name: "userpass",
       elsewhere: [],
+      roles_path: "auth/userpass/users",
     }),
   },
   "vault.autopilot": {
@@ -124,6 +125,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   "vault.certificates": {
     with: NOTHING,
     gives: ({ active }) => ({
+      blind_spot: "",
       nodes: NODES.map((name) =>
         expect.objectContaining({ verdict: "good", leads: name === active, names: ["127.0.0.1", "localhost", name] }),
       ),
@@ -137,6 +139,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
     with: NOTHING,
     // All on one machine: a second is what is lost by rounding.
     gives: () => ({
+      blind_spot: "",
       nodes: list(3, { name: "vault-0", ahead_seconds: whole(-1, 1) }),
       spread_seconds: whole(0, 1),
       odd_names: [],
@@ -232,7 +235,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   },
   "vault.key-ceremonies": {
     with: NOTHING,
-    gives: () => ({ under_way: false, summary: "no key ceremony is under way", migrating_names: [] }),
+    gives: () => ({ blind_spot: "", under_way: false, summary: "no key ceremony is under way", migrating_names: [] }),
   },
   "vault.root-generation": {
     with: NOTHING,
@@ -252,7 +255,8 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
         metrics: "read",
         unanswered: 0,
         causes: [],
-        at_once: 0,
+        // One of its samples may catch a request of its own.
+        at_once: expect.closeTo(0, 0),
       }),
   },
   "vault.leader": {
@@ -348,6 +352,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   "vault.open-nodes": {
     with: NOTHING,
     gives: () => ({
+      blind_spot: "",
       open: true,
       open_nodes: NODES,
       shut: 0,
@@ -498,6 +503,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   "vault.versions": {
     with: () => ({ target: "99.0.0", releases: "1.0.0 98.0.0" }),
     gives: () => ({
+      blind_spot: "",
       nodes: NODES.map((name) => ({ name, version: VERSION })),
       unknown_names: [],
       oldest: VERSION,
@@ -611,6 +617,7 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
       under_way: false,
       summary: "could not check for every kind of key ceremony: ask the key holders",
       migrating_names: [],
+      blind_spot: "",
     });
   });
 
