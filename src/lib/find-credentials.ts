@@ -210,9 +210,12 @@ const FRAGMENTS: readonly RegExp[] = [
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/iu;
 const ID_LABEL = /(?:\/|(?:id|node|peer|server|voter|leader|sha-?256)\W{1,4})$/iu;
+/** A database user that Vault has created. People need its name to drop it. */
+const DYNAMIC_USER = /\b(?:role|user) \\{0,3}["']v[_-]$/iu;
 
 /** A key without a label. Consul's tokens are UUIDs; the names of hosts, pods and volumes have short parts. */
 function isRandom({ 0: word, index, input }: RegExpExecArray): boolean {
+  if (DYNAMIC_USER.test(input.slice(Math.max(0, index - 12), index + 2))) return false;
   if (UUID.test(word) || /^[\da-f]{64}$/u.test(word))
     return !ID_LABEL.test(input.slice(Math.max(0, index - 12), index));
   if (!/\d/u.test(word) || !/[a-z]/iu.test(word)) return false;
