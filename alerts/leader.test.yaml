@@ -257,7 +257,7 @@ tests:
                 Too many nodes of prod are sealed: there is no leader, and all requests fail.
               description: >-
                 Sealed: vault-1, vault-2. Next: Unseal them. With key shares, the holders enter them at each sealed
-                node; with auto-unseal, check the KMS first. Do not restart an unsealed node. No
+                node. With auto-unseal, check the KMS first. Do not restart an unsealed node. No
                 removal from raft now: the sealed nodes have their data. No `peers.json` now: the sealed nodes have
                 their data.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"

@@ -637,8 +637,8 @@ groups:
           severity: warning
           runbook: sealed-node
         annotations:
-          summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }}: no key share unseals it."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='removed-node'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}If it should rejoin, stop it, empty its data directory, start it and unseal it: it joins as a new node. If it is not needed, stop it and take it out of sealwatch's configuration.{{ end }} No unsealing now: {{ $labels.vault_node }} was removed, and Vault refuses every key share."
+          summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }}, and cannot be unsealed."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='removed-node'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}If it should rejoin, stop it, empty its data directory, start it and unseal it: it joins as a new node. If it is not needed, stop it and take it out of sealwatch's configuration.{{ end }} No unsealing now: {{ $labels.vault_node }} was removed, and Vault refuses to unseal it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultRequestLimit
         expr: |

@@ -16,6 +16,7 @@ byHand:
   - say: Send SIGHUP to one server at a time, and check which certificate it serves.
     remedy: sighup
   - say: "Do not restart: that seals a Shamir node."
+    only: shamir
 escalate: >-
   If you cannot get a certificate in time, page the owner of the CA. If this cluster is that CA and every node's
   certificate has expired, page the owner of the cluster.

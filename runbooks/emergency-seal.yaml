@@ -29,6 +29,7 @@ byHand:
   - say: Would revoking the leaked token be enough? A seal stops every client.
   - say: Make sure that the key holders can reopen the cluster.
   - say: "Auto-unseal: switch off whatever restarts nodes."
+    only: auto-unseal
   - say: "Seal each active node in turn: `vault operator seal -address=NODE_ADDRESS`"
   - say: Ask every node with `vault status`. Stop those that are still unsealed.
 escalate: >-

@@ -10,10 +10,14 @@ verify: >-
   the active node tests its KMS every 10 minutes, and every minute while it fails. With several seals, check each in
   `sys/seal-backend-status`.
 byHand:
-  - say: Do not restart any unsealed node. Pause rollouts and node drains.
+  - say: Do not restart any unsealed node. Pause whatever restarts them.
+    only: auto-unseal
   - say: Read the KMS error in a node's log, and call the key's owner.
+    only: auto-unseal
   - say: Enable the key, cancel its deletion, or restore Vault's access to it.
+    only: auto-unseal
   - say: "Do not wake the holders of recovery keys: those cannot unseal."
+    only: auto-unseal
 escalate: >-
   Wake the owner of the KMS key. If it is destroyed or pending deletion, also wake the cluster's owner at once: the
   unsealed nodes then hold the only readable copy of the data.

@@ -9,7 +9,9 @@ verify: The term in sys/key-status has gone up, and every node has the new key.
 byHand:
   - say: "Note the term: `vault operator key-status`"
   - say: "Rotate: `vault operator rotate`"
-  - say: Check that the term has gone up. Key shares stay the same.
+  - say: Check that the term has gone up.
+  - say: Key shares stay the same.
+    only: shamir
 escalate: >-
   This can wait until morning. If key shares or a copy of the storage were stolen, tell security: a rotation does not
   protect what the attacker already has.

@@ -10,8 +10,10 @@ byHand:
   - say: Ask whether it was sealed on purpose. Do not unseal it until you know.
   - say: "Read the seal type: `vault status -address=<address>`"
   - say: "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
+    only: shamir
     remedy: unseal
   - say: "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
+    only: auto-unseal
   - say: Check that `vault status` shows `Sealed false`.
 escalate: >-
   Shamir seal: wake as many key holders as the threshold. Auto-unseal: wake the owner of the KMS key. If the key is

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
@@ -50,6 +51,7 @@ export function evaluateCluster(
     evaluation: withSafeAdvice(problems, {
       cluster: state.cluster,
       at: state.at,
+      setup: setupOf(state),
       nodes: state.nodes,
       leaderStatus: state.leaderStatus,
       topology,
@@ -77,6 +79,19 @@ export function evaluateCluster(
         ...found.map((each) => [keyOf(each.name, each), each.since] as const),
       ]),
     },
+  };
+}
+
+/** During a seal migration, the advice for both seals applies. */
+function setupOf({ nodes, pods, last }: ClusterState): ClusterSetup {
+  const seals = nodes.flatMap(({ membership, status }) => (membership === "stranger" ? [] : (status?.seal ?? [])));
+  const types = seals.map(({ type }) => type);
+  const [seal, other] = new Set(types.map((type) => (type === "shamir" ? type : "auto-unseal")));
+  const product = last.product?.value;
+  return {
+    seal: other !== undefined || seals.some(({ migration }) => migration) ? undefined : seal,
+    platform: pods === undefined ? "hosts" : "kubernetes",
+    product: product === "unknown" ? undefined : product,
   };
 }
 
@@ -117,7 +132,7 @@ function toFound(
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
-  const names = { cluster: state.cluster, node, mount };
+  const names = { cluster: state.cluster, node, mount, setup: setupOf(state) };
   const since = Math.min(state.at, finding.since ?? known[keyOf(name, finding)] ?? state.at);
   return {
     name,

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { ClientDependencyStatus } from "./clients/expiring.ts";
 import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
@@ -37,6 +38,7 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
 export type Evaluation = {
   readonly cluster: string;
   readonly at: Timestamp;
+  readonly setup?: ClusterSetup;
   readonly nodes: readonly NodeView[];
   readonly leaderStatus: LeaderStatus;
   readonly topology: Topology;

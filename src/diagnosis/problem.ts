@@ -1,5 +1,6 @@
 import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Timestamp } from "../lib/clock.ts";
+import { tailor, type ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { Dated, Reading } from "./fact.ts";
@@ -77,7 +78,7 @@ export type Problem = {
    * One sentence for a tired person. Alerts use it too, so its only variables are `{node}`, `{mount}` and `{cluster}`.
    */
   readonly says: string;
-  /** What to do, in one to three sentences. */
+  /** What to do, in one to three sentences. Mark what fits only some clusters: `<shamir>…</shamir>` (see `tailor`). */
   readonly helps: string;
   /** The parts of `helps` that order a remedy. */
   readonly orders: readonly RemedyAdvice[];
@@ -127,10 +128,15 @@ export function followsFrom(other: Occurrence, { explains = [] }: Problem, node:
   return explains.includes(other.name) && (node === undefined || other.node === undefined || node === other.node);
 }
 
-type Names = { readonly cluster: string; readonly node?: string | undefined; readonly mount?: string | undefined };
+type Names = {
+  readonly cluster: string;
+  readonly node?: string | undefined;
+  readonly mount?: string | undefined;
+  readonly setup?: ClusterSetup | undefined;
+};
 
-export function fill(text: string, { cluster, node, mount = "a mount" }: Names): string {
-  return text
+export function fill(text: string, { cluster, node, mount = "a mount", setup }: Names): string {
+  return tailor(text, setup)
     .replaceAll("{cluster}", cluster)
     .replaceAll("{node}", node ?? cluster)
     .replaceAll("{mount}", () => mount);

@@ -1,3 +1,4 @@
+import { tailor } from "../lib/cluster-setup.ts";
 import { isNodeUnsealed } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
@@ -47,7 +48,7 @@ export function withSafeAdvice(definitions: readonly Problem[], evaluation: Eval
   const shown = verdicts.filter(({ order }) => evaluation.problems.includes(order.found));
   const revise = (found: FoundProblem): FoundProblem => {
     const changes = verdicts.filter(({ order, instead }) => order.found === found && instead !== undefined);
-    const names = { cluster: evaluation.cluster, node: found.node };
+    const names = { cluster: evaluation.cluster, node: found.node, setup: evaluation.setup };
     const reword = (helps: string): string =>
       changes.reduce((text, change) => swap(text, fill(change.order.text, names), change), helps);
     // "Do not restart any node except …" would invite the restart of a node with old data.
@@ -88,7 +89,9 @@ function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
     const stale = node !== undefined && keepsData(order) ? objectToOldData(evaluation, node) : undefined;
     if (stale !== undefined)
-      return [{ node, why: stale, text: `Do not start or unseal ${node} with old data: ${stale}` }];
+      return [
+        { node, why: stale, text: `Do not start or unseal ${node} with old data: ${tailor(stale, evaluation.setup)}` },
+      ];
     const why = objectTo(evaluation, order, node);
     return why === undefined
       ? []
@@ -98,7 +101,7 @@ function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
   if (first === undefined) return { allowed: targets };
   const allowed = targets.filter((name) => objections.every(({ node }) => node !== name));
   if (order.at === "closed-nodes" && allowed.length > 0) {
-    const limited = `Only ${allowed.join(", ")}: ${fill(order.text, { cluster: evaluation.cluster })}`;
+    const limited = `Only ${allowed.join(", ")}: ${fill(order.text, evaluation)}`;
     return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { shortList } from "../lib/short-list.ts";
 import { conditionOf, type Condition } from "./condition.ts";
@@ -18,6 +19,7 @@ import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./proh
 export type ClusterStatusView = {
   readonly cluster: string;
   readonly at: Timestamp;
+  readonly setup?: ClusterSetup | undefined;
   readonly condition: Condition;
   /** The condition, and what qualifies it: `Degraded`, or `Healthy, 1 warning`. */
   readonly state: string;
@@ -102,6 +104,7 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
   return {
     cluster,
     at,
+    setup: evaluation.setup,
     condition,
     state: isServing ? formatServingState(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
@@ -240,12 +243,12 @@ function buildNodeView({ name, address, membership, ...view }: NodeView): NodeSt
 
 function detailOf({ state, seal }: NodeStatus): string {
   if (state === "uninitialized") return "has no data: empty or wrong volume?";
-  if (state === "removed") return "was removed from the cluster: key shares do not help";
+  if (state === "removed") return "was removed from the cluster, and cannot be unsealed";
   if (state === "unsealed") return "does not report whether it is active";
   if (seal === undefined) return "";
   if (state !== "sealed") return `seal ${seal.type}`;
   if (seal.migration) return `seal ${seal.type}: a seal migration is pending`;
-  if (seal.type !== "shamir") return `seal ${seal.type}: check its KMS first`;
+  if (seal.type !== "shamir") return `seal ${seal.type}`;
   return `seal shamir: ${seal.progress} of ${seal.threshold} key shares entered`;
 }
 

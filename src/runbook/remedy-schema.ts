@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { SETUP_TRAITS } from "../lib/cluster-setup.ts";
 import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
 import { REMEDIES } from "../lib/remedy.ts";
 import { Template } from "./text.ts";
@@ -11,6 +12,10 @@ export const ByHandLine = z.union([
   Line,
   z.strictObject({
     say: Line.describe("The line."),
+    only: z
+      .enum(SETUP_TRAITS)
+      .optional()
+      .describe("Leaves the line out for a cluster that is known to be of another kind."),
     remedy: z
       .union([z.enum(REMEDIES), z.array(z.enum(REMEDIES))], `one of ${REMEDIES.join(", ")}, or a list of them`)
       .optional()

@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { tailor } from "../../src/lib/cluster-setup.ts";
 import { evaluateSketch } from "./cluster-state.ts";
 
 const FOLDER = new URL("../../src/diagnosis/problems/", import.meta.url);
@@ -35,6 +36,6 @@ describe.each(PROBLEMS)("$name", ({ says, helps, forbids = {} }) => {
     const texts = [says, helps, ...Object.values(forbids)];
 
     expect(texts.filter((text) => /\{(?!node\}|mount\}|cluster\})/u.test(text))).toEqual([]);
-    expect([says, helps]).toEqual([expect.stringMatching(/[.]$/u), expect.stringMatching(/[.]$/u)]);
+    expect([says, tailor(helps)]).toEqual([expect.stringMatching(/[.]$/u), expect.stringMatching(/[.]$/u)]);
   });
 });

@@ -38,10 +38,10 @@ describe.each(PROBLEMS)("the advice on $name", (problem) => {
     const present = PROBLEMS.filter(({ name }) => name === problem.name || problem.explains?.includes(name)).map(
       (each) => ({ ...each, needs: [], find: () => [{ node: "vault-1" }] }),
     );
-    const { problems } = evaluateCluster(present, buildClusterState(), undefined).evaluation;
+    const { problems, setup } = evaluateCluster(present, buildClusterState(), undefined).evaluation;
 
     expect(problems.find(({ name }) => name === problem.name).helps).toBe(
-      fill(problem.helps, { cluster: "prod", node: "vault-1" }),
+      fill(problem.helps, { cluster: "prod", node: "vault-1", setup }),
     );
   });
 });

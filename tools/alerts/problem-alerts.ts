@@ -120,7 +120,7 @@ function onPurpose(part: string): string {
   const reopening = '{{ if eq $seal.Labels.operation "reopen" }}';
   if (part === "helps") {
     const spared = `{{ if not $labels.vault_node }}{{ range printf "max by (vault_node) (${sealed("!=''")})" $labels.vault_cluster | query }}Do not unseal {{ .Labels.vault_node }}: it was sealed on purpose. For the other nodes: {{ end }}{{ end }}`;
-    return `${spared}${open}${reopening}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. ${sealedOnPurpose.helps}{{ end }}`;
+    return `${spared}${open}${reopening}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. ${inTemplate(sealedOnPurpose.helps)}{{ end }}`;
   }
   const upgrade = `{{ with printf "${series("operation='upgrade'")}" $labels.vault_cluster | query }}Upgrade in progress ({{ . | first | label "run" }}). {{ end }}`;
   const time = '{{ $seal.Value | humanizeTimestamp | reReplaceAll ":[0-9.]+ [+]0000" "" }}';

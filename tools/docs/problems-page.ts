@@ -1,4 +1,5 @@
 import { REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { tailor } from "../../src/lib/cluster-setup.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
@@ -29,7 +30,7 @@ function section(problem: Problem): string {
     "",
     plain(says),
     "",
-    `- helps: ${plain(helps)}`,
+    `- helps: ${plain(tailor(helps))}`,
     ...(not.length === 0 ? [] : [`- must not be done now: ${not.join(" · ")}`]),
     `- ${[severity, ...(alert === undefined ? [] : [`alert \`${alert}\``]), ...(runbook === undefined ? [] : [`runbook \`${runbook}\``])].join(", ")}`,
     ...(settlesMs === 0 ? [] : [`- a healthy cluster may look like this for up to ${formatDuration(settlesMs)}`]),

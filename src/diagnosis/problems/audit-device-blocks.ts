@@ -12,7 +12,7 @@ export const auditDeviceBlocks = defineProblem({
   severity: "critical",
   says: "An audit device is blocked on {node}: requests to {cluster} take 10 s or more, or hang.",
   helps: [
-    "Restore the reader of its pipe or socket, or its disk. On HashiCorp's Vault you can also remove the device with `vault audit disable`, which then takes up to 60 s.",
+    "Restore the reader of its pipe or socket, or its disk.<vault> On HashiCorp's Vault you can also remove the device with `vault audit disable`, which then takes up to 60 s.</vault>",
     {
       orders: "stop",
       text: "If a disk (audit log or data) hangs only on {node} and two other nodes are unsealed, kill the process of {node} with SIGKILL: another node takes over within seconds.",

@@ -11,7 +11,7 @@ export const changedCluster = defineProblem({
     {
       orders: "unseal",
       at: "closed-nodes",
-      text: "If you have confirmed that it was a mistake, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.",
+      text: "If you have confirmed that it was a mistake, restore the newest snapshot of the old cluster<shamir>, and unseal with the old cluster's key shares</shamir>.",
     },
   ],
   alert: "VaultClusterChanged",

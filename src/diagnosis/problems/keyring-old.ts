@@ -6,7 +6,7 @@ export const keyringOld = defineProblem({
   severity: "warning",
   traits: { impact: "advisory" },
   says: "The encryption key of {cluster} is due for rotation.",
-  helps: "Rotate it. That needs no key shares and no restart.",
+  helps: "Rotate it. That needs <shamir>no key shares and </shamir>no restart.",
   runbook: "rotate-keyring",
   alert: "VaultKeyringOld",
   hasOwnRule: true,

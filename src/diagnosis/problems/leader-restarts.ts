@@ -11,7 +11,7 @@ export const leaderRestarts = defineProblem({
   severity: "warning",
   says: "Each active node of {cluster} keeps restarting, and requests fail each time.",
   helps:
-    "Find out why its process exits: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases.",
+    "Find out why its process exits: <kubernetes>`kubectl describe pod` or </kubernetes>`journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases.",
   runbook: "diagnose",
   alert: "VaultLeaderRestarts",
   settlesMs: 0,

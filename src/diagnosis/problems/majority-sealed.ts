@@ -17,7 +17,7 @@ export const majoritySealed = defineProblem({
     {
       orders: "unseal",
       at: "closed-nodes",
-      text: "Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, check the KMS first.",
+      text: "Unseal them.<shamir> With key shares, the holders enter them at each sealed node.</shamir><auto-unseal> With auto-unseal, check the KMS first.</auto-unseal>",
     },
     "Do not restart an unsealed node.",
   ],

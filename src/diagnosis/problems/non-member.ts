@@ -12,7 +12,7 @@ export const nonMember = defineProblem({
   helps: [
     {
       orders: "wipe",
-      text: "With {node} stopped, move its raft data aside. Start it with an empty data directory, and only then unseal it if it needs key shares.",
+      text: "With {node} stopped, move its raft data aside. Start it with an empty data directory<shamir>, and only then unseal it if it needs key shares</shamir>.",
     },
   ],
   forbids: { start: "nodes with old data can elect their own leader, which loses all newer writes" },

@@ -15,7 +15,7 @@ export const openCeremony = defineProblem({
   severity: "warning",
   says: "Somebody has started to generate a root token or to rekey {cluster}.",
   helps:
-    "Ask the key holders whether it is theirs, and do not enter a share for an attempt that you did not see start. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`).",
+    "Ask the key holders whether it is theirs, and do not enter a share for an attempt that you did not see start. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows<auto-unseal> (for recovery keys, both with `-target=recovery`)</auto-unseal>.",
   alert: "VaultCeremonyOpen",
   settlesMs: 0,
   needs: ["ceremonies"],

@@ -9,7 +9,7 @@ export const quorumAtRisk = defineProblem({
   says: "{cluster} is up, but one more failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",
-    { orders: "unseal", text: "Bring back the node that is lost, with its data." },
+    { orders: "unseal", text: "Bring back the node that is unavailable, with its data." },
     { orders: "remove", text: "Remove it from raft only when its machine is gone for good." },
   ],
   forbids: { restart: "{cluster} would lose quorum" },
@@ -29,6 +29,6 @@ export const quorumAtRisk = defineProblem({
     const names = lost.filter((name) => state.members.some(({ node }) => node === name));
     if (names.length > 0) return names.map((node) => ({ node, detail }));
     // `lost-peer` only accepts configured nodes.
-    return [{ detail: `${detail}; lost is ${lost.join(", ")}`, runbook: "diagnose" }];
+    return [{ detail: `${detail}; unavailable: ${lost.join(", ")}`, runbook: "diagnose" }];
   },
 });

@@ -6,7 +6,7 @@ export const removedNode = defineProblem({
   name: "removed-node",
   severity: "warning",
   traits: { doctorRule: "members" },
-  says: "{node} was removed from {cluster}: no key share unseals it.",
+  says: "{node} was removed from {cluster}, and cannot be unsealed.",
   helps: [
     {
       orders: "wipe",
@@ -14,7 +14,7 @@ export const removedNode = defineProblem({
     },
     { orders: "stop", text: "If it is not needed, stop it and take it out of sealwatch's configuration." },
   ],
-  forbids: { unseal: "{node} was removed, and Vault refuses every key share" },
+  forbids: { unseal: "{node} was removed, and Vault refuses to unseal it" },
   runbook: "sealed-node",
   alert: "VaultNodeRemoved",
   settlesMs: 60_000,

@@ -9,7 +9,7 @@ export const sealedNamespace = defineProblem({
   severity: "critical",
   says: "A namespace of {cluster} is sealed, so every request to that namespace fails.",
   helps:
-    "Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name. The cluster's own key shares do not fit.",
+    "Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name.<shamir> The cluster's own key shares do not fit.</shamir>",
   alert: "VaultNamespaceSealed",
   // A new namespace is sealed until its key holders have entered their shares.
   settlesMs: 120_000,

@@ -12,7 +12,7 @@ export const sealedNode = defineProblem({
     "Start the runbook before you restart anything.",
     {
       orders: "unseal",
-      text: "With key shares, their holders enter them at {node}; with auto-unseal the cause is usually the KMS, unless its seal is being migrated.",
+      text: "Unseal it.<shamir> With key shares, their holders enter them at {node}.</shamir><auto-unseal> With auto-unseal the cause is usually the KMS, unless its seal is being migrated.</auto-unseal>",
     },
   ],
   explains: ["quorum-at-risk"],

@@ -2,7 +2,7 @@ import { areAllUnsealed, type Seal } from "../facts/operations.ts";
 import { SEALED_ON_PURPOSE, sealSentence, sealsInForce } from "../intentional-seal.ts";
 import { defineProblem, type Finding } from "../problem.ts";
 
-const NO_START = "Do not start or restart a node with auto-unseal.";
+const NO_START = "<auto-unseal>Do not start or restart a node with auto-unseal. </auto-unseal>";
 const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal.";
 
 /** Known from the recorded call, whichever runbook made it. */
@@ -11,7 +11,7 @@ export const sealedOnPurpose = defineProblem({
   severity: "critical",
   traits: { doctorRule: "sealed", failsDoctor: true },
   says: "Sealed on purpose. Do not unseal.",
-  helps: `${NO_START} ${TO_LIFT}`,
+  helps: `${NO_START}${TO_LIFT}`,
   forbids: { unseal: "{node} was sealed on purpose", "peers.json": "the sealed nodes have their data" },
   runbook: "reopen-after-seal",
   alert: "VaultNodeSealed",
@@ -28,6 +28,6 @@ export const sealedOnPurpose = defineProblem({
 });
 
 function adviceOn({ by, run, reopening }: Seal): Finding {
-  if (reopening === undefined) return { helps: `Ask ${by} (${run}). ${NO_START} ${TO_LIFT}` };
+  if (reopening === undefined) return { helps: `Ask ${by} (${run}). ${NO_START}${TO_LIFT}` };
   return { helps: `Unseal only when ${reopening.run} asks for it.`, forbids: {} };
 }

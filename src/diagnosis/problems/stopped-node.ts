@@ -6,9 +6,8 @@ export const stoppedNode = defineProblem({
   traits: { doctorRule: "reachable", failsDoctor: true },
   says: "{node} of {cluster} is not running: its host answers, but nothing listens on its port.",
   helps: [
-    "Read the end of its log.",
+    "Read the end of its log.<auto-unseal> With auto-unseal it exits at every start while its KMS is unavailable: fix that first.</auto-unseal>",
     { orders: "unseal", text: "Start it with the data that it has." },
-    "With auto-unseal it exits at every start while its KMS is unavailable: fix that first.",
   ],
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",

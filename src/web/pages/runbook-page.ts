@@ -35,7 +35,7 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
     ${open.ok && openLine(open.value, start, reader)}
     ${startSection(start)}
     ${brief.advice === false ? gist(runbook.meaning) : brief.advice}
-    ${reader.mayRead && shortProcedure(start, flow, brief.forbidden)}
+    ${reader.mayRead && shortProcedure(start, flow, brief.forbidden, clusters.length === 1 ? clusters[0]?.view.setup : undefined)}
     ${fold("Meaning, impact and escalation", about(runbook))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}

@@ -1,3 +1,4 @@
+import { appliesTo, tailor, type ClusterSetup } from "../../lib/cluster-setup.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { ManualRemedy } from "../../lib/manual-remedy.ts";
 import type { Remedy } from "../../lib/remedy.ts";
@@ -25,13 +26,14 @@ const STEP_REMEDIES: Readonly<Record<ManualRemedy, readonly Remedy[]>> = {
 type Line = { readonly text: string; readonly rendered: Html; readonly remedies: readonly Remedy[] };
 
 /** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for a forbidden remedy. */
-export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Remedy[]): Html {
-  const { byHand } = start.entry.runbook;
+export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Remedy[], setup: ClusterSetup = {}): Html {
+  const byHand = start.entry.runbook.byHand?.filter((line) => typeof line === "string" || appliesTo(setup, line.only));
+  if (byHand?.length === 0) return html`<p>This procedure does not apply to this cluster.</p>`;
   const all =
     byHand?.map((line): Line =>
       typeof line === "string"
-        ? { ...written(line, start), remedies: inferRemedies(line) }
-        : { ...written(line.say, start), remedies: [line.remedy ?? []].flat() },
+        ? { ...written(tailor(line, setup), start), remedies: inferRemedies(line) }
+        : { ...written(tailor(line.say, setup), start), remedies: [line.remedy ?? []].flat() },
     ) ?? outline(flow, start);
   let words = 0;
   const shown = byHand

@@ -29,7 +29,7 @@ it("names a lost member that is no configured node, and a runbook that needs no 
   const members = [...three().facts.members, member("vault-old", { node: undefined, healthy: false })];
 
   expect(evaluateSketch({ facts: { members } }, { problem: quorumAtRisk }).problems).toMatchObject([
-    { node: undefined, runbook: "diagnose", detail: expect.stringContaining("lost is vault-old") },
+    { node: undefined, runbook: "diagnose", detail: expect.stringContaining("vault-old") },
   ]);
 });
 

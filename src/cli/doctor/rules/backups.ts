@@ -10,6 +10,7 @@ import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";
 import { staleBackup, whyStale } from "../../../diagnosis/problems/stale-backup.ts";
 import type { Timestamp } from "../../../lib/clock.ts";
+import { tailor } from "../../../lib/cluster-setup.ts";
 import { formatDuration } from "../../../lib/duration.ts";
 import { ok, warning, type Verdict } from "../../verdict.ts";
 import type { BackupExam, ClusterExam } from "../examine.ts";
@@ -45,7 +46,7 @@ function evaluateDestination({ config, listing }: BackupExam, { at, evaluation }
   ]
     .filter((part) => part !== undefined)
     .join("; ");
-  if (broken !== undefined) return warning(seen, brokenBackup.helps);
+  if (broken !== undefined) return warning(seen, tailor(brokenBackup.helps, evaluation.setup));
   if (stale !== undefined) return warning(seen, adviceOn(listing.value));
   const inspect = `\`sealwatch snapshot inspect --from ${name}\``;
   if (doubt !== undefined && opaque !== true) return warning(seen, adviceOnUnverified(doubt, inspect));

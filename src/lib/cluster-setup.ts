@@ -1,0 +1,33 @@
+/** The kinds of cluster to which a piece of advice can be limited. */
+export const SETUP_TRAITS = ["shamir", "auto-unseal", "hosts", "kubernetes", "vault", "openbao"] as const;
+export type SetupTrait = (typeof SETUP_TRAITS)[number];
+
+/** How a cluster is set up. What is not known is undefined, and rules out no advice. */
+export type ClusterSetup = {
+  readonly seal?: "shamir" | "auto-unseal" | undefined;
+  readonly platform?: "hosts" | "kubernetes" | undefined;
+  readonly product?: "vault" | "openbao" | undefined;
+};
+
+const ASPECTS: Readonly<Record<SetupTrait, keyof ClusterSetup>> = {
+  shamir: "seal",
+  "auto-unseal": "seal",
+  hosts: "platform",
+  kubernetes: "platform",
+  vault: "product",
+  openbao: "product",
+};
+
+export function appliesTo(setup: ClusterSetup, trait: SetupTrait | undefined): boolean {
+  return trait === undefined || (setup[ASPECTS[trait]] ?? trait) === trait;
+}
+
+const LIMITED = new RegExp(`<(${SETUP_TRAITS.join("|")})>(.*?)</\\1>`, "gu");
+
+/** Leaves out the parts for other setups, such as `<shamir>…</shamir>`, and names the product's own CLI in commands. */
+export function tailor(text: string, setup: ClusterSetup = {}): string {
+  const kept = text.replaceAll(LIMITED, (_whole, trait: SetupTrait, part: string) =>
+    appliesTo(setup, trait) ? part : "",
+  );
+  return setup.product === "openbao" ? kept.replaceAll("`vault ", "`bao ") : kept;
+}
