@@ -11,6 +11,7 @@ steps:
   - id: shamir
     when: has(steps.now) && steps.now.sealed && !steps.now.auto_unseal
     steps:
+      # Teams' runbooks and tests may name these two checks.
       - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
       - id: its_pod
         title: Which pod runs `${inputs.node}`?
@@ -25,10 +26,7 @@ steps:
           - when: steps.now.threshold == 1
             say: One key holder runs this, and enters the key share at the prompt.
           - else: ${steps.now.threshold} of the ${steps.now.shares} key holders each run this, and enter their share at the prompt.
-        commands:
-          - when: steps.platform.configured
-            run: kubectl exec -it -n ${steps.platform.namespace} ${steps.?its_pod.?name.orValue(inputs.node)} -- ${program} operator unseal
-          - else: ${program} operator unseal -address=${steps.now.address}
+        commands: ["${unsealCommand(inputs.node)}"]
         help:
           - when: key_holders == ""
             say: "- Who holds the shares? Ask the cluster's owner, and add them to `keyHolders` afterwards."

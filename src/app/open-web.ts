@@ -49,8 +49,10 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
   ];
   const slackUrl =
     slack && ((cluster?: string) => `https://slack.com/app_redirect?channel=${channelOf(slack, cluster)}`);
-  const site = (cluster?: string): Site | undefined =>
-    siteOf(reloadable.config.current().clusters.find(({ name }) => name === cluster));
+  const site = (cluster?: string): Site | undefined => {
+    const found = reloadable.config.current().clusters.find(({ name }) => name === cluster);
+    return siteOf(found, found);
+  };
   router.use(
     createWebRouter({ ...sources, exportRun, signIn, slackUrl, site, leftOut: reloadable.leftOut, errors, logger }),
   );

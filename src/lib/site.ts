@@ -1,23 +1,53 @@
-export const SERVER_COMMANDS = ["start", "stop", "restart", "install", "verify"] as const;
-export type ServerCommand = (typeof SERVER_COMMANDS)[number];
+type ServerCommand = "start" | "stop" | "restart" | "install" | "verify" | "log";
 
 /** A team's settings for manual work on one cluster. */
 export type Site = {
   readonly commands?:
     { readonly [name in Exclude<ServerCommand, "verify">]?: readonly string[] | undefined } | undefined;
   readonly keyHolders?: readonly string[] | undefined;
+  readonly raftPath?: string | undefined;
+  readonly placement?: Placement | undefined;
 };
 
-/** Undefined if nothing is configured. */
-export function siteOf({ commands, keyHolders }: Site = {}): Site | undefined {
-  return commands === undefined && keyHolders === undefined
-    ? undefined
-    : { ...(commands && { commands }), ...(keyHolders && { keyHolders }) };
+export type NodeLocation = { readonly name: string; readonly address: string; readonly pod?: string | undefined };
+
+/** Where the nodes run. */
+type Placement = {
+  readonly nodes: readonly NodeLocation[];
+  /** The name of the only configured address, unless that is known to be a node's own. */
+  readonly balancer?: string;
+  readonly kubernetes?: { readonly namespace: string; readonly statefulSet: string; readonly dataVolume: string };
+};
+
+/** A cluster's configuration is one. */
+type PlacementSource = {
+  readonly nodes: readonly NodeLocation[];
+  readonly entry?: { readonly name: string; readonly kind: string } | undefined;
+  readonly kubernetes?: (Placement["kubernetes"] & { readonly pods?: ReadonlyMap<string, string> }) | undefined;
+};
+
+/** Copies only what commands need, because a run stores it. Undefined if that is nothing. */
+export function siteOf({ commands, keyHolders, raftPath }: Site = {}, source?: PlacementSource): Site | undefined {
+  const site = {
+    ...(commands && { commands }),
+    ...(keyHolders && { keyHolders }),
+    ...(raftPath && { raftPath }),
+    ...(source && { placement: placementOf(source) }),
+  };
+  return Object.keys(site).length === 0 ? undefined : site;
 }
 
-export type CommandLines = Readonly<Record<ServerCommand, readonly string[]>>;
+function placementOf({ nodes, entry, kubernetes: set }: PlacementSource): Placement {
+  return {
+    nodes: nodes.map(({ name, address, pod = set?.pods?.get(name) }) => ({ name, address, ...(pod && { pod }) })),
+    ...(entry && entry.kind !== "node" && { balancer: entry.name }),
+    ...(set && { kubernetes: { namespace: set.namespace, statefulSet: set.statefulSet, dataVolume: set.dataVolume } }),
+  };
+}
 
-const PACKAGES = {
+type CommandLines = Readonly<Record<ServerCommand, readonly string[]>>;
+
+export const PACKAGES = {
   vault: {
     binary: "vault",
     service: "vault",
@@ -38,6 +68,7 @@ export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: 
       commands.restart ??
       (commands.stop && commands.start ? [...commands.stop, ...commands.start] : [`systemctl restart ${service}`]),
     install: commands.install ?? install,
+    log: commands.log ?? [`journalctl -u ${service} -n 200`],
     // The last character distinguishes 1.2.3 from 1.2.30 and 1.2.3+ent. A team's own `install` has no file to check.
     verify: commands.install === undefined ? [`./${binary} version | grep 'v{version}[ ,]'`] : [],
   };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { KeyHolders, ServerCommands } from "../config/sections/site.ts";
+import { KeyHolders, RaftPath, ServerCommands } from "../config/sections/site.ts";
 import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
 import { Duration } from "../runbook/schema.ts";
 import { STORAGES } from "../sandbox/vault/state.ts";
@@ -58,6 +58,7 @@ export const ClusterSetting = z.strictObject({
   shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
   threshold: z.int().min(1).max(10).optional().describe("The number of key shares needed to unseal; default: 3."),
   commands: ServerCommands.optional().describe("As `commands` of a cluster in the configuration."),
+  raftPath: RaftPath.optional().describe("As `raftPath` of a cluster in the configuration."),
   keyHolders: KeyHolders.optional().describe("As `keyHolders` of a cluster in the configuration."),
   electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),
   votesAfter: Duration.optional().describe("How long a joining node stays a non-voter; default: 0."),

@@ -6,7 +6,7 @@ import { RestoreDrill } from "./backup/restore-drill.ts";
 import { Clients } from "./clients.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
-import { KeyHolders, ServerCommands } from "./site.ts";
+import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
 const port = z.int().min(1).max(65_535).default(8200).describe("Port of the API.");
@@ -151,6 +151,9 @@ export const Cluster = z.strictObject({
   ),
   commands: ServerCommands.optional().describe(
     "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
+  ),
+  raftPath: RaftPath.optional().describe(
+    '`path` in `storage "raft"` on the hosts, for commands; may hold `{node}`. Default: people replace RAFT_PATH.',
   ),
   keyHolders: KeyHolders.optional().describe(
     "Who holds key shares or recovery keys: names, or a group and how to reach it.",

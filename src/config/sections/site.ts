@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { z } from "zod";
 import { PLACEHOLDER } from "../../lib/site.ts";
 
@@ -34,6 +35,14 @@ export const ServerCommands = z.strictObject({
   install: command("{node}", "{version}").describe(
     "Installs `{version}` on the stopped `{node}`, and does not start it; default: `install` into /usr/bin.",
   ),
+  log: command("{node}").describe(
+    "Shows the log of `{node}`, on Kubernetes too; default: `journalctl`, or `kubectl logs`.",
+  ),
 });
+
+export const RaftPath = Line.regex(
+  /^\/+(?:[^/{}]|\{node\})(?:[^{}]|\{node\})*$/u,
+  "an absolute path like /opt/vault/data, with no other placeholder than {node}",
+).overwrite((path) => posix.resolve("/", path));
 
 export const KeyHolders = z.array(Line).min(1).max(20);

@@ -2,7 +2,7 @@ import { EvaluationError, type Environment } from "@marcbachmann/cel-js";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
-import { commandLines, type Site } from "../../lib/site.ts";
+import type { Site } from "../../lib/site.ts";
 import { COMMANDS, declareCommands } from "./server-commands.ts";
 
 /** The names that every expression may read, all of them text. A runbook's own names and loop items hide them. */
@@ -47,6 +47,32 @@ export const BUILT_IN_FUNCTIONS = {
     summary:
       "Fails unless the binary that `installCommand` copies runs and has that version. Empty if `commands.install` is set.",
   },
+  logCommand: { usage: "logCommand(nodes)", summary: "`commands.log`, or else `journalctl` or `kubectl logs`." },
+  unsealCommand: {
+    usage: "unsealCommand(nodes)",
+    summary: "`operator unseal` at each node's own address, or in its pod.",
+  },
+  migrateCommand: { usage: "migrateCommand(nodes)", summary: "Likewise `operator unseal -migrate`." },
+  statusCommand: { usage: "statusCommand(nodes)", summary: "Likewise `status`." },
+  rejoinCommand: {
+    usage: "rejoinCommand(node, version)",
+    summary:
+      'Stops the server, moves its data to `old-…` in `raftPath`, installs the version unless it is `""`, and starts it. On Kubernetes, deletes the data claim and the pod.',
+  },
+  archiveCommand: {
+    usage: "archiveCommand(nodes)",
+    summary: "Archives `raftPath` beside it, and keeps earlier archives.",
+  },
+  unarchiveCommand: {
+    usage: "unarchiveCommand(nodes)",
+    summary: "Moves a stopped server's data aside, and unpacks the last archive.",
+  },
+  peersCommand: { usage: "peersCommand(nodes, json)", summary: "Writes `raft/peers.json` in `raftPath`." },
+  deletePodCommand: { usage: "deletePodCommand(nodes)", summary: "Deletes each node's pod." },
+  scaleCommand: {
+    usage: "scaleCommand(replicas)",
+    summary: "Scales the StatefulSet. For 0, it first makes it retain its claims.",
+  },
 } as const;
 
 /** Expressions have no clock. The compiler passes this variable as the first argument of the functions that need one. */
@@ -77,13 +103,15 @@ export function builtInValues({
   return {
     ...values,
     [CLOCK]: values.now,
-    [COMMANDS]: JSON.stringify(commandLines(product === "openbao" ? product : "vault", site)),
+    [COMMANDS]: JSON.stringify({ product, site }),
   };
 }
 
 /** May also be true of a runbook that only has such a word in its prose. */
 export function mayReadProduct(runbooks: unknown): boolean {
-  return /(?<![\w.])(?:product|program|service|[a-z]+Command)\b/u.test(JSON.stringify(runbooks).replaceAll("\\n", " "));
+  return /(?<![\w.])(?:product|program|service|[a-z]\w*Command)\b/u.test(
+    JSON.stringify(runbooks).replaceAll("\\n", " "),
+  );
 }
 
 export function declareBuiltIns(environment: Environment): Environment {

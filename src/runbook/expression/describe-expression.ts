@@ -1,7 +1,7 @@
 import { serialize, type ASTNode } from "@marcbachmann/cel-js";
-import { commandLines, fillCommand, type Site } from "../../lib/site.ts";
+import type { Site } from "../../lib/site.ts";
 import { createEnvironment } from "./environment.ts";
-import { COMMAND_FUNCTIONS } from "./server-commands.ts";
+import { callCommand, COMMAND_FUNCTIONS } from "./server-commands.ts";
 import { splitTemplate } from "./split-template.ts";
 import { readChain } from "./syntax-tree.ts";
 
@@ -219,7 +219,7 @@ function hasText(node: ASTNode): boolean {
 
 function previewCall(name: string, [first = "…", singular, plural]: readonly string[], site: Site | undefined): string {
   const command = COMMAND_FUNCTIONS.get(name);
-  if (command !== undefined) return fillCommand(commandLines("either", site)[command], [first], singular);
+  if (command !== undefined) return callCommand(command, { product: "either", site }, first, singular);
   if (name === "count") return `${first} ${plural ?? `${singular}s`}`;
   return ["string", "formatDuration", "formatDate"].includes(name) ? first : "…";
 }

@@ -1,23 +1,31 @@
 import type { ASTNode, Environment } from "@marcbachmann/cel-js";
-import { fillCommand, SERVER_COMMANDS, type CommandLines, type ServerCommand } from "../../lib/site.ts";
+import { NODE_COMMANDS, nodeCommand, type CommandContext, type NodeCommand } from "../../lib/node-command.ts";
 
-/** The compiler passes this variable, the cluster's `CommandLines` as JSON, as the first argument of the functions. */
+/** The compiler passes this variable, a `CommandContext` as JSON, as the first argument of the functions. */
 export const COMMANDS = "commands__";
 
-export const COMMAND_FUNCTIONS: ReadonlyMap<string, ServerCommand> = new Map(
-  SERVER_COMMANDS.map((name) => [`${name}Command`, name]),
+export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
+  NODE_COMMANDS.map((name) => [`${name}Command`, name]),
 );
+
+const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers"]);
 
 export function declareCommands(environment: Environment): Environment {
   environment.registerVariable(COMMANDS, "string");
   for (const [called, name] of COMMAND_FUNCTIONS)
-    for (const type of ["string", "list"])
+    for (const type of name === "scale" ? ["int"] : ["string", "list"])
       environment.registerFunction(
-        `${called}(string, ${type}${name === "install" || name === "verify" ? ", string" : ""}): string`,
-        (lines: string, nodes: unknown, version?: string) =>
-          fillCommand((JSON.parse(lines) as CommandLines)[name], [nodes].flat().map(String), version),
+        `${called}(string, ${type}${WITH_ARGUMENT.has(name) ? ", string" : ""}): string`,
+        (context: string, first: unknown, second?: string) =>
+          callCommand(name, JSON.parse(context) as CommandContext, first, second),
       );
   return environment;
+}
+
+export function callCommand(name: NodeCommand, context: CommandContext, first: unknown, second?: string): string {
+  return name === "scale"
+    ? nodeCommand(name, [], context, String(first))
+    : nodeCommand(name, [first].flat().map(String), context, second);
 }
 
 /** SAFETY: only such a call gives text that needs no quoting. An expression around it could add anything. */

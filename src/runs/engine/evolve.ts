@@ -1,7 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { stepKind, type Step } from "../../runbook/schema.ts";
-import { cancelPaths, pathsInside, productIn, scopeAt, stepOf } from "./blocks.ts";
+import { cancelPaths, pathsInside, scopeAt, stepOf } from "./blocks.ts";
+import { commandContextIn } from "./command-context.ts";
 import { withBriefing } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
@@ -140,7 +141,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     results[step] = result;
     const status = unexpected === true ? "unexpected" : "done";
     const ending = { status, text, annotations, by, endedAt: at } as const;
-    return stepEnded({ ...run, ...productIn(result, run, step), results }, step, ending, own);
+    return stepEnded({ ...run, ...commandContextIn(result, run, step), results }, step, ending, own);
   },
   StepFailed: (run, { step, failure: { message: text }, annotations, at }, own) =>
     stepEnded(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),

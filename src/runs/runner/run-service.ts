@@ -120,8 +120,9 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
   if (found === undefined) return { ok: false, why: whyNone(request.runbook, deps), code: "no-such-runbook" };
   const resolved = resolveInputs(found.runbook, request.inputs, deps.clusters);
   if (!resolved.ok) return { ...resolved, code: "inputs" };
-  const product = mayReadProduct([found.runbook, found.included]) && (await productOf(resolved.cluster, deps));
-  const site = siteOf(deps.site?.(resolved.cluster));
+  const hasCommands = mayReadProduct([found.runbook, found.included]);
+  const product = hasCommands && (await productOf(resolved.cluster, deps));
+  const site = hasCommands ? siteWithNodes(resolved.cluster, deps) : siteOf(deps.site?.(resolved.cluster));
   const runId = request.runId ?? deps.ids.next("run");
   return await dispatch(runId, {
     type: "start",
@@ -150,6 +151,11 @@ const PRODUCT_WITHIN_MS = 1500;
 async function productOf(name: string, { clusters, services }: RunServiceDeps): Promise<string | undefined> {
   const reported = await clusters.get(name)?.product({ timeoutMs: PRODUCT_WITHIN_MS });
   return reported === undefined || reported === "unknown" ? await services.lastProduct?.(name) : reported;
+}
+
+function siteWithNodes(name: string, { site, clusters, services }: RunServiceDeps): Site | undefined {
+  const { nodes = [], oneAddress } = clusters.get(name) ?? {};
+  return siteOf(site?.(name), { nodes, entry: oneAddress?.entry(), kubernetes: services.workload?.(name)?.settings });
 }
 
 function whyNone(id: string, { catalog, files }: RunServiceDeps): string {

@@ -49,6 +49,14 @@ describe("the commands for a server", () => {
     },
   );
 
+  it.each([
+    [{}, "bao operator unseal -address=https://vault-0.prod.example:8200"],
+    [{ balancer: true, unconfigured: ["vault-1", "vault-2"] }, "bao operator unseal -address=NODE_ADDRESS"],
+    [{ kubernetes: {} }, "kubectl exec -it -n vault vault-0 -- bao operator unseal"],
+  ])("know where a node of %j runs without any check", async (cluster, command) => {
+    expect(await shows(cluster, ["${unsealCommand('vault-0')}"], [command])).toEqual([]);
+  });
+
   it("are quoted like any value once an expression adds to them", async () => {
     expect(await shows({}, ["${stopCommand('a') + '; b'}"], ["'systemctl stop openbao; b'"])).toEqual([]);
   });

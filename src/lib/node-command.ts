@@ -1,0 +1,132 @@
+import { shellWord } from "./shell-word.ts";
+import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
+
+export type CommandContext = {
+  /** Vault's commands are given for an unknown product. `either` is for a runbook's page. */
+  readonly product: string | undefined;
+  readonly site?: Site | undefined;
+};
+
+/** The values for one node's commands. Each is safe to paste into a shell. */
+function resolveTarget(node: string, { product, site = {} }: CommandContext, version: string) {
+  const known = product === "openbao" || product === "either" ? product : "vault";
+  const kubernetes = site.placement?.kubernetes;
+  const lines = commandLines(known, site);
+  const fill = (line: string): string => fillCommand([line], [node], version);
+  // A temporary pod mounts the volume wherever people choose.
+  const raftPath = kubernetes === undefined ? site.raftPath : undefined;
+  return {
+    binary: PACKAGES[known].binary,
+    lines: (name: keyof typeof lines) => lines[name].map(fill),
+    configured: site.commands ?? {},
+    ...locate(node, site),
+    inPod: kubernetes !== undefined,
+    ...(kubernetes ?? { namespace: "NAMESPACE", statefulSet: "STATEFUL_SET", dataVolume: "DATA_VOLUME" }),
+    directory: raftPath === undefined ? "RAFT_PATH" : shellWord(fill(raftPath)),
+    archive: raftPath === undefined ? undefined : shellWord(`${fill(raftPath)}.tar.gz`),
+  };
+}
+type Target = ReturnType<typeof resolveTarget>;
+
+function locate(node: string, { placement = { nodes: [] } }: Site): { address: string; pod: string } {
+  const found =
+    node === placement.balancer ? { address: "", pod: "" } : placement.nodes.find(({ name }) => name === node);
+  const { address = "", pod = node } = found ?? {};
+  return {
+    address: /^https?:\/\/[!-~]+$/u.test(address) ? shellWord(address) : "NODE_ADDRESS",
+    pod: /^[a-z\d][a-z\d.-]*$/u.test(pod) ? pod : "POD",
+  };
+}
+
+const SOME_ARCHIVE = "/OTHER_DISK/NODE_NAME-raft.tar.gz";
+const RETAIN_CLAIMS = '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}';
+
+const BUILDERS = {
+  start: ({ lines }) => lines("start"),
+  stop: ({ lines }) => lines("stop"),
+  restart: ({ lines }) => lines("restart"),
+  install: ({ lines }) => lines("install"),
+  verify: ({ lines }) => lines("verify"),
+  unseal: (target) => callNode(target, "operator unseal"),
+  migrate: (target) => callNode(target, "operator unseal -migrate"),
+  status: (target) => callNode(target, "status"),
+  log: ({ inPod, configured, namespace, pod, lines }) =>
+    inPod && configured.log === undefined ? `kubectl logs -n ${namespace} ${pod} --tail=200` : lines("log"),
+  rejoin,
+  archive: ({ directory, archive }) =>
+    archive === undefined
+      ? `tar -C ${directory} -czpf ${SOME_ARCHIVE} .`
+      : `(umask 077 && tar -C ${directory} --exclude='./old-*' -czpf ${archive}.new .) && mv -v --backup=numbered ${archive}.new ${archive}`,
+  unarchive: ({ directory, archive }) =>
+    [
+      `tar -tzf ${archive ?? SOME_ARCHIVE}`,
+      archive === undefined
+        ? `mkdir -m 700 /OTHER_DISK/NODE_NAME-recovered && mv ${directory}/* /OTHER_DISK/NODE_NAME-recovered`
+        : moveDataAside(directory),
+      `tar -C ${directory} -xzpf ${archive ?? SOME_ARCHIVE}`,
+    ].join(" && "),
+  // The server's user owns the directory, and so may delete root's file.
+  peers: ({ directory }, json) =>
+    `(cd ${directory}/raft && printf %s ${shellWord(json.replaceAll(/[\p{C}\u2028\u2029]\s*/gu, ""))} > peers.json && chmod 644 peers.json)`,
+  deletePod,
+  scale: ({ namespace, statefulSet }, replicas) => {
+    const object = `statefulset -n ${namespace} ${statefulSet}`;
+    const scale = `kubectl scale ${object} --replicas=${/^\d+$/u.test(replicas) ? replicas : "NUMBER"}`;
+    return replicas === "0" ? `kubectl patch ${object} --type merge --patch '${RETAIN_CLAIMS}' && ${scale}` : scale;
+  },
+} satisfies Record<string, (target: Target, argument: string) => string | readonly string[]>;
+
+export type NodeCommand = keyof typeof BUILDERS;
+export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
+
+/**
+ * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
+ * `argument` is the version for `install`, `verify` and `rejoin`, the JSON for `peers`, and the replicas for `scale`.
+ */
+export function nodeCommand(
+  name: NodeCommand,
+  nodes: readonly string[],
+  context: CommandContext,
+  argument = "",
+): string {
+  const commands = (nodes.length === 0 ? [""] : nodes).map((node) =>
+    [BUILDERS[name](resolveTarget(node, context, argument), argument)].flat().join("\n"),
+  );
+  return [...new Set(commands)].join("\n");
+}
+
+function callNode({ inPod, namespace, pod, binary, address }: Target, subcommand: string): string {
+  return inPod
+    ? `kubectl exec -it -n ${namespace} ${pod} -- ${binary} ${subcommand}`
+    : `${binary} ${subcommand} -address=${address}`;
+}
+
+function deletePod({ pod, namespace }: Target): string {
+  return `kubectl delete pod ${pod} -n ${namespace}`;
+}
+
+function rejoin(target: Target, version: string): string | readonly string[] {
+  const { inPod, dataVolume, pod, namespace, directory, configured, lines } = target;
+  if (inPod) return [`kubectl delete pvc ${dataVolume}-${pod} -n ${namespace} --wait=false`, deletePod(target)];
+  // A team's `;`, `||`, `&` or comment would break the chain.
+  const chain = (name: "stop" | "install" | "start"): string =>
+    lines(name)
+      .map((line) => (/[#&;|]/u.test(line) ? `eval ${shellWord(line)}` : line))
+      .join(" && ");
+  return [
+    ...(version === "" ? [] : lines("verify")),
+    // A team's command may fail if the server is already stopped.
+    configured.stop === undefined ? chain("stop") : `{ ${chain("stop")} || true; }`,
+    moveDataAside(directory),
+    ...(version === "" ? [] : [chain("install")]),
+    chain("start"),
+  ].join(" && ");
+}
+
+/**
+ * The data stays inside the directory, which may be a mount point. SAFETY: a running server locks vault.db, so its data
+ * is never moved, even on the wrong host. In an empty directory, `mkdir` and `flock` create what `mv` needs.
+ */
+function moveDataAside(directory: string): string {
+  return `(cd ${directory} && mkdir -p raft && flock --verbose -w 30 vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")`;
+}

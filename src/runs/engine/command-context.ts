@@ -1,0 +1,34 @@
+import type { NodeLocation } from "../../lib/site.ts";
+import { productIn } from "./blocks.ts";
+import type { OpenRun, ResolvedCall, Values } from "./run.ts";
+
+/** Discovery may find a node, or its new address, only after the run began. Commands use what a check last reported. */
+export function commandContextIn(result: Values, run: OpenRun, step: string): Pick<OpenRun, "product" | "site"> {
+  const { site, phase } = run;
+  const product = productIn(result, run, step);
+  if (site?.placement === undefined || (phase.name !== "checking" && phase.name !== "waiting")) return product;
+  const known = new Map(site.placement.nodes.map((node) => [node.name, node]));
+  for (const node of nodesIn(result, phase.call, known)) known.set(node.name, { ...known.get(node.name), ...node });
+  const balancer = phase.call.name === "vault.cluster-nodes" && (result as Outputs).balancer;
+  const placement = { ...site.placement, nodes: [...known.values()], ...(balancer && { balancer }) };
+  return { ...product, site: { ...site, placement } };
+}
+
+type Outputs = {
+  readonly addresses?: readonly NodeLocation[];
+  readonly address?: string;
+  readonly api?: { readonly endpoints: readonly { readonly name: string; readonly url: string }[] };
+  readonly balancer?: string;
+};
+
+function nodesIn(result: Outputs, call: ResolvedCall, known: Map<string, NodeLocation>): readonly NodeLocation[] {
+  const { addresses = [], address, api } = result;
+  const { node } = call.with;
+  if (call.name === "cluster.next-step") return addresses;
+  if (call.name === "vault.seal-status" && typeof node === "string" && address) return [{ name: node, address }];
+  if (call.name !== "vault.cluster-nodes" || api === undefined) return [];
+  // These URLs lack the path of a proxy.
+  return api.endpoints
+    .filter(({ name, url }) => URL.parse(known.get(name)?.address ?? "")?.origin !== url)
+    .map(({ name, url }) => ({ name, address: url }));
+}
