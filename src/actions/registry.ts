@@ -43,6 +43,7 @@ import { clusterNodes } from "./checks/cluster-nodes.ts";
 import { clusterPorts } from "./checks/cluster-ports.ts";
 import { clusterClientProblems } from "./checks/cluster-client-problems.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
+import { clusterNextStep } from "./checks/cluster-next-step.ts";
 import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
 import { databaseConnectionCheck } from "./checks/database-connection.ts";
@@ -120,6 +121,7 @@ const CHECKS = [
   clusterClientProblems,
   clusterProblems,
   clusterRemedy,
+  clusterNextStep,
   withBlindSpot(disks),
   databaseConnectionCheck,
   health,

@@ -3,6 +3,7 @@ import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
+import { sealAndVersion } from "./facts/layout.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
 import { leaderOf } from "./leader-status.ts";
@@ -36,6 +37,7 @@ export function evaluateCluster(
   const raftHistory = { value: updateRaftHistory(observed), at: observed.at };
   const state: ClusterState = { ...observed, last: { ...observed.last, raftHistory } };
   const topology = topologyOf(state);
+  const layout = state.last.layout?.value;
   const members = state.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
   const since = before === undefined || Math.abs(state.at - before.at) > SAME_INCIDENT_MS ? {} : before.since;
   const verdicts = problems.map((problem) => ({ problem, ...evaluateProblem(problem, state) }));
@@ -57,6 +59,8 @@ export function evaluateCluster(
       topology,
       raftHistory: raftHistory.value,
       members: state.last.members,
+      layout: { storage: topology.storage, ...layout, ...sealAndVersion(state.nodes, layout) },
+      isOnKubernetes: state.pods !== undefined,
       ...prioritizeIntentionalSeals(members, {
         problems: found.filter((each) => !isConsequence(each)),
         consequences: found.filter(isConsequence),

@@ -44,6 +44,9 @@ export type Evaluation = {
   readonly topology: Topology;
   /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
   readonly members: ClusterState["last"]["members"];
+  /** The storage and the seal as the nodes last reported them. */
+  readonly layout?: Facts["layout"] | undefined;
+  readonly isOnKubernetes?: boolean;
   readonly raftHistory?: RaftHistory;
   /** The worst first. */
   readonly problems: readonly FoundProblem[];

@@ -20,6 +20,14 @@ export type ProblemTraits = {
    * - `advisory`: it stays Healthy. Months of Degraded for planned work would teach people to ignore the word.
    */
   readonly impact?: "outage" | "maintenance" | "advisory";
+  /**
+   * When a recovery has people fix it; default: never, because it follows from the nodes' states or leaves them alone.
+   * - `first`: no node may be touched while it lasts.
+   * - `kms`, `leader`: before nodes are brought back.
+   * - `node`: its node is not healthy while it lasts.
+   * - `last`: after everything else.
+   */
+  readonly recovery?: "first" | "kms" | "leader" | "node" | "last";
   /** Default: the rule `problems`. */
   readonly doctorRule?: DoctorRule;
   /** `doctor` exits with 1 whatever its severity. Scripts rely on that. */

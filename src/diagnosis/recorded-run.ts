@@ -11,6 +11,10 @@ export type RecordedRun = {
   readonly entered: readonly { readonly runbook: string; readonly at: Timestamp }[];
   /** The names of the checks that it has made. */
   readonly checks: readonly string[];
+  /** Its input `version`. */
+  readonly version?: string | undefined;
+  /** The last `session` of a recovery that it leads. */
+  readonly recovery?: { readonly session: string; readonly at: Timestamp } | undefined;
   /** Without those that certainly had no effect. */
   readonly calls: readonly RecordedCall[];
 };

@@ -144,7 +144,12 @@ const Member = z.looseObject({
 /** Facts that cannot be read again during an outage. They survive an upgrade of sealwatch if they have this shape. */
 const DURABLE_FACTS: ReadonlyMap<string, z.ZodType> = new Map(
   Object.entries({
-    layout: z.strictObject({ storage: z.string(), members: z.array(Member).optional() }),
+    layout: z.strictObject({
+      storage: z.string(),
+      members: z.array(Member).optional(),
+      seal: z.object({ type: z.string(), isAuto: z.boolean() }).optional(),
+      activeVersion: z.string().optional(),
+    }),
     members: z.array(Member),
     operations: Operations,
     product: z.enum(["vault", "openbao"]),

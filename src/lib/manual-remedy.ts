@@ -18,6 +18,9 @@ export const ALL_PROBLEMS = "all";
 /** The check by which a run queries the diagnosis about an instruction. */
 export const REMEDY_CHECK = "cluster.remedy";
 
+/** The check by which a run gets the next step of a recovery. */
+export const NEXT_STEP_CHECK = "cluster.next-step";
+
 /** "Do not stop vault-0" */
 export function prohibitionOf({ kind, nodes }: Instruction): string {
   if (kind === "peers.json") return "Do not recover with peers.json";

@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
-import type { Member } from "../../diagnosis/facts/members.ts";
 import { reachesLeader } from "../../diagnosis/heartbeats.ts";
 import type { Evaluation } from "../../diagnosis/evaluate.ts";
 import { hearsLeader } from "../../diagnosis/leader-status.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
+import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
@@ -150,18 +150,4 @@ function describeNoResponse(readings: readonly NodeReading[], nonMembers: readon
   if (nonMembers.length > 0)
     return `no raft member answers; start ${joinWithAnd(readings.map(({ node }) => node.name))}. Do not start or unseal ${joinWithAnd(nonMembers)} with old data`;
   return "no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have";
-}
-
-/**
- * A blank is invalid JSON on purpose: Vault would accept any valid placeholder as a node id, and then no node could
- * lead.
- */
-function toPeersJson(names: readonly string[], members: readonly Member[]): string {
-  const lines = names.map((name) => {
-    const member = members.find((each) => each.node === name);
-    if (member === undefined)
-      return `  {"id":<node_id of ${name}>,"address":<cluster_addr of ${name}>,"non_voter":false}`;
-    return `  ${JSON.stringify({ id: member.id, address: member.address, non_voter: false })}`;
-  });
-  return `[\n${lines.join(",\n")}\n]`;
 }

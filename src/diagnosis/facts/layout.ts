@@ -13,6 +13,10 @@ type Layout = {
   readonly storage: string | undefined;
   /** Raft's members according to a standby; only while there is no leader. */
   readonly members?: readonly Member[] | undefined;
+  /** `type` is `unknown` for the KMS of an old server, which reports the type of its recovery keys instead. */
+  readonly seal?: { readonly type: string; readonly isAuto: boolean } | undefined;
+  /** The version of the last active node. */
+  readonly activeVersion?: string | undefined;
   readonly survey?: Survey | undefined;
 };
 
@@ -23,13 +27,25 @@ export const layout = defineFact<Layout>({
   read: async (reads, before) => {
     const { nodes, leaderStatus } = reads.observation;
     const storage = storageOf(nodes) ?? before?.value.storage;
-    const known = { storage, survey: reads.cluster.oneAddress?.survey() };
+    const known = { ...sealAndVersion(nodes, before?.value), storage, survey: reads.cluster.oneAddress?.survey() };
     if (leaderStatus.by === "itself" || storage !== "raft") return known;
     const standbys = nodes.filter(({ status }) => status?.health?.hasVaultOnlyKeys === false);
     const members = await readMembersOfStandbys(reads, standbys, callBudget(reads, DEADLINE_SHARE));
     return { ...known, members: members ?? before?.value.members };
   },
 });
+
+/** A node without data does not know its recovery keys yet. */
+export function sealAndVersion(nodes: readonly NodeView[], before?: Layout): Pick<Layout, "seal" | "activeVersion"> {
+  const statuses = nodes.flatMap(({ membership, status }) => (membership === "stranger" ? [] : (status ?? [])));
+  const active = statuses.find(({ state }) => state === "active");
+  const activeVersion = active?.version ?? before?.activeVersion;
+  const reported = [active, ...statuses].find((status) => status?.seal?.initialized === true)?.seal;
+  if (reported === undefined) return { activeVersion, seal: before?.seal };
+  const { type, recoverySeal } = reported;
+  const isAuto = recoverySeal || type !== "shamir";
+  return { activeVersion, seal: { type: isAuto && type === "shamir" ? "unknown" : type, isAuto } };
+}
 
 /**
  * Works without a leader, because OpenBao's standbys serve reads. Takes the longest list: an extra dead member is the

@@ -25,7 +25,9 @@ export const Operations = z.object({
   seals: z.array(Seal),
   /** Seals that have ended and whose run is still being read. */
   lifted: z.array(z.string()),
-  upgrade: Operation.optional(),
+  upgrade: Operation.extend({ version: z.string().optional() }).optional(),
+  /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
+  recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
   /** Runs that had ended by then are accounted for. */
   readAt: z.number(),
   /** Why the runs could not be read at this poll. */
@@ -81,7 +83,30 @@ function updateOperations(
     .map((seal) => ({ ...seal, reopening: operationOf(open.find((run) => reopens(run, seal))) }))
     .toSorted((left, right) => right.at - left.at);
   const lifted = recorded.map(idOf).filter((id) => seals.every((seal) => idOf(seal) !== id));
-  return { seals, lifted, upgrade: operationOf(open.find(isUpgrade)), readAt: observation.at };
+  const upgrading = open.find(isUpgrade);
+  const upgrade = operationOf(upgrading);
+  return {
+    seals,
+    lifted,
+    upgrade: upgrade && { ...upgrade, version: upgrading?.version },
+    recovery: updateRecovery(observation, runs, last.recovery),
+    readAt: observation.at,
+  };
+}
+
+function updateRecovery(
+  { leaderStatus }: ObservationWithLeader,
+  runs: readonly RecordedRun[],
+  last: Operations["recovery"],
+): Operations["recovery"] {
+  const [newest] = runs
+    .flatMap(({ id, outcome, recovery }) => (recovery === undefined ? [] : { ...recovery, run: id, outcome }))
+    .toSorted((left, right) => right.at - left.at);
+  const { run, session } = newest ?? last ?? {};
+  if (run === undefined || session === undefined) return undefined;
+  if (newest?.outcome === "") return { run, session, status: "open" };
+  const isOver = leaderStatus.by === "itself" || (last?.run === run && last.status === "over");
+  return { run, session, status: isOver ? "over" : "ended" };
 }
 
 function sealsOf({ id: run, startedBy: by, calls }: RecordedRun): readonly Seal[] {

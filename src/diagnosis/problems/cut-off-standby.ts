@@ -10,7 +10,7 @@ const RECENT_MS = 30_000;
 export const cutOffStandby = defineProblem({
   name: "cut-off-standby",
   severity: "warning",
-  traits: { doctorRule: "members" },
+  traits: { recovery: "node", doctorRule: "members" },
   says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot forward requests.",
   helps:
     "Check the firewall: {node} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault.",

@@ -8,6 +8,7 @@ const KEEP = { remove: "that gives up the lost writes, which only the cluster's 
 export const dataRolledBack = defineProblem({
   name: "data-rolled-back",
   severity: "critical",
+  traits: { recovery: "first" },
   says: "Nodes with old data took over {cluster}: the writes since its recovery are lost to clients, and {node} may hold the only copy.",
   helps: [
     { orders: "stop", text: "First stop {node}, before their leader overwrites it." },

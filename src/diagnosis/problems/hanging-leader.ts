@@ -7,7 +7,7 @@ import { waitingForSlowStorage } from "../storage-errors.ts";
 export const hangingLeader = defineProblem({
   name: "hanging-leader",
   severity: "critical",
-  traits: { impact: "outage", doctorRule: "leader", failsDoctor: true },
+  traits: { recovery: "leader", impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "{node}, the leader of {cluster}, sends heartbeats but does not answer. No standby takes over by itself.",
   helps: [
     {

@@ -12,7 +12,7 @@ const DOUBT =
 export const hangingTakeover = defineProblem({
   name: "hanging-takeover",
   severity: "critical",
-  traits: { impact: "outage", doctorRule: "leader", failsDoctor: true },
+  traits: { recovery: "leader", impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "{node} was elected leader of {cluster}, but is not active yet: until it is, all requests fail.",
   helps: [
     "Read its log. If it has `acquired lock` and no `post-unseal setup complete` after it, the node is waiting, usually for an audit device: restore the reader of its pipe, or the disk under its file, and it becomes active at once.",

@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const keyServiceAway = defineProblem({
   name: "key-service-away",
   severity: "critical",
+  traits: { recovery: "kms" },
   says: "{cluster} cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down.",
   helps: [
     "Restore access to the KMS: {cluster} notices within a minute. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file.",

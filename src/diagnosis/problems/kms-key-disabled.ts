@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const kmsKeyDisabled = defineProblem({
   name: "kms-key-disabled",
   severity: "critical",
-  traits: { doctorRule: "kms-keys", hasDoctorCheck: true },
+  traits: { recovery: "kms", doctorRule: "kms-keys", hasDoctorCheck: true },
   says: "The KMS key of {cluster} is disabled or unavailable: a node that restarts cannot unseal.",
   helps: "Do not restart any node. Have the key's owner restore the same key: a new key of that name decrypts nothing.",
   runbook: "kms-unavailable",

@@ -6,7 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const leaderWritesNothing = defineProblem({
   name: "leader-writes-nothing",
   severity: "critical",
-  traits: { impact: "outage", doctorRule: "leader", failsDoctor: true },
+  traits: { recovery: "leader", impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "Writes hang on {node}, the leader of {cluster}: its disk seems stuck. No standby takes over by itself.",
   helps: [
     {

@@ -7,7 +7,7 @@ import { defineProblem, type ClusterState } from "../problem.ts";
 export const misplacedMember = defineProblem({
   name: "misplaced-member",
   severity: "warning",
-  traits: { doctorRule: "members" },
+  traits: { recovery: "node", doctorRule: "members" },
   says: "Raft of {cluster} looks for {node} at another address than its own: after the next change of leader, if not before, it gets no data.",
   helps: [
     {

@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const noAuditDeviceWrites = defineProblem({
   name: "no-audit-device-writes",
   severity: "critical",
-  traits: { impact: "outage" },
+  traits: { recovery: "leader", impact: "outage" },
   says: "{node} can write to no audit device, so {cluster} refuses every request.",
   helps: [
     "Free up space on its disk, or restore the reader of its pipe or socket: {node} then recovers by itself.",

@@ -5,6 +5,7 @@ import { findStorageErrors } from "../storage-errors.ts";
 export const nodeWithoutStorage = defineProblem({
   name: "node-without-storage",
   severity: "warning",
+  traits: { recovery: "node" },
   says: "{node} of {cluster} cannot use its storage.",
   helps:
     "Check the storage, and the connection to it from {node}: its network, its credentials, and its Consul agent if it has one.",

@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const severalClusters = defineProblem({
   name: "several-clusters",
   severity: "critical",
-  traits: { doctorRule: "identity", failsDoctor: true },
+  traits: { recovery: "first", doctorRule: "identity", failsDoctor: true },
   says: "The nodes of {cluster} are several clusters instead of one, and it is unknown which of them is {cluster}.",
   helps: [
     "Nodes were probably initialised one by one instead of joined.",

@@ -3,7 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const stalledStandby = defineProblem({
   name: "stalled-standby",
   severity: "warning",
-  traits: { doctorRule: "members" },
+  traits: { recovery: "node", doctorRule: "members" },
   says: "{node} of {cluster} gets no new data, although the leader writes.",
   helps:
     "Check the disk and the log of {node}, and whether it and the leader reach each other's cluster port (8201). If its log shows that it is copying a large snapshot from the leader, let it finish.",

@@ -6,7 +6,7 @@ const TIMES_OUT = { says: "Calls that read the storage of {cluster} time out: it
 export const storageDown = defineProblem({
   name: "storage-down",
   severity: "critical",
-  traits: { impact: "outage" },
+  traits: { recovery: "first", impact: "outage" },
   says: "The nodes of {cluster} cannot use their storage: requests fail.",
   helps: "Bring back the storage, or the network to it. The nodes then recover by themselves.",
   forbids: {

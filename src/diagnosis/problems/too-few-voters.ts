@@ -8,7 +8,7 @@ export const tooFewVoters = defineProblem({
   name: "too-few-voters",
   severity: "critical",
   // An upgrade that replaces nodes removes a voter minutes before the next one joins.
-  traits: { doctorRule: "members", protectsQuorum: true, urgency: "when-settled" },
+  traits: { recovery: "last", doctorRule: "members", protectsQuorum: true, urgency: "when-settled" },
   says: "{cluster} has fewer voters than it should: one failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",

@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const twoLeaders = defineProblem({
   name: "two-leaders",
   severity: "critical",
-  traits: { doctorRule: "leader", failsDoctor: true },
+  traits: { recovery: "first", doctorRule: "leader", failsDoctor: true },
   says: "{cluster} has several leaders (split brain): writes to one do not reach the others.",
   helps: [
     "They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer.",

@@ -5,7 +5,7 @@ import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 export const unreachableLeader = defineProblem({
   name: "unreachable-leader",
   severity: "critical",
-  traits: { doctorRule: "leader", failsDoctor: true },
+  traits: { recovery: "leader", doctorRule: "leader", failsDoctor: true },
   says: "{node}, the leader of {cluster}, serves requests through its standbys, but new connections to it time out.",
   helps:
     "Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {node}.",

@@ -1,5 +1,6 @@
 import type { RecordedCall, RecordedRun } from "../../diagnosis/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
@@ -38,6 +39,7 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
   const [first] = events;
   if (first?.type !== "RunStarted" || first.dryRun === true) return undefined;
   const { runbook, included = {} } = first;
+  const { version } = first.inputs;
   const includes = events.flatMap((event) => {
     const step = event.type === "IncludeBegun" ? stepAtPath({ runbook, included }, event.step) : undefined;
     return step !== undefined && "include" in step ? [{ runbook: step.include, at: event.at }] : [];
@@ -49,10 +51,23 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
     outcome: summary.finishedAt === undefined ? "" : summary.state,
     entered: [{ runbook: runbook.id, at: first.at }, ...includes],
     checks: [...new Set(events.flatMap((event) => (event.type === "CheckRequested" ? [event.call.name] : [])))],
+    ...(typeof version === "string" && { version }),
+    recovery: recoveryOf(events),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),
   };
+}
+
+/** A run that only reads the next step leads nobody. One that leads passes the session on, to watch its step. */
+function recoveryOf(events: readonly RunEvent[]): RecordedRun["recovery"] {
+  return events
+    .flatMap((event) => {
+      const isReading = event.type === "CheckRequested" && event.call.name === NEXT_STEP_CHECK;
+      const session = isReading ? event.call.with["session"] : undefined;
+      return typeof session === "string" && session !== "" ? { session, at: event.at } : [];
+    })
+    .at(-1);
 }
 
 const FAILED: ReadonlySet<RunEvent["type"]> = new Set(["StepFailed", "StepStuck"]);

@@ -1,0 +1,201 @@
+import { z } from "zod";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import type { Evaluation } from "../../diagnosis/evaluation.ts";
+import { viewOf } from "../../diagnosis/leader-status.ts";
+import { advanceRecovery, OUTCOMES } from "../../diagnosis/recovery/advance.ts";
+import { buildContext, unhealthyNodes, type RecoveryContext } from "../../diagnosis/recovery/context.ts";
+import { initialHistory } from "../../diagnosis/recovery/current-step.ts";
+import { describeNodes, describeStep, titleOf } from "../../diagnosis/recovery/describe.ts";
+import { Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
+import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
+import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
+import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
+import { isFinal, STEP_KINDS, SUBJECTS, type RecoveryStep } from "../../diagnosis/recovery/step.ts";
+import { FailureError } from "../../lib/failure.ts";
+import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { defineCheck } from "../action.ts";
+import { requiredService } from "../services.ts";
+
+const Names = z.array(z.string());
+
+const Input = z.strictObject({
+  session: z.string().default("").describe("The `session` of the last reading. It replaces the inputs from `goal` on."),
+  outcome: z
+    .enum([...OUTCOMES, ""])
+    .default("")
+    .describe(
+      "How that reading's step ended. Without it, the step stays, and `progress` says whether it still applies.",
+    ),
+  goal: Intent.shape.goal.describe("`leader` is content with an active node; default: `full-strength`."),
+  node: z.string().default("").describe("The node that goes first."),
+  suspects: z
+    .enum(["node", "quorum", "nothing"])
+    .default("nothing")
+    .describe("What may be lost for good. People are then asked about it before they are told to start nodes."),
+  spare: z.string().default("").describe("A node that other work has taken down. It stays so while there is a leader."),
+  version: z.string().default("").describe("The version that an upgrade or its rollback installs."),
+  reopening: z.boolean().default(false).describe("What was sealed on purpose may be unsealed during a reopening."),
+  kms_works: z.boolean().default(false).describe("A person has just tested or restored the KMS."),
+});
+
+const Output = z.object({
+  kind: z.enum(STEP_KINDS).describe("What to do."),
+  subject: z.enum([...SUBJECTS, ""]).describe("What it is about, where `kind` leaves that open."),
+  nodes: Names.describe("The nodes to do it on; empty if it concerns the whole cluster."),
+  node: z.string().describe("The first of `nodes`, or empty."),
+  node_state: z
+    .string()
+    .describe("Its state, such as `stopped`, `unreachable`, `hanging`, `sealed` or `uninitialized`."),
+  member_address: z.string().describe("Its raft address if it is no configured node; otherwise empty."),
+  title: z.string().describe("The step as an order or a question."),
+  reason: z.string().describe("What was observed."),
+  advice: z.string().describe("How to do it, where no command says that."),
+  warning: z.string().describe("The prohibition that matters most; may be empty."),
+  version: z.string().describe("The version to install before a start, because it has been active; otherwise empty."),
+  failed: z.string().describe("The title of the last step, if that had no effect."),
+  following: z.string().describe("At `ask-continue`, the title of the step that a yes leads to."),
+  is_final: z.boolean().describe("No further step follows."),
+  progress: z.enum(PROGRESS).describe("`superseded`: the step's effect is not there, but another step is next now."),
+  session: z.string().describe("What was tried and answered so far, for the next reading."),
+  leader: z.string().describe("The active node; empty if there is none."),
+  leader_address: z.string().describe("Its API address; empty if unknown."),
+  summary: z.string().describe("The cluster's state in a sentence or two."),
+  full_strength: z.boolean().describe("There is a leader, and every node is a healthy member."),
+  verified: z.boolean().describe("The leader has just listed raft's members, or the cluster has no raft."),
+  unhealthy_names: Names.describe("The nodes that keep the cluster from its full strength."),
+  down_names: Names.describe("The members that are stopped or unreachable."),
+  survivor_names: Names.describe("The members that run with their data, or those of a `peers.json`."),
+  lost_names: Names.describe("All other nodes."),
+  quorum: z.int().describe("How many voters a leader needs."),
+  voters_left: z.int().describe("How many voters run with their data."),
+  replicas: z.int().describe("How many nodes the cluster has at full strength."),
+  seal: z.string().describe("`shamir`, the type of the KMS, or `unknown`."),
+  auto_unseal: z.boolean().describe("The nodes are known to unseal themselves."),
+  peers_json: z
+    .string()
+    .describe("From `copy-data` on, the survivors' `raft/peers.json`. `<…>` is a blank to fill in."),
+  recovering: z.boolean().describe("A survivor may have a `peers.json` or have read one, and is not active yet."),
+  needs_snapshot: z.boolean().describe("No snapshot was taken since a recovery with `peers.json`."),
+  addresses: z
+    .array(
+      z.object({
+        name: z.string().describe("The node's name."),
+        address: z.string().describe("Its API address."),
+        pod: z.string().describe("The name of its pod; empty if unknown."),
+      }),
+    )
+    .describe("Where the nodes are, for command functions."),
+});
+
+/** Works without a token and without a leader. */
+export const clusterNextStep = defineCheck({
+  name: NEXT_STEP_CHECK,
+  summary: "Give the one safe next step towards a healthy cluster",
+  input: Input,
+  output: Output,
+  sentence: ({ summary }) => summary,
+  policy: DIAGNOSIS_POLICY,
+  read: async ({ cluster, services, signal }, input) => {
+    const diagnose = requiredService(services.diagnose, {
+      task: "give the next step",
+      lack: "this sealwatch process does not diagnose",
+      advice: "run sealwatch status",
+    });
+    const evaluation = await diagnose(cluster, { signal });
+    const state = recoveryStateOf(evaluation);
+    const { intent, history: before } = sessionOf(input, evaluation);
+    const watched = input.outcome === "" ? before.pending : undefined;
+    const { step, history } = watched
+      ? { step: watched, history: before }
+      : advanceRecovery(state, intent, before, input.outcome || "withdrawn");
+    const context = buildContext(state, intent, history);
+    const following = step.kind === "ask-continue" ? advanceRecovery(state, intent, history, "yes").step : undefined;
+    return {
+      ...aboutStep(evaluation, context, step),
+      ...aboutCluster(evaluation, context),
+      ...aboutSurvivors(evaluation, context),
+      following: following === undefined ? "" : titleOf(following, cluster.name),
+      progress: watched ? progressOf(state, intent, history) : "pending",
+      session: JSON.stringify({ intent, history }),
+      replicas: Math.max(cluster.expectedNodes, context.nodes.length),
+    };
+  },
+});
+
+function sessionOf(input: z.infer<typeof Input>, evaluation: Evaluation): Session {
+  const { goal, node, suspects, spare, version, reopening } = input;
+  if (input.session === "")
+    return {
+      intent: {
+        goal,
+        node: node || undefined,
+        suspects: suspects === "nothing" ? undefined : suspects,
+        spare: spare || undefined,
+        version: version || evaluation.operations?.upgrade?.version,
+        isReopening: reopening,
+      },
+      history: { ...initialHistory(evaluation), ...(input.kms_works && { kms: "works" }) },
+    };
+  const session = parseSession(input.session);
+  if (session !== undefined) return session;
+  throw new FailureError({
+    reason: "refused",
+    retryable: false,
+    message: `cannot give the next step: "session" is not from ${NEXT_STEP_CHECK}; pass that output on unchanged`,
+  });
+}
+
+function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: RecoveryStep) {
+  const {
+    kind,
+    subject = "" as const,
+    title,
+    reason,
+    advice,
+    warning,
+    version = "",
+  } = describeStep(evaluation, context, step);
+  const [node = ""] = step.nodes;
+  const { state = "", isConfigured } = context.nodes.find(({ name }) => name === node) ?? {};
+  const { failed } = context.history;
+  const texts = { title, reason, advice, warning, failed: failed ? titleOf(failed, evaluation.cluster) : "" };
+  const address = isConfigured === false ? raftMemberOf(evaluation, node)?.address : undefined;
+  const target = { nodes: [...step.nodes], node, node_state: state, member_address: address ?? "" };
+  return { kind, subject, version, is_final: isFinal(step), ...target, ...texts };
+}
+
+function aboutCluster({ cluster, nodes, layout, topology }: Evaluation, context: RecoveryContext) {
+  const { leader = "", members, hidesNodes, ha, membership } = context;
+  const unhealthy = unhealthyNodes(context);
+  const lead = leader === "" ? `${cluster} has no known leader.` : `${leader} is active.`;
+  return {
+    leader,
+    leader_address: viewOf(nodes, leader)?.address ?? "",
+    summary: `${lead} ${describeNodes(context, unhealthy)}`.trim(),
+    full_strength: leader !== "" && unhealthy.length === 0 && context.problems.length === 0,
+    verified: ha === "raft" ? membership === "current" : !hidesNodes,
+    unhealthy_names: [...namesOf(unhealthy)],
+    down_names: [...namesOf(members.filter(isDown))],
+    seal: layout?.seal?.type ?? "unknown",
+    auto_unseal: context.seal === "auto",
+    addresses: nodes
+      .filter(({ name }) => name !== topology.entry?.name || topology.entry.kind === "node")
+      .map(({ name, address, pod = "" }) => ({ name, address, pod })),
+  };
+}
+
+function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, needed }: RecoveryContext) {
+  const { peers, needsSnapshot = false, pending } = history;
+  const running = members.filter(runsWithData);
+  const survivors = peers === undefined || peers.stage === "started" ? namesOf(running) : peers.survivors;
+  const listed = survivors.flatMap((name) => raftMemberOf(evaluation, name) ?? []);
+  return {
+    survivor_names: [...survivors],
+    lost_names: [...without(namesOf(nodes), survivors)],
+    quorum: needed,
+    voters_left: running.filter(({ role }) => role === "voter").length,
+    peers_json: peers !== undefined || pending?.kind === "copy-data" ? toPeersJson(survivors, listed) : "",
+    recovering: peers !== undefined && peers.stage !== "copied",
+    needs_snapshot: needsSnapshot,
+  };
+}

@@ -1,0 +1,60 @@
+import { tally } from "../topology.ts";
+import { refreshHistory, without, type History, type Intent } from "./history.ts";
+import { isMissing, namesOf, type RecoveryNode, type RecoveryState } from "./state.ts";
+
+/** A cluster's state, corrected by what only the history knows. */
+export type RecoveryContext = RecoveryState & {
+  readonly intent: Intent;
+  readonly history: History;
+  readonly members: readonly RecoveryNode[];
+  /** The nodes that no step may touch. */
+  readonly untouchable: readonly string[];
+  /** How many voters a leader needs. */
+  readonly needed: number;
+  /** The voters that are not missing are too few for a leader. */
+  readonly isQuorumLost: boolean;
+};
+
+export function buildContext(state: RecoveryState, intent: Intent, before: History): RecoveryContext {
+  const history = refreshHistory(state, before);
+  const nodes = [...state.nodes, ...without(history.excluded, namesOf(state.nodes)).map(undiscoveredNode)]
+    .filter(({ name, role }) => !(role === "non-member" && history.replaced.includes(name)))
+    .map((node) => withRole(node, history))
+    .toSorted((left, right) => rankOf(left, intent) - rankOf(right, intent));
+  const members = nodes.filter(({ role }) => role !== "non-member");
+  const { needed, tolerance } = tally({
+    ha: state.ha,
+    members: members.map((node) => ({
+      name: node.name,
+      voter: node.role === "voter",
+      health: isMissing(node) ? "lost" : "healthy",
+    })),
+  });
+  const seals = state.seals.filter(({ isReopening }) => !(isReopening && intent.isReopening === true));
+  const spared = state.leader === undefined || intent.spare === undefined ? [] : [intent.spare];
+  const untouchable = [...history.left, ...spared, ...seals.flatMap(({ node }) => node ?? [])];
+  const isQuorumLost = state.leader === undefined && tolerance < 0;
+  return { ...state, intent, history, nodes, members, seals, untouchable, needed, isQuorumLost };
+}
+
+/** Discovery drops a node that raft has removed. */
+function undiscoveredNode(name: string): RecoveryNode {
+  const flags = { isHealthy: false, isConfigured: true, mayStop: true, mayBeStale: false };
+  return { name, state: "unreachable", role: "non-member", ...flags };
+}
+
+function withRole(node: RecoveryNode, { excluded, peers }: History): RecoveryNode {
+  if (excluded.includes(node.name)) return { ...node, role: "non-member", isHealthy: false };
+  return peers?.stage === "started" && peers.survivors.includes(node.name) ? { ...node, role: "voter" } : node;
+}
+
+function rankOf({ name, role }: RecoveryNode, intent: Intent): number {
+  return name === intent.node ? 0 : role === "voter" ? 1 : 2;
+}
+
+/** The nodes that keep the cluster from its full strength. */
+export function unhealthyNodes({ nodes, leader }: RecoveryContext): readonly RecoveryNode[] {
+  return nodes.filter(({ state, role, isHealthy }) =>
+    leader === undefined ? state !== "unsealed" || role === "non-member" : !isHealthy,
+  );
+}

@@ -1,0 +1,126 @@
+import { z } from "zod";
+import { isMissing, namesOf, runsWithData, type RecoveryState } from "./state.ts";
+import { RecoveryStep } from "./step.ts";
+
+const Names = z.array(z.string()).readonly().default([]);
+
+/** What people want, beyond a cluster at full strength. */
+export const Intent = z.object({
+  /** `leader` is content with an active node. */
+  goal: z.enum(["full-strength", "leader"]).optional(),
+  /** The node that people came for. It goes first. */
+  node: z.string().optional(),
+  /** People came because `node`, or the quorum, may be lost for good. So they are asked that before a start. */
+  suspects: z.enum(["node", "quorum"]).optional(),
+  /** A node that other work has taken down. It stays so while there is a leader. */
+  spare: z.string().optional(),
+  /** The version that an upgrade or its rollback installs. */
+  version: z.string().optional(),
+  /** People may unseal what was sealed on purpose, once a reopening has begun. */
+  isReopening: z.boolean().optional(),
+});
+
+export type Intent = Readonly<z.infer<typeof Intent>>;
+
+/** What was tried and answered in one recovery. It is stored with runs, so a new field needs a default. */
+const History = z.object({
+  /** The step that people are working on, with the number of members and those of its nodes that were configured. */
+  pending: RecoveryStep.extend({ members: z.number(), configured: Names }).optional(),
+  /** The last step, if it had no effect. */
+  failed: RecoveryStep.optional(),
+  /** A node's entries go once it is healthy. `node` is empty for the whole cluster. */
+  attempts: z
+    .array(z.object({ kind: RecoveryStep.shape.kind, node: z.string(), hasFailed: z.boolean() }))
+    .readonly()
+    .default([]),
+  /** The result of a person's own test. */
+  kms: z.enum(["works", "fails"]).optional(),
+  /** Nodes that should unseal or join by themselves in a moment. */
+  starting: Names,
+  /** Nodes that the quorum needs, and that a person wants to bring back. */
+  returning: Names,
+  /** Nodes whose data a person has given up. */
+  gone: Names,
+  /** Nodes that were removed or left out, whatever the last list of members says. */
+  excluded: Names,
+  /** Nodes in whose place another one has joined. */
+  replaced: Names,
+  /** Nodes that a person leaves as they are. */
+  left: Names,
+  isAbandoned: z.boolean().optional(),
+  wantsRejoin: z.boolean().optional(),
+  needsSnapshot: z.boolean().optional(),
+  /** A recovery with `peers.json`, until a survivor is active. */
+  peers: z
+    .object({
+      survivors: Names,
+      lost: Names,
+      stage: z.enum(["copied", "stopped", "started"]),
+      /** `doubted`: people may have undone it. `confirmed`: they go on although a lost node has returned. */
+      decision: z.enum(["doubted", "confirmed"]).optional(),
+    })
+    .optional(),
+});
+
+export type History = Readonly<z.infer<typeof History>>;
+
+export const NO_HISTORY: History = History.parse({});
+
+const Session = z.object({ intent: Intent, history: History });
+
+/** What one reading of `cluster.next-step` passes to the next. */
+export type Session = { readonly intent: Intent; readonly history: History };
+
+/** Undefined if the text is not a session's JSON. */
+export function parseSession(text: string): Session | undefined {
+  try {
+    return Session.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+/** What others must know of a run's history: a `peers.json` that it may have left behind. */
+export function inheritHistory({ peers, excluded }: History): History {
+  if (peers === undefined || peers.stage === "copied") return NO_HISTORY;
+  return { ...NO_HISTORY, excluded, peers: { ...peers, decision: "doubted" } };
+}
+
+/** A step that had to be done twice has not helped either: a node may exit right after each start. */
+export function hasFailed({ attempts }: History, kind: RecoveryStep["kind"], node = ""): boolean {
+  const own = attempts.filter((attempt) => attempt.kind === kind && attempt.node === node);
+  return own.length > 1 || own.some((attempt) => attempt.hasFailed);
+}
+
+export function without(names: readonly string[], others: readonly string[]): readonly string[] {
+  return names.filter((name) => !others.includes(name));
+}
+
+/** Forgets what the cluster's state has disproved. */
+export function refreshHistory(state: RecoveryState, before: History): History {
+  const history = { ...before, ...refreshPeers(state, before) };
+  const hasLeader = state.leader !== undefined && history.peers === undefined;
+  const healthy = hasLeader ? ["", ...namesOf(state.nodes.filter(({ isHealthy }) => isHealthy))] : [];
+  const listed = state.nodes.filter(({ role }) => hasLeader && state.membership === "current" && role !== "non-member");
+  const running = namesOf(state.nodes.filter(runsWithData));
+  return {
+    ...history,
+    attempts: history.attempts.filter(({ node }) => !healthy.includes(node)),
+    starting: without(history.starting, namesOf(state.nodes.filter((node) => node.state === "unsealed"))),
+    returning: hasLeader ? [] : without(history.returning, running),
+    gone: without(history.gone, running),
+    excluded: without(history.excluded, namesOf(listed)),
+    left: without(history.left, healthy),
+  };
+}
+
+function refreshPeers({ leader, nodes }: RecoveryState, { peers }: History): Partial<History> {
+  if (peers === undefined) return {};
+  const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
+  if (peers.stage === "copied") {
+    const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
+    const isOutdated = leader !== undefined || hasReturned || survivors.some(({ state }) => state === "uninitialized");
+    return isOutdated ? { peers: undefined } : {};
+  }
+  return peers.survivors.includes(leader ?? "") ? { peers: undefined, needsSnapshot: true } : {};
+}

@@ -1,0 +1,101 @@
+import { exhaustive } from "../../lib/exhaustive.ts";
+import type { RecoveryContext } from "./context.ts";
+import { hasFailed } from "./history.ts";
+import { isDown, type RecoveryNode } from "./state.ts";
+import type { RecoveryStep } from "./step.ts";
+
+type MemberStep = Pick<RecoveryStep, "kind" | "subject">;
+
+const RETRY: MemberStep = { kind: "ask-continue", subject: "retry" };
+const FIX: MemberStep = { kind: "fix", subject: "health" };
+
+/** The mildest step that has not failed on this member. Undefined if it needs none, or must wait for a leader. */
+// oxlint-disable-next-line complexity -- one line a state
+export function memberStep(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  if (node.mayBeStale) return waitThenFix(context, node);
+  if (isStarting(context, node)) return { kind: "wait", subject: "startup" };
+  switch (node.state) {
+    case "unsealed":
+      return node.isHealthy || context.leader === undefined ? undefined : waitThenFix(context, node);
+    case "sealed":
+      return unseal(context, node);
+    case "migrating":
+      return { kind: "migrate" };
+    case "hanging":
+      return node.mayStop && hasFailed(context.history, "fix", node.name) ? restart(context, node) : FIX;
+    case "stopped":
+    case "unreachable":
+      return start(context, node);
+    case "uninitialized":
+    case "removed":
+      return refill(context, node);
+    case "hidden":
+      return hasFailed(context.history, "inspect", node.name) ? giveUp(context, node) : { kind: "inspect" };
+    case "restarting":
+      return { kind: "restart" };
+    case "rejoining":
+      return undefined;
+    case "foreign":
+      return FIX;
+    case "waiting":
+    case "unknown":
+      return waitThenFix(context, node);
+    default:
+      return exhaustive(node.state);
+  }
+}
+
+function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: RecoveryNode): boolean {
+  const isOnItsWay = node.state === "sealed" ? seal === "auto" : isOnKubernetes && isDown(node);
+  return isOnItsWay && history.starting.includes(node.name);
+}
+
+function waitThenFix({ history }: RecoveryContext, { name }: RecoveryNode): MemberStep {
+  return hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
+}
+
+/** Key holders are not woken for a node that cannot bring the quorum back. With auto-unseal, a restart unseals. */
+function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  const { isQuorumLost, membership, intent, seal, history } = context;
+  if (isQuorumLost && membership !== "assumed" && intent.node !== node.name) return undefined;
+  return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
+}
+
+function restart({ history }: RecoveryContext, { name }: RecoveryNode): MemberStep {
+  return hasFailed(history, "restart", name) ? RETRY : { kind: "restart" };
+}
+
+function start(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  const { history, leader, isOnKubernetes } = context;
+  if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
+  const isReplacedMachine = !node.isConfigured && leader !== undefined && !isOnKubernetes;
+  const isHopeless = history.gone.includes(node.name) || hasFailed(history, "start", node.name);
+  return isHopeless || isReplacedMachine || isSuspected(context, node) ? giveUp(context, node) : { kind: "start" };
+}
+
+/** An empty member joins again by itself if its `retry_join` finds a leader. Or its volume is merely not mounted. */
+function refill(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  const { ha, leader, history } = context;
+  if (ha !== "raft") return FIX;
+  if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
+  const mayJoin = node.state === "uninitialized" && leader !== undefined && !history.gone.includes(node.name);
+  if (mayJoin && !isSuspected(context, node) && !hasFailed(history, "wait", node.name))
+    return { kind: "wait", subject: "startup" };
+  return giveUp(context, node);
+}
+
+function isSuspected(context: RecoveryContext, { name }: RecoveryNode): boolean {
+  const { ha, intent, leader, isQuorumLost, members, history } = context;
+  if (ha !== "raft") return false;
+  if (leader !== undefined) return intent.suspects === "node" && intent.node === name;
+  const isFirstStep = history.attempts.every(({ kind }) => kind !== "start") && history.kms === undefined;
+  return intent.suspects === "quorum" && isQuorumLost && isFirstStep && !members.every(isDown);
+}
+
+/** SAFETY: only a person gives up a node's data. Without a leader, that is decided for all missing nodes together. */
+function giveUp({ ha, leader, history }: RecoveryContext, { name }: RecoveryNode): MemberStep | undefined {
+  if (ha !== "raft") return RETRY;
+  if (leader === undefined) return undefined;
+  if (history.gone.includes(name)) return { kind: "remove" };
+  return hasFailed(history, "ask-lost", name) ? RETRY : { kind: "ask-lost" };
+}

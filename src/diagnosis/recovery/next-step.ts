@@ -1,0 +1,185 @@
+import { buildContext, type RecoveryContext } from "./context.ts";
+import { hasFailed, without, type History, type Intent } from "./history.ts";
+import { memberStep } from "./member-step.ts";
+import { isMissing, namesOf, runsWithData, type RecoveryNode, type RecoveryState } from "./state.ts";
+import { isFinal, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
+
+type Rule = (context: RecoveryContext) => RecoveryStep | undefined;
+
+const DONE: RecoveryStep = { kind: "done", nodes: [] };
+
+/** The first rule that has a step decides. What protects data comes first, and then the mildest step. */
+const RULES: readonly Rule[] = [
+  respectDecisions,
+  fixProblem("first"),
+  questionRecovery,
+  stopOldData,
+  fixKms,
+  continueRecovery,
+  fixProblem("leader"),
+  endAtLeader,
+  inspectHiddenNodes,
+  repairMembers,
+  restoreLeader,
+  rejoinNonMembers,
+  finish,
+];
+
+/** The one thing to do next, from any state of a cluster. Callers observe again after each step. */
+export function nextStep(state: RecoveryState, intent: Intent, history: History): RecoveryStep {
+  const context = buildContext(state, intent, history);
+  const step = RULES.values()
+    .map((rule) => rule(context))
+    .find((each) => each !== undefined);
+  if (step === undefined || isFinal(step)) return step ?? DONE;
+  if (needsKmsTest(context, step)) return { kind: "test-kms", nodes: step.nodes };
+  const { failed } = history;
+  return failed === undefined || isQuestion(step) ? step : { kind: "ask-continue", nodes: failed.nodes };
+}
+
+/**
+ * SAFETY: without its KMS a node exits at startup and only looks lost, and one that is stopped loses the key in its
+ * memory. Vault tests the KMS only every 10 minutes, and only on a leader, so a person has to.
+ */
+function needsKmsTest({ seal, history }: RecoveryContext, { kind, nodes }: RecoveryStep): boolean {
+  if (seal !== "auto" || history.kms !== undefined) return false;
+  if (kind === "restart" || kind === "copy-data") return true;
+  const starts: readonly StepKind[] = ["start", "restart", "rejoin", "peers-json", "ask-lost"];
+  return (
+    kind !== "fix-kms" && kind !== "stop" && nodes.some((node) => starts.some((each) => hasFailed(history, each, node)))
+  );
+}
+
+function respectDecisions({ seals, history }: RecoveryContext): RecoveryStep | undefined {
+  if (seals.some(({ node }) => node === undefined)) return { kind: "stay-sealed", nodes: [] };
+  return history.isAbandoned === true ? DONE : undefined;
+}
+
+function fixProblem(order: RecoveryState["problems"][number]["order"]): Rule {
+  return ({ problems }) => {
+    const problem = problems.find((each) => each.order === order);
+    return problem && { kind: "fix", nodes: [], subject: "problem", problem: problem.name };
+  };
+}
+
+/** A node that returns before `peers.json` is read makes the loss needless, but only people know whether it was read. */
+function questionRecovery({ history: { peers }, nodes, leader }: RecoveryContext): RecoveryStep | undefined {
+  if (peers === undefined || peers.stage === "copied" || peers.decision === "confirmed") return undefined;
+  const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && runsWithData(node));
+  const isOpen = peers.decision === "doubted" || leader !== undefined || (hasReturned && peers.stage === "stopped");
+  return isOpen ? { kind: "ask-recovery", nodes: peers.survivors } : undefined;
+}
+
+/** Nodes with old data can elect their own leader. A pod cannot stay stopped, so with a leader it rejoins instead. */
+function stopOldData(context: RecoveryContext): RecoveryStep | undefined {
+  const { seal, history, leader, isOnKubernetes, isQuorumLost } = context;
+  const isRecovering = history.peers !== undefined || isQuorumLost;
+  if (isOnKubernetes && leader !== undefined && !isRecovering) return undefined;
+  const mayServe = ({ state }: RecoveryNode): boolean =>
+    state === "unsealed" || state === "hanging" || (state === "sealed" && (seal === "auto" || isRecovering));
+  const nodes = namesOf(nonMembers(context).filter((node) => node.mayStop && mayServe(node)));
+  return nodes.length === 0 ? undefined : { kind: "stop", nodes };
+}
+
+function nonMembers({ nodes, untouchable }: RecoveryContext): readonly RecoveryNode[] {
+  return nodes.filter(({ name, role }) => role === "non-member" && !untouchable.includes(name));
+}
+
+/** A person's test outranks the leader's, which is up to a minute old. */
+function fixKms({ problems, history }: RecoveryContext): RecoveryStep | undefined {
+  const problem = problems.find(({ order }) => order === "kms")?.name;
+  const fails = history.kms === undefined ? problem !== undefined : history.kms === "fails";
+  return fails ? { kind: "fix-kms", nodes: [], problem } : undefined;
+}
+
+/** Once the survivors have started, they are the members, and the other rules apply. */
+function continueRecovery({ history: { peers } }: RecoveryContext): RecoveryStep | undefined {
+  if (peers === undefined || peers.stage === "started") return undefined;
+  return { kind: peers.stage === "copied" ? "stop-survivors" : "peers-json", nodes: peers.survivors };
+}
+
+function endAtLeader({ intent, leader, history }: RecoveryContext): RecoveryStep | undefined {
+  return intent.goal === "leader" && leader !== undefined && history.needsSnapshot !== true ? DONE : undefined;
+}
+
+function inspectHiddenNodes({ hidesNodes, leader, nodes }: RecoveryContext): RecoveryStep | undefined {
+  const isBlind = hidesNodes
+    ? nodes.every(({ isConfigured, state }) => !isConfigured || state !== "sealed")
+    : nodes.length === 0;
+  return isBlind && leader === undefined ? { kind: "inspect", nodes: [] } : undefined;
+}
+
+/** A wait for health comes before a removal, which needs the other voters. */
+const MEMBER_ORDER: readonly StepKind[] = [
+  "migrate",
+  "unseal",
+  "start",
+  "inspect",
+  "restart",
+  "fix",
+  "ask-lost",
+  "wait",
+  "ask-continue",
+  "remove",
+];
+
+/** Steps that people can do on several nodes at once. */
+const SHARED: ReadonlySet<StepKind> = new Set(["unseal", "start", "inspect", "wait"]);
+
+function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
+  const steps = context.members
+    .filter(({ name }) => !context.untouchable.includes(name))
+    .flatMap((node) => {
+      const step = memberStep(context, node);
+      return step === undefined ? [] : { ...step, nodes: [node.name] };
+    })
+    .toSorted((left, right) => MEMBER_ORDER.indexOf(left.kind) - MEMBER_ORDER.indexOf(right.kind));
+  const [first] = steps;
+  if (first === undefined || !SHARED.has(first.kind)) return first;
+  const same = steps.filter(({ kind, subject }) => kind === first.kind && subject === first.subject);
+  return { ...first, nodes: same.flatMap(({ nodes }) => nodes) };
+}
+
+/** Every member that can come back has had its steps by now. */
+function restoreLeader(context: RecoveryContext): RecoveryStep | undefined {
+  const { leader, members, needed, history, untouchable } = context;
+  if (leader !== undefined) return undefined;
+  const unsealed = members.filter(({ role, state }) => role === "voter" && state === "unsealed");
+  if (unsealed.length >= needed) return awaitElection(context);
+  if (!context.isQuorumLost || members.some(({ name }) => untouchable.includes(name))) return end(context);
+  const unasked = without(namesOf(members.filter(isMissing)), history.gone);
+  const isEmpty = members.every(({ state }) => state === "uninitialized");
+  if (unasked.length > 0 && !isEmpty) return { kind: "ask-lost", nodes: unasked, subject: "quorum" };
+  const survivors = namesOf(members.filter(runsWithData));
+  return { kind: survivors.length === 0 ? "restore" : "copy-data", nodes: survivors };
+}
+
+/** A `peers.json` that was wrong, or never written, is corrected by another recovery. */
+function awaitElection({ history, members }: RecoveryContext): RecoveryStep {
+  if (history.peers !== undefined && hasFailed(history, "fix"))
+    return { kind: "copy-data", nodes: namesOf(members.filter(runsWithData)) };
+  return { kind: hasFailed(history, "wait") ? "fix" : "wait", nodes: [], subject: "election" };
+}
+
+/** One at a time: `repairMembers` waits for each to get its vote. */
+function rejoinNonMembers(context: RecoveryContext): RecoveryStep | undefined {
+  const waiting = nonMembers(context);
+  const next = waiting.find(({ state }) => state === "rejoining") ?? waiting.find(runsWithData) ?? waiting[0];
+  if (next === undefined) return undefined;
+  if (next.state === "foreign" || next.state === "unknown")
+    return { kind: "fix", nodes: [next.name], subject: "health" };
+  if (context.history.wantsRejoin !== true) return { kind: "ask-rejoin", nodes: namesOf(waiting) };
+  return { kind: "rejoin", nodes: [next.name] };
+}
+
+function finish(context: RecoveryContext): RecoveryStep {
+  const { problems, history, untouchable } = context;
+  if (problems.some(({ order }) => order === "kms")) return { kind: "wait", nodes: [], subject: "kms" };
+  if (history.needsSnapshot === true) return { kind: "snapshot", nodes: [] };
+  return (untouchable.length === 0 ? fixProblem("last")(context) : undefined) ?? end(context);
+}
+
+function end({ seals, leader }: RecoveryContext): RecoveryStep {
+  const nodes = seals.flatMap(({ node }) => node ?? []);
+  return nodes.length > 0 && leader === undefined ? { kind: "stay-sealed", nodes } : DONE;
+}

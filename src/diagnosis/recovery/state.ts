@@ -1,0 +1,174 @@
+import type { Evaluation, FoundProblem } from "../evaluation.ts";
+import { LAST_CONTACT_MS, type Member } from "../facts/members.ts";
+import { objectToInstruction } from "../instructions.ts";
+import { sealsInForce } from "../intentional-seal.ts";
+import { hasConfirmedLeader, viewOf } from "../leader-status.ts";
+import { withoutRole } from "../node-state.ts";
+import { isLocalFailure, type NodeView } from "../observation.ts";
+import { objectToOldData } from "../old-data.ts";
+import type { ProblemTraits } from "../problem-traits.ts";
+import { hangingTakeover } from "../problems/hanging-takeover.ts";
+import type { Topology, TopologyMember } from "../topology.ts";
+
+/**
+ * Refines `NodeState`. `migrating` is sealed in a seal migration. `hanging` accepts connections but times out.
+ * `unknown` may well run, but not for sealwatch. `hidden` is unhealthy behind a load balancer.
+ * `restarting` and `rejoining` stand for any state while people do that step.
+ */
+export type RecoveryNodeState =
+  TopologyMember["state"] | "migrating" | "hanging" | "unknown" | "hidden" | "restarting" | "rejoining";
+
+export type RecoveryNode = {
+  readonly name: string;
+  readonly state: RecoveryNodeState;
+  readonly role: "voter" | "non-voter" | "non-member";
+  /** It follows the leader, and has its vote if it is meant to. */
+  readonly isHealthy: boolean;
+  /** False for a raft member that matches no node. */
+  readonly isConfigured: boolean;
+  /** No problem forbids stopping it. */
+  readonly mayStop: boolean;
+  /** Its data may be from before a recovery, and no member list settles that. */
+  readonly mayBeStale: boolean;
+};
+
+/** All that the choice of the next step knows of a cluster. */
+export type RecoveryState = {
+  readonly ha: Topology["ha"];
+  readonly seal: "shamir" | "auto" | "unknown";
+  readonly isOnKubernetes: boolean;
+  /** Undefined unless a node certainly is active. */
+  readonly leader: string | undefined;
+  /** Where the roles come from: the leader just now, an earlier list, or the guess that every node votes. */
+  readonly membership: "current" | "remembered" | "assumed";
+  /** The only address is a load balancer's. */
+  readonly hidesNodes: boolean;
+  readonly nodes: readonly RecoveryNode[];
+  readonly problems: readonly { readonly name: string; readonly order: NonNullable<ProblemTraits["recovery"]> }[];
+  /** Without `node`, the whole cluster was sealed on purpose. */
+  readonly seals: readonly { readonly node: string | undefined; readonly isReopening: boolean }[];
+};
+
+export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
+  const { topology, leaderStatus, layout, operations } = evaluation;
+  const confirmed = hasConfirmedLeader(leaderStatus) ? leaderStatus.node : undefined;
+  const leader = confirmed !== undefined && hangs(evaluation, confirmed) ? undefined : confirmed;
+  const isCurrent = evaluation.members?.at === evaluation.at;
+  return {
+    ha: topology.ha,
+    seal: layout?.seal === undefined ? "unknown" : layout.seal.isAuto ? "auto" : "shamir",
+    isOnKubernetes: evaluation.isOnKubernetes === true,
+    leader,
+    membership: topology.isAssumed ? "assumed" : isCurrent ? "current" : "remembered",
+    hidesNodes: topology.entry?.hidesNodes === true,
+    nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
+    problems: evaluation.problems.flatMap(({ name, node = "", traits: { recovery } = {}, isWithheld }) => {
+      if (recovery === undefined || hangs(evaluation, node)) return [];
+      // The fix of a leader may need a standby that can take over.
+      return { name, order: recovery === "leader" && isWithheld === true ? "last" : recovery };
+    }),
+    seals: sealsInForce(operations).map(({ node, reopening }) => ({ node, isReopening: reopening !== undefined })),
+  };
+}
+
+/** While a node matches no member, a member that matches no node may be the same machine. */
+function nodeNames({ nodes, topology: { members, nonMembers, entry } }: Evaluation): readonly string[] {
+  const listed = members.map(({ name }) => name);
+  const configured = nodes.map(({ name }) => name);
+  if (entry?.hidesNodes === true) return listed.filter((name) => entry.kind === "node" || name !== entry.name);
+  const areMatched = configured.every((name) => listed.includes(name) || nonMembers.includes(name));
+  return areMatched ? [...new Set([...configured, ...listed])] : configured;
+}
+
+function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | undefined): RecoveryNode {
+  const member = evaluation.topology.members.find((each) => each.name === name);
+  const view = viewOf(evaluation.nodes, name);
+  const state = member?.state === "waiting" ? "waiting" : stateOf(evaluation, name, member);
+  const role = roleOf(evaluation, name, member);
+  const outage = leader === undefined || role === "non-member";
+  const stop = { kind: "stop", nodes: [name], outage, despite: [hangingTakeover.name], begun: false } as const;
+  return {
+    name,
+    state,
+    role,
+    isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
+    isConfigured: view !== undefined,
+    mayStop: objectToInstruction(evaluation, stop) === undefined,
+    mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
+  };
+}
+
+function roleOf({ topology, nodes }: Evaluation, name: string, member?: TopologyMember): RecoveryNode["role"] {
+  const isRemoved = viewOf(nodes, name)?.status?.state === "removed" && (topology.isAssumed || member === undefined);
+  if (isRemoved || topology.nonMembers.includes(name)) return "non-member";
+  return member?.voter === false ? "non-voter" : "voter";
+}
+
+function isHealthy(evaluation: Evaluation, member: TopologyMember | undefined): boolean {
+  if (member === undefined) return true;
+  const hasRole = member.voter || raftMemberOf(evaluation, member.name)?.staysNonVoter === true;
+  return member.health === "healthy" && hasRole && problemOf(evaluation, member.name)?.traits?.recovery !== "node";
+}
+
+function stateOf(evaluation: Evaluation, name: string, member?: TopologyMember): RecoveryNodeState {
+  const view = viewOf(evaluation.nodes, name);
+  if (view === undefined) {
+    if (member?.health === "healthy" || isHeard(evaluation, name)) return "unsealed";
+    return evaluation.topology.entry === undefined ? "unreachable" : "hidden";
+  }
+  if (view.membership === "stranger") return "foreign";
+  if (view.contact !== "answers") return stateWithoutResponse(evaluation, view);
+  return view.status.state === "sealed" && view.status.seal?.migration ? "migrating" : withoutRole(view.status.state);
+}
+
+function stateWithoutResponse(evaluation: Evaluation, view: NodeView): RecoveryNodeState {
+  if (view.contact === "closed") return "stopped";
+  if (hangs(evaluation, view.name)) return "hanging";
+  const mayRun = view.contact !== "unreached" || isLocalFailure(view) || isHeard(evaluation, view.name);
+  return mayRun ? "unknown" : "unreachable";
+}
+
+function hangs({ nodes, leaderStatus }: Evaluation, name: string): boolean {
+  const serves = leaderStatus.by === "others" && leaderStatus.node === name && leaderStatus.throughStandby === "serves";
+  return viewOf(nodes, name)?.contact === "silent" && !serves;
+}
+
+/** The cluster has contact with the node, whether or not sealwatch has. */
+function isHeard(evaluation: Evaluation, name: string): boolean {
+  const { leaderStatus, members, at } = evaluation;
+  if (hasConfirmedLeader(leaderStatus) && leaderStatus.node === name) return true;
+  const { healthy, lastContactMs = 0 } = raftMemberOf(evaluation, name) ?? {};
+  return members?.at === at && healthy === true && lastContactMs < LAST_CONTACT_MS;
+}
+
+/** From the newest list of members, which may be from before the outage. */
+export function raftMemberOf({ layout, members, at }: Evaluation, name: string): Member | undefined {
+  const list = (members?.at === at ? undefined : layout?.members) ?? members?.value;
+  return list?.find(({ id, node }) => (node ?? id) === name);
+}
+
+/** The problem that best explains why a node does not serve. */
+export function problemOf({ problems, consequences }: Evaluation, name: string): FoundProblem | undefined {
+  const own = [...problems, ...consequences].filter(
+    ({ node, traits }) => node === name && traits?.protectsQuorum !== true && traits?.impact !== "advisory",
+  );
+  return own.find(({ traits }) => traits?.recovery !== undefined) ?? own[0];
+}
+
+/** The node runs, and has raft data or access to the storage. */
+export function runsWithData({ state }: RecoveryNode): boolean {
+  return state === "unsealed" || state === "sealed" || state === "migrating";
+}
+
+export function isDown({ state }: RecoveryNode): boolean {
+  return state === "stopped" || state === "unreachable";
+}
+
+/** It cannot vote again unless its machine or its data comes back. NEVER true of a node that may only be slow. */
+export function isMissing(node: RecoveryNode): boolean {
+  return isDown(node) || node.state === "uninitialized" || node.state === "removed";
+}
+
+export function namesOf(nodes: readonly RecoveryNode[]): readonly string[] {
+  return nodes.map(({ name }) => name);
+}
