@@ -79,7 +79,7 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     problem: problem?.name,
     title: titleOf(step, evaluation.cluster),
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
-    advice: adviceOf(evaluation, step, problem),
+    advice: problem?.helps ?? generalAdvice(evaluation, step),
     warning: warningOf(context, step),
     version: version === evaluation.layout?.activeVersion ? version : undefined,
   };
@@ -102,19 +102,14 @@ export function describeNodes({ leader }: RecoveryContext, nodes: readonly Recov
     .join(" ");
 }
 
-function adviceOf(
-  evaluation: Evaluation,
-  { kind, subject, nodes: [node = ""] }: RecoveryStep,
-  problem?: FoundProblem,
-): string {
-  if (kind === "stay-sealed" || kind === "fix-kms") return problem?.helps ?? "";
+function generalAdvice(evaluation: Evaluation, { kind, subject, nodes: [node = ""] }: RecoveryStep): string {
   if (kind !== "fix" && kind !== "wait") return "";
+  if (subject === "kms") return "It repeats every minute.";
   const { ha, storage = "other storage" } = evaluation.topology;
   const link = ha === "raft" ? "the network between the nodes on the cluster port (8201)" : `the storage (${storage})`;
-  const general = `check ${subject === "election" ? "each" : "the"} node's log, disk and clock, and ${link}.`;
-  if (kind === "wait")
-    return subject === "kms" ? "It repeats every minute." : `If that takes over a minute, ${general}`;
-  return problem?.helps ?? objectToOldData(evaluation, node) ?? `Now ${general}`;
+  const suspects = `${subject === "election" ? "each node's" : "its"} log, disk and clock, and ${link}.`;
+  const advice = kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
+  return objectToOldData(evaluation, node) ?? advice;
 }
 
 function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: RecoveryStep): string {

@@ -50,8 +50,8 @@ function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: Re
   return isOnItsWay && history.starting.includes(node.name);
 }
 
-function waitThenFix({ history }: RecoveryContext, { name }: RecoveryNode): MemberStep {
-  return hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
+function waitThenFix({ history }: RecoveryContext, { name, isStuck }: RecoveryNode): MemberStep {
+  return isStuck === true || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
 /** Key holders are not woken for a node that cannot bring the quorum back. With auto-unseal, a restart unseals. */

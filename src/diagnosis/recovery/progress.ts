@@ -69,11 +69,14 @@ export function progressOf(state: RecoveryState, intent: Intent, history: Histor
     next.problem === pending.problem &&
     without(remaining, next.nodes).length + without(next.nodes, pending.nodes).length === 0;
   if (pending.kind === "wait") return isSame ? "pending" : "done";
-  // Autopilot doubts a healthy node now and then, which is no reason to take a task away.
+  return isSame || (state.leader !== undefined && isPassingDoubt(pending, next)) ? "pending" : "superseded";
+}
+
+/** Autopilot doubts a healthy node now and then, which is no reason to take away a task on another. */
+function isPassingDoubt({ kind, nodes }: PendingStep, next: RecoveryStep): boolean {
   const isDoubt =
-    next.kind === "wait" && next.subject === "health" && next.nodes.every((node) => !pending.nodes.includes(node));
-  const isLate = pending.kind === "remove" || pending.kind === "rejoin" || pending.kind === "snapshot";
-  return isSame || (isDoubt && isLate && state.leader !== undefined) ? "pending" : "superseded";
+    next.kind === "wait" && next.subject === "health" && next.nodes.every((node) => !nodes.includes(node));
+  return isDoubt && ["remove", "ask-rejoin", "rejoin", "snapshot"].includes(kind);
 }
 
 /** A node passes through several states while it restarts or rejoins. They are no reason for another step. */

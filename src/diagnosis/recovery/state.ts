@@ -24,6 +24,8 @@ export type RecoveryNode = {
   readonly role: "voter" | "non-voter" | "non-member";
   /** It follows the leader, and has its vote if it is meant to. */
   readonly isHealthy: boolean;
+  /** Its problem has lasted too long to pass by itself. */
+  readonly isStuck?: boolean;
   /** False for a raft member that matches no node. */
   readonly isConfigured: boolean;
   /** No problem forbids stopping it. */
@@ -92,6 +94,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     state,
     role,
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
+    isStuck: problemOf(evaluation, name)?.isSettled === true,
     isConfigured: view !== undefined,
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
@@ -148,11 +151,12 @@ export function raftMemberOf({ layout, members, at }: Evaluation, name: string):
 }
 
 /** The problem that best explains why a node does not serve. */
-export function problemOf({ problems, consequences }: Evaluation, name: string): FoundProblem | undefined {
+export function problemOf({ problems, consequences, nodes }: Evaluation, name: string): FoundProblem | undefined {
   const own = [...problems, ...consequences].filter(
-    ({ node, traits }) => node === name && traits?.protectsQuorum !== true && traits?.impact !== "advisory",
+    ({ node, traits = {} }) => node === name && traits.protectsQuorum !== true && traits.impact !== "advisory",
   );
-  return own.find(({ traits }) => traits?.recovery !== undefined) ?? own[0];
+  const isServing = viewOf(nodes, name)?.membership === "ours";
+  return own.find(({ traits }) => traits?.recovery !== undefined) ?? (isServing ? undefined : own[0]);
 }
 
 /** The node runs, and has raft data or access to the storage. */
