@@ -32,12 +32,20 @@ export function branchesOf({ runbook, extends: base }: Pick<CatalogEntry, "runbo
     const { part, addedAt } = marksOf(step);
     return part === undefined && (base === undefined || addedAt !== undefined);
   });
-  const branches = steps.flatMap(({ path, step }) => ofStep(step).map((branch) => `${path}: ${branch}`));
+  const branches = steps.flatMap(({ path, step }) =>
+    (ofMarked(step) ?? ofStep(step)).map((branch) => `${path}: ${branch}`),
+  );
   return steps.some(({ step }) => MAY_WAIT.has(stepKind(step))) ? [...branches, "run: aborted"] : branches;
 }
 
 /** A run with none of these ends before anybody can abort it. */
 const MAY_WAIT: ReadonlySet<StepKind> = new Set(["wait", "do", "ask", "manual", "include"]);
+
+function ofMarked(step: Step): readonly string[] | undefined {
+  const { remembers, repeat } = marksOf(step);
+  if (repeat !== undefined) return repeat.max > 1 ? ["came true", "another round"] : ["came true"];
+  return remembers && [];
+}
 
 function ofStep(step: Step): readonly string[] {
   const branches = "forEach" in step && LITERAL.test(step.forEach) ? ["items"] : BRANCHES[stepKind(step)];
@@ -105,15 +113,20 @@ const GATE = { GateAgreed: "agreed", GateRejected: "rejected", GateExpired: "exp
 type SuccessEvent = Extract<RunEvent, { type: "StepSucceeded" }>;
 type FailureEvent = Extract<RunEvent, { type: "StepFailed" | "StepStuck" }>;
 
-function whenItSucceeds({ step: path, result, unexpected }: SuccessEvent, entry: CatalogEntry): readonly string[] {
+function whenItSucceeds(
+  { step: path, result, unexpected, nextRound }: SuccessEvent,
+  entry: CatalogEntry,
+): readonly string[] {
   const step = stepAtPath(entry, path);
   if (step === undefined) return [];
+  const { repeat, stops } = marksOf(step);
+  if (repeat !== undefined) return [nextRound === undefined ? "came true" : "another round"];
   if ("causes" in step) {
     const found = result["causes"] as readonly string[];
     return found.length === 0 ? ["no cause"] : found.map((subject) => `cause ${subject}`);
   }
   if (!("check" in step)) return [DONE[stepKind(step)] ?? "ran"];
-  return [unexpected === true ? "otherwise" : "as expected"];
+  return [(stops?.endsBlock ? result["stopped"] : unexpected) === true ? "otherwise" : "as expected"];
 }
 
 const DONE: Partial<Record<StepKind, string>> = { wait: "came true", ask: "answered", manual: "done" };

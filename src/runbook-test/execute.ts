@@ -93,7 +93,7 @@ class TestExecutor {
       runbook: entry.runbook.id,
       inputs,
       by: getUser(users, test.by),
-      origin: { surface: "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
+      origin: { surface: test.attended === false ? "schedule" : "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
       dryRun: test.dryRun,
     });
     const result = await Promise.race([started, this.#instance.died]);

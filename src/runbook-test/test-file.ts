@@ -28,6 +28,8 @@ const ChangeAt = z.strictObject({
     .describe(
       "The moment in the step: it begins, its gate opens, people have agreed, its call is sent, the call has reached a node, it ends.",
     ),
+  round: z.int().min(1).optional().describe("In a `repeat`: only in this round of the innermost one."),
+  nth: z.int().min(1).optional().describe("Only when the step has begun this often, in rounds or retries."),
   after: Duration.optional().describe("The delay after that moment; default: at once."),
   do: z.array(Change).min(1).describe("What changes, in order."),
 });
@@ -141,6 +143,7 @@ const TestCase = z.strictObject({
   answers: z.array(ScriptedResponse).default([]).describe("Answers that go before the file's `answers`."),
   by: NonEmptyText.default("starter").describe("Who starts the run."),
   alert: z.boolean().default(false).describe("The run is started from a firing alert."),
+  attended: z.boolean().optional().describe("With false, a schedule starts the run."),
   dryRun: z.boolean().default(false).describe("Reads and plans only."),
   breakGlass: Role.optional().describe("The role that may pass gates alone; default: break-glass is off."),
   changes: z.array(ChangeAt).default([]).describe("How the test environment changes during the run."),

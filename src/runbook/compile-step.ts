@@ -1,4 +1,4 @@
-import { isExplicit } from "./assembly/marks.ts";
+import { isExplicit, marksOf } from "./assembly/marks.ts";
 import type { CompiledCheck, CompiledStep } from "./compiled.ts";
 import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
@@ -102,7 +102,20 @@ function compileKind(step: Step, compiler: FieldCompiler, scopes: Scopes): KindO
     return { kind: "include", runbook: step.include, with: compiler.with(["with"], step.with, before) };
   if ("forEach" in step)
     return { kind: "forEach", list: compiler.list(["forEach"], step.forEach, before), as: step.as };
-  return { kind: "say", say: compiler.text(["say"], step.say, before) };
+  return { kind: "say", say: compiler.text(["say"], step.say, before), ...compileRepeat(step, compiler, before) };
+}
+
+function compileRepeat(
+  step: Step,
+  compiler: FieldCompiler,
+  scope: Scope,
+): Pick<Extract<CompiledStep, { kind: "say" }>, "repeat"> {
+  const { repeat } = marksOf(step);
+  if (repeat === undefined) return {};
+  const remember = Object.entries(repeat.remember ?? {}).map(
+    ([name, text]) => [name, compiler.string(["repeat", "remember", name], text, scope)] as const,
+  );
+  return { repeat: { until: compiler.condition(["repeat", "until"], repeat.until, scope), remember } };
 }
 
 function compileCheck(step: CheckStep, compiler: FieldCompiler, { before, after }: Scopes): KindOf<CompiledStep> {

@@ -12,7 +12,7 @@ type RunbookCompilation =
   | { readonly ok: false; readonly problems: readonly RunbookProblem[] };
 
 /** Limit for runbooks that were not linted. The linter allows far fewer. */
-const MAX_STEPS = 5000;
+const MAX_STEPS = 10_000;
 
 /** Compiles all expressions and templates of a runbook and of its includes. Never throws for a parsed runbook. */
 export function compileRunbook(

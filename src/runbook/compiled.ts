@@ -75,7 +75,12 @@ export type CompiledWatch = {
   readonly everyMs: number;
 };
 
-type CompiledSay = Common & { readonly kind: "say"; readonly say: CompiledText };
+type CompiledSay = Common & {
+  readonly kind: "say";
+  readonly say: CompiledText;
+  /** Set for the marker that ends a round. */
+  readonly repeat?: { readonly until: Expression; readonly remember: readonly (readonly [string, Expression])[] };
+};
 
 type CompiledTable = Common & { readonly kind: "causes" } & CompiledCauses;
 

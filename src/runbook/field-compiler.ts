@@ -1,6 +1,6 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import type { CompiledWith } from "./compiled.ts";
-import { compileExpression, type Expression } from "./expression/compile-expression.ts";
+import { compileExpression, type Expression, type ExpectedType } from "./expression/compile-expression.ts";
 import { expandNames, type Names } from "./expression/expand-names.ts";
 import { splitTemplate } from "./expression/split-template.ts";
 import { stepReferences, type StepReference } from "./expression/syntax-tree.ts";
@@ -35,6 +35,7 @@ type Compile<Source, Compiled> = (path: DocumentPath, source: Source, scope: Sco
 export type FieldCompiler = {
   readonly condition: Compile<string, Expression>;
   readonly list: Compile<string, Expression>;
+  readonly string: Compile<string, Expression>;
   readonly value: Compile<string, Expression>;
   readonly template: Compile<string, Template>;
   readonly chains: Compile<readonly Choice[], Chains>;
@@ -86,6 +87,7 @@ export function createFieldCompiler(base: DocumentPath, names: Names): FieldComp
     condition,
     chains,
     list: expression("list"),
+    string: expression("string"),
     value: expression("any"),
     text: (path, text, scope) => (typeof text === "string" ? template(path, text, scope) : chains(path, text, scope)),
     with: (path, values, scope) =>
@@ -120,10 +122,12 @@ function positionOf(path: DocumentPath, text: string, offset: number, names: Nam
   return { path, text, offset, reads: reads.map((read) => ({ ...read, ...expanded.origin(read.offset) })) };
 }
 
-type ExpectedType = "bool" | "list" | "any";
-
 function standIn(scope: Scope, expected: ExpectedType): Expression {
-  const compiled = compileExpression(expected === "list" ? "[]" : "false", scope, expected);
+  const compiled = compileExpression(
+    expected === "list" ? "[]" : expected === "string" ? "''" : "false",
+    scope,
+    expected,
+  );
   if (!compiled.ok) throw new Error(`the stand-in does not compile: ${compiled.message}`);
   return compiled.expression;
 }

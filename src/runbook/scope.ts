@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { Danger } from "../lib/danger.ts";
+import { marksOf } from "./assembly/marks.ts";
 import { BUILT_IN_NAMES } from "./expression/built-ins.ts";
 import type { ExpressionValues } from "./expression/evaluate.ts";
 import { RESERVED_NAMES, TYPE_NAMES, zodObjectType, type Scope, type ValueType } from "./expression/types.ts";
@@ -41,6 +42,7 @@ export function scopeOf({ before, loops }: Pick<OwnStep, "before" | "loops">, so
   const inputs = Object.entries(runbook.inputs).map(([name, input]): [string, ValueType] => [name, valueTypeOf(input)]);
   return {
     ...BUILT_IN,
+    attended: "bool",
     ...Object.fromEntries(loops.filter(hasReadableItem).map((loop) => [loop.as, items.get(loop) ?? "any"])),
     inputs: { object: Object.fromEntries(inputs) },
     steps: { object: Object.fromEntries(results) },
@@ -54,7 +56,7 @@ function hasReadableItem({ as }: ForEachStep): boolean {
 
 /** Adds `result`, which `expect`, `until`, `shows`, `progress` and `otherwise` may read. */
 export function withResult(scope: Scope, step: Step, source: ScopeSource): Scope {
-  const result = calledBy(step) === undefined ? undefined : resultType(step, source);
+  const result = calledBy(step) === undefined ? undefined : outputType(step, source);
   return result === undefined ? scope : { ...scope, result };
 }
 
@@ -74,15 +76,25 @@ export function calledBy(step: Step): { readonly kind: "check" | "action"; reado
 }
 
 export function givesResult(step: Step): boolean {
-  if ("manual" in step) return true;
+  if ("manual" in step || marksOf(step).remembers !== undefined) return true;
   return calledBy(step) !== undefined || "ask" in step || "causes" in step || "include" in step || "forEach" in step;
 }
 
 const COUNTS: ValueType = { object: { count: "int", done: "int", failed: "int", skipped: "int" } };
 const CAUSES: ValueType = { object: { causes: { list: "string" } } };
 
+function resultType(step: Step, source: ScopeSource): ValueType | undefined {
+  const { remembers, stops } = marksOf(step);
+  if (remembers !== undefined)
+    return { object: { ...Object.fromEntries(remembers.map((name) => [name, "string"])), round: "int" } };
+  const type = outputType(step, source);
+  return stops?.endsBlock && typeof type === "object" && "object" in type
+    ? { object: { ...type.object, stopped: "bool" } }
+    : type;
+}
+
 /** For a call this is its output, or `any` if the name is unknown, which the rule unknown-action refuses. */
-function resultType(step: Step, { declarations: { checks, actions }, typesOf }: ScopeSource): ValueType | undefined {
+function outputType(step: Step, { declarations: { checks, actions }, typesOf }: ScopeSource): ValueType | undefined {
   if ("ask" in step) return { object: { answer: valueTypeOf(step.answer) } };
   if ("include" in step) return { object: { ...typesOf(step.include), result: "string" } };
   if ("causes" in step) return CAUSES;

@@ -1,8 +1,12 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import type { ManualRemedy } from "../lib/manual-remedy.ts";
+import { marksOf } from "./assembly/marks.ts";
 import { goalSteps, isGoalPath } from "./goal.ts";
 import type { ForEachStep, IncludeStep, Runbook, Step } from "./schema.ts";
 import type { Text } from "./text.ts";
+
+/** The limit for a runbook with its parts and includes. */
+export const MAX_STEPS = 4000;
 
 /** The parent path of the `onCancel` steps. It is not a valid step id, so it cannot clash. */
 export const CANCEL = "$cancel";
@@ -24,7 +28,18 @@ export function parentOf(path: string): { readonly path: string; readonly round:
 
 /** A step's path in the runbook, which is its path in a run without the rounds. */
 export function definitionPath(path: string): string {
-  return path.replaceAll(/\[\d+\]/gu, "");
+  return path.replaceAll(/\[\d+\]|~\d+/gu, "");
+}
+
+/** A run keeps the steps of a `repeat`'s earlier rounds under ids like `way~2`. Events and people know only `way`. */
+export function plainPath(id: string): string {
+  return id.includes("~") ? id.replaceAll(/~\d+/gu, "") : id;
+}
+
+/** Whether a step is in a `repeat`, at any depth. */
+export function isRepeated(book: RunbookWithIncludes, path: string): boolean {
+  const parent = parentOf(path)?.path;
+  return marksOf(stepAtPath(book, path)).repeated === true || (parent !== undefined && isRepeated(book, parent));
 }
 
 export type RunbookWithIncludes = { readonly runbook: Runbook; readonly included: Readonly<Record<string, Runbook>> };

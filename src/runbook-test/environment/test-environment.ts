@@ -7,6 +7,7 @@ import { createMemoryStore } from "../../runs/store/sqlite/open.ts";
 import type { LocalStore } from "../../runs/store/store.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import type { Change } from "../change.ts";
+import { roundAt } from "../rounds.ts";
 import type { ChangeAt, PreparedTest } from "../test-file.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
@@ -238,8 +239,9 @@ class InMemoryEnvironment implements TestEnvironment {
   }
 
   async #react(moments: readonly ChangeTrigger[]): Promise<void> {
-    const due = this.#waiting.filter(({ when, is }) =>
-      moments.some((moment) => moment.step === when && moment.is === is),
+    const due = this.#waiting.filter(
+      (change) =>
+        moments.some(({ step, is }) => step === change.when && is === change.is) && isItsTurn(change, this.events),
     );
     this.#waiting = this.#waiting.filter((change) => !due.includes(change));
     for (const { after, do: all } of due) {
@@ -271,6 +273,11 @@ class InMemoryEnvironment implements TestEnvironment {
 const OTHER_RUN = "another-run";
 
 type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
+
+function isItsTurn({ when, nth, round }: ChangeAt, events: readonly RunEvent[]): boolean {
+  const starts = events.filter((event) => event.type === "StepStarted" && event.step === when);
+  return (nth === undefined || nth === starts.length) && (round === undefined || round === roundAt(when, events));
+}
 
 function isGuarded(event: RunEvent | undefined): boolean {
   return event?.type === "CheckRequested" && event.guard !== undefined;

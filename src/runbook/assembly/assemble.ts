@@ -4,8 +4,10 @@ import { nearest, suggestion } from "../../lib/nearest.ts";
 import { CLOCK } from "../expression/built-ins.ts";
 import { expandNames } from "../expression/expand-names.ts";
 import { references } from "../expression/syntax-tree.ts";
+import { RESERVED_NAMES } from "../expression/types.ts";
 import type { Runbook, Step } from "../schema.ts";
-import { PART_SUFFIX, type Marks } from "./marks.ts";
+import { MAX_STEPS } from "../steps.ts";
+import { PART_SUFFIX, type Marks, untilId } from "./marks.ts";
 import {
   bracketed,
   findingAt,
@@ -45,6 +47,7 @@ type Assembly = {
   readonly parts: Parts;
   readonly extensions: readonly ExtensionFile[];
   readonly points: Set<string>;
+  readonly keepsPoints: boolean;
   readonly mistakes: Finding[];
   /** How many steps have come from parts. */
   readonly used: { count: number };
@@ -56,14 +59,24 @@ const NO_PARTS: Parts = { names: [], get: () => undefined };
 
 /**
  * Inlines the steps of blocks, parts and extensions. None of these shows in the path of a step, so a step that moves
- * into one keeps its name for people, tests and stored runs. Never throws.
+ * into one keeps its name for people, tests and stored runs. With `keepsPoints`, a part has placeholders for its
+ * points. Never throws.
  */
 export function assemble(
   { written, ...source }: RunbookFile,
   parts: Parts = NO_PARTS,
   extensions: readonly ExtensionFile[] = [],
+  keepsPoints = false,
 ): AssembledRunbook {
-  const assembly: Assembly = { written, parts, extensions, points: new Set(), mistakes: [], used: { count: 0 } };
+  const assembly: Assembly = {
+    written,
+    parts,
+    extensions,
+    keepsPoints,
+    points: new Set(),
+    mistakes: [],
+    used: { count: 0 },
+  };
   const assembledSteps = expandAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
   const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(assembledSteps)];
   return {
@@ -117,27 +130,50 @@ function expandLoop(loop: Loop, context: Context): AssembledStep {
   return { ...expandStep({ ...step, steps: inner.map((each) => each.step) }, context), inner };
 }
 
-function expandBlock({ id, stop, steps }: Block, context: Context): readonly AssembledStep[] {
-  const expanded = expandAll(steps, { ...context, at: [...context.at, "steps"] });
+function marker(id: string, marks: Marks): Step & Marks {
+  return { id, say: "-", onFailure: "ask", ...marks };
+}
+
+function expandRepeat({ id, repeat, steps }: Block, context: Context): readonly AssembledStep[] {
+  const inside = { ...context, at: [...context.at, "steps"] };
+  if (repeat === undefined) return expandAll(steps, inside);
+  const marks: Marks = { ...context.marks, repeated: true };
+  const remembers = Object.keys(repeat.remember ?? {});
+  for (const name of remembers.filter((each) => each === "round" || RESERVED_NAMES.has(each)))
+    refuse(context, "reserved-name", ["repeat", "remember", name], `"${name}" is reserved; choose another name`);
+  const last = marker(untilId(id), { repeat: { ...repeat, block: id } });
+  return [
+    expandStep(marker(id, { remembers }), { ...context, marks }),
+    ...expandAll(steps, { ...inside, marks }),
+    expandStep({ ...last, title: "Repeat until done" }, { ...context, marks }),
+  ];
+}
+
+function expandBlock(block: Block, context: Context): readonly AssembledStep[] {
+  const { id, stop } = block;
+  const expanded = expandRepeat(block, context);
   if (stop === undefined) return expanded;
-  const { when, say, offer, every, title = "Is it safe to go on?", ...call } = stop;
+  const { when, say, offer, every, ends, title = STOP_TITLES[ends], ...call } = stop;
+  if (ends === "run" && say === undefined)
+    return refuse(context, "missing-key", ["stop"], 'a stop that ends the run needs "say": why, and what to do now');
   const check: Step & Marks = {
     ...call,
     id: `${id}_stop`,
     title,
     onFailure: "ask",
     expect: `!${bracketed(when)}`,
-    otherwise: { finish: "stopped", say, ...(offer !== undefined && { offer }) },
-    stops: { steps: expanded.map(({ step }) => step.id), every },
+    ...(say !== undefined && {
+      otherwise: { ...(ends === "run" && { finish: "stopped" }), say, ...(offer !== undefined && { offer }) },
+    }),
+    stops: { steps: expanded.map(({ step }) => step.id), every, ...(ends === "block" && { endsBlock: true }) },
   };
   return [expandStep(check, { ...context, at: [...context.at, "stop"] }), ...expanded];
 }
 
-/** Parts multiply, so they are counted before they are copied. The rule too-many-steps has the same limit. */
-const MAX_USED_STEPS = 500;
+const STOP_TITLES = { run: "Is it safe to go on?", block: "Is this still needed?" };
 
 function expandPart(use: Use, context: Context): readonly AssembledStep[] {
-  const { parts, written, source, at, used } = context;
+  const { parts, written, used } = context;
   const name = use.use;
   if (!parts.names.includes(name))
     return refuse(context, "unknown-part", ["use"], `there is no part "${name}"${suggestion(name, parts.names)}`);
@@ -149,33 +185,57 @@ function expandPart(use: Use, context: Context): readonly AssembledStep[] {
       ["use"],
       `${name}${PART_SUFFIX}.yaml has findings, or uses itself; correct it first`,
     );
+  // Parts multiply, so they are counted before they are copied.
   used.count += allEntries(part.steps).length;
-  if (used.count > MAX_USED_STEPS)
-    return refuse(context, "too-many-steps", ["use"], `the parts have more than ${MAX_USED_STEPS} steps`);
+  if (used.count > MAX_STEPS)
+    return refuse(context, "too-many-steps", ["use"], `the parts have more than ${MAX_STEPS} steps`);
   const cluster = Object.entries(written.inputs).find(([, { type }]) => type === "cluster")?.[0] ?? "cluster";
   const { steps, problems } = usePart(use, part, cluster);
   context.mistakes.push(...problems.map((problem) => findingAt(context, "part-inputs", problem)));
   // A part is explicit only if its own file says so.
   const { explicit: _explicit, ...marks } = context.marks;
-  return steps.map((step) => {
-    const own = step.when === undefined ? [] : [{ source, at, text: step.when }];
-    return expandStep(step, { ...context, marks, conditions: [...context.conditions, ...own] });
+  return expandUsed(steps, { ...context, marks }, use.prefix === undefined && marks.addedAt === undefined);
+}
+
+/** Replaces the placeholders of a part's points with the steps that are added there. */
+function expandUsed(steps: readonly (Step & Marks)[], around: Context, hasPoints: boolean): readonly AssembledStep[] {
+  const expanded = steps.map((step) => {
+    const { when, placeholderFor: point, repeated } = step;
+    const own = when === undefined ? [] : [{ source: around.source, at: around.at, text: when }];
+    const context = { ...around, conditions: [...around.conditions, ...own] };
+    if (point !== undefined)
+      return hasPoints
+        ? expandPoint({ point }, { ...context, marks: { ...around.marks, ...(repeated && { repeated }) } })
+        : [];
+    if (!("forEach" in step)) return [expandStep(step, context)];
+    const inner = expandUsed(step.steps, { ...around, conditions: [] }, hasPoints);
+    return [{ ...expandStep({ ...step, steps: inner.map((each) => each.step) }, context), inner }];
+  });
+  const ids = new Map(steps.map(({ id }, index) => [id, expanded[index]?.map(({ step }) => step.id)]));
+  return expanded.flat().map((each) => {
+    const { stops } = each.step;
+    if (stops === undefined) return each;
+    return {
+      ...each,
+      step: { ...each.step, stops: { ...stops, steps: stops.steps.flatMap((id) => ids.get(id) ?? id) } },
+    };
   });
 }
 
 function expandPoint({ point }: Point, context: Context): readonly AssembledStep[] {
-  if (context.marks.addedAt !== undefined || context.written.id.endsWith(PART_SUFFIX))
-    return refuse(context, "misplaced-point", ["point"], "only a runbook has points, not a part or an extension");
+  if (context.marks.addedAt !== undefined)
+    return refuse(context, "misplaced-point", ["point"], "only a runbook or a part has points, not an extension");
   if (context.points.has(point))
     return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);
   context.points.add(point);
+  if (context.keepsPoints) return [expandStep(marker(`$${point}`, { placeholderFor: point }), context)];
   return context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
     const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
     return expandAll(added, {
       ...context,
       source,
       at: ["add", point],
-      marks: { addedAt: point, ...(explicit && { explicit }) },
+      marks: { ...context.marks, addedAt: point, ...(explicit && { explicit }) },
     });
   });
 }

@@ -1,4 +1,5 @@
 import type { Runbook, Step } from "../schema.ts";
+import type { Repeat } from "./written.ts";
 
 /** Metadata that assembling adds to a step. Runs store these with their runbook, and no file can set them. */
 export type Marks = {
@@ -9,11 +10,29 @@ export type Marks = {
   /** That part or extension has `explicit: true`. */
   readonly explicit?: true;
   /** The step is the `stop` of a block or loop: it holds for these steps beside it, and for all inside them. */
-  readonly stops?: { readonly steps: readonly string[]; readonly every: number };
+  readonly stops?: { readonly steps: readonly string[]; readonly every: number; readonly endsBlock?: true };
+  /** The step is the marker before the steps of a `repeat`. Its result has the round and these values. */
+  readonly remembers?: readonly string[];
+  /** The step is the marker after them. `block` is the id of the one before. */
+  readonly repeat?: Repeat & { readonly block: string };
+  /** The step is one of these markers, or between them. */
+  readonly repeated?: true;
+  /** The step stands for a point of a part, until a runbook uses the part. */
+  readonly placeholderFor?: string;
 };
 
-export function marksOf(step: Step & Marks): Marks {
-  return step;
+export function marksOf(step: (Step & Marks) | undefined): Marks {
+  return step ?? {};
+}
+
+export function isRepeatMarker(step: Step | undefined): boolean {
+  const { remembers, repeat } = marksOf(step);
+  return remembers !== undefined || repeat !== undefined;
+}
+
+/** The id or path of the marker that ends each round of a block. */
+export function untilId(block: string): string {
+  return `${block}_until`;
 }
 
 /** Whether the file that a step was written in has `explicit: true`. */

@@ -51,6 +51,7 @@ export function traceBack(
   if (assembled === undefined) return { ...around, problem };
   const { part, stops } = assembled.step;
   const inside = { ...problem, path };
+  if (path[0] === "steps" && path.length > 1) return traceBack(assembled, rule, inside);
   if (part !== undefined && FINE_IN_PARTS.has(rule) && path.length > 0) return undefined;
   const condition = path[0] === "when" ? inCondition(assembled, inside) : undefined;
   if (condition?.at.at(-1) === "when") return condition;

@@ -6,7 +6,7 @@ import type { RunbookProblem } from "../field-compiler.ts";
 import type { Runbook, Step } from "../schema.ts";
 import type { Input } from "../input-schema.ts";
 import { ownSteps } from "../steps.ts";
-import { isExplicit, marksOf, type Marks } from "./marks.ts";
+import { isExplicit, marksOf, type Marks, untilId } from "./marks.ts";
 import { bracketed } from "./origins.ts";
 import type { Use } from "./written.ts";
 
@@ -15,6 +15,8 @@ type UseContext = {
   readonly part: Runbook;
   /** The expression that each input stands for. */
   readonly inputs: Map<string, string>;
+  /** The id of each `repeat`, by that of its last marker. */
+  readonly blocks: ReadonlyMap<string, string | undefined>;
   /** Their paths begin at the `use`. */
   readonly problems: RunbookProblem[];
 };
@@ -28,7 +30,8 @@ export function usePart(
   part: Runbook,
   cluster: string,
 ): { readonly steps: readonly (Step & Marks)[]; readonly problems: readonly RunbookProblem[] } {
-  const using: UseContext = { use, part, inputs: new Map([["cluster", `inputs.${cluster}`]]), problems: [] };
+  const blocks = new Map(ownSteps(part).map(({ step }) => [step.id, marksOf(step).repeat?.block]));
+  const using: UseContext = { use, part, blocks, inputs: new Map([["cluster", `inputs.${cluster}`]]), problems: [] };
   const takes = Object.entries(part.inputs).filter(([name]) => name !== "cluster");
   const known = { with: takes.map(([name]) => name), ids: ownSteps(part).map(({ step }) => step.id) };
   for (const key of ["with", "ids"] as const)
@@ -70,7 +73,10 @@ function expressionOf(template: string): string {
   return terms.join(" + ");
 }
 
-function newId(id: string, { use: { ids = {}, prefix = "" } }: UseContext): string {
+function newId(id: string, using: UseContext): string {
+  const { ids = {}, prefix = "" } = using.use;
+  const block = using.blocks.get(id);
+  if (block !== undefined) return untilId(newId(block, using));
   return (Object.hasOwn(ids, id) ? ids[id] : undefined) ?? `${prefix}${id}`;
 }
 
@@ -99,12 +105,20 @@ const EXPRESSIONS: ReadonlySet<string> = new Set([
   "secrets",
 ]);
 
+/** In these maps the author chooses the keys. Their values are rewritten like those of the given key. */
+const VALUE_KEYS: ReadonlyMap<string, string> = new Map([
+  ["with", ""],
+  ["labels", ""],
+  ["remember", "until"],
+]);
+
 function rewriteValue(value: unknown, key: string, using: UseContext): unknown {
+  if (key === "block") return newId(String(value), using);
   if (typeof value === "string") return (EXPRESSIONS.has(key) ? rewriteExpression : rewriteTemplate)(value, using);
   if (typeof value !== "object" || value === null || key === "steps") return value;
   if (Array.isArray(value)) return value.map((item: unknown) => rewriteValue(item, "", using));
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, rewriteValue(inner, key === "with" ? "" : name, using)]),
+    Object.entries(value).map(([name, inner]) => [name, rewriteValue(inner, VALUE_KEYS.get(key) ?? name, using)]),
   );
 }
 

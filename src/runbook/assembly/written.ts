@@ -9,25 +9,38 @@ export const Stop = z.strictObject({
   title: CheckStep.shape.title,
   check: CheckStep.shape.check.describe("The check to poll."),
   with: CheckStep.shape.with,
-  when: Expression.describe("The run stops as soon as this is true of `result`."),
-  say: Text.describe("Why it stopped, and what to do now."),
+  when: Expression.describe("It stops as soon as this is true of `result`."),
+  say: Text.optional().describe("Why it stopped, and what to do now. Required unless it ends only the block."),
+  ends: z
+    .enum(["run", "block"])
+    .default("run")
+    .describe("With `block`, the rest of the block is skipped and the run goes on; `steps.<id>_stop.stopped` tells."),
   offer: CheckStep.shape.offer,
   every: Interval.prefault("5s").describe("Time between two polls."),
 });
 
 const stop = Stop.optional().describe(
-  "Stops the run, also while one of the steps waits. It is a check step named `<id>_stop`.",
+  "Stops the run or the block, also while one of the steps waits. It is a check step named `<id>_stop`.",
 );
 
 const phase = z.string().min(1).max(30).optional().describe("Given to its first step.");
+
+export const Repeat = z.strictObject({
+  until: Expression.describe("Evaluated after each round, on its results. Unless it is true, another round begins."),
+  max: z.int().min(1).max(100).describe("The loop fails after this many rounds; a retry allows as many again."),
+  remember: Runbook.shape.names.describe(
+    "Texts to evaluate after a round. The next reads them as steps.<id>.<name>; in the first they are empty.",
+  ),
+});
 
 export const Block = z.strictObject({
   id: StepId.describe("Name of the block. It is no part of the names of its steps."),
   phase,
   when: Expression.optional().describe("All its steps are skipped unless this is true."),
   stop,
+  repeat: Repeat.optional().describe("Repeats its steps. `steps.<id>.round` counts from 1."),
   get steps(): z.ZodType<Entry[], unknown> {
-    return z.array(Entry).min(1).max(50).describe("What is done, in order.");
+    return z.array(Entry).min(1).max(100).describe("What is done, in order.");
   },
 });
 
@@ -77,6 +90,7 @@ export const Extension = z.strictObject({
 });
 
 export type Stop = z.infer<typeof Stop>;
+export type Repeat = z.infer<typeof Repeat>;
 export type Use = z.infer<typeof Use>;
 export type Point = z.infer<typeof Point>;
 export type Block = {
@@ -84,9 +98,10 @@ export type Block = {
   readonly phase?: string | undefined;
   readonly when?: string | undefined;
   readonly stop?: Stop | undefined;
+  readonly repeat?: Repeat | undefined;
   readonly steps: readonly Entry[];
 };
-export type Loop = Omit<ForEachStep, "steps"> & Block;
+export type Loop = Omit<ForEachStep, "steps"> & Omit<Block, "repeat">;
 export type Entry = Exclude<Step, ForEachStep> | Loop | Block | Use | Point;
 export type WrittenRunbook = z.infer<typeof WrittenRunbook>;
 export type Extension = z.infer<typeof Extension>;

@@ -34,8 +34,12 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
   const ids = listed.map((name) => name.slice(0, -".yaml".length));
   const parts: Parts = {
     names: ids.filter((id) => id.endsWith(PART_SUFFIX)).map((id) => id.slice(0, -PART_SUFFIX.length)),
-    get: (name) => (lint(partFile(name)).ok ? assembled(partFile(name))?.runbook : undefined),
+    get: (name) => (lint(partFile(name)).ok ? withPoints(partFile(name)) : undefined),
   };
+  const withPoints = cached<Runbook | undefined>(undefined, (name) => {
+    const read = files.get(name);
+    return read?.ok === true ? assemble(read.parsed, parts, [], true).runbook : undefined;
+  });
   const assembled = cached<AssembledRunbook | undefined>(undefined, (name) => {
     const read = files.get(name);
     return read?.ok === true ? assemble(read.parsed, parts, read.extensions) : undefined;

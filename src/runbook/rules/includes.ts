@@ -8,7 +8,7 @@ import type { RunbookProblem } from "../field-compiler.ts";
 import type { Runbook } from "../schema.ts";
 import type { Input } from "../input-schema.ts";
 import { valueTypeOf } from "../scope.ts";
-import { allIncludes, ownSteps } from "../steps.ts";
+import { allIncludes, ownSteps, MAX_STEPS } from "../steps.ts";
 import type { Rule } from "./rule.ts";
 
 export const unknownRunbook: Rule = {
@@ -109,12 +109,10 @@ export const includeTooDeep: Rule = {
   },
 };
 
-export const MAX_STEPS = 500;
-
 /** Keeps a runbook, with all that it includes, short enough to read. */
 export const tooManySteps: Rule = {
   name: "too-many-steps",
-  summary: "A runbook has more than 500 steps, counting those in included runbooks.",
+  summary: `A runbook has more than ${MAX_STEPS} steps, counting those in included runbooks.`,
   *check({ runbook, library }) {
     const count = (book: Runbook, inner: (id: string) => number): number =>
       ownSteps(book).reduce((sum, { step }) => sum + 1 + ("include" in step ? inner(step.include) : 0), 0);

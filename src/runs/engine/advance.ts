@@ -4,6 +4,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { withKeyHolders } from "../../lib/site.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
+import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
@@ -17,8 +18,10 @@ import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
 import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
+import { passMarker } from "./repeat.ts";
+import { isCurrentRound, isHidden } from "./rounds.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
-import { staleStop } from "./stops.ts";
+import { staleStop, staleBlockStop } from "./stops.ts";
 import { allowWipedNodes } from "./wiped-nodes.ts";
 
 /**
@@ -51,6 +54,8 @@ function advanceOnce(run: OpenRun, at: Timestamp, program: Program): readonly Ru
 
 function beginIfDue(run: OpenRun, next: StepRecord, at: Timestamp, program: Program): readonly RunEvent[] {
   const due = attemptEvaluation(() => stepProgram(program, next.id).when(valuesAt(run, next.id, at)));
+  const stop = due.ok && !due.value ? undefined : staleBlockStop(run, next);
+  if (stop !== undefined) return begin(run, stop, at, program);
   if (!due.ok) {
     const started: RunEvent = { type: "StepStarted", at, step: next.id, title: next.title };
     if (due.isLater)
@@ -69,6 +74,7 @@ export function startStep(run: OpenRun, record: StepRecord, at: Timestamp, progr
 function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program): readonly RunEvent[] {
   const { id } = record;
   const begun = attemptEvaluation(() => {
+    if (isRepeatMarker(stepOf(run, id))) return [passMarker(run, id, at, program)];
     const compiled = stepProgram(program, id);
     const scope = valuesAt(run, id, at);
     const asides = run.dryRun ? {} : compiled.asides?.(scope);
@@ -157,7 +163,10 @@ function endOfBlock(run: OpenRun, { id }: StepRecord, at: Timestamp, program: Pr
   const isOpen = ({ status }: StepRecord): boolean => status === "planned" || status === "failed";
   if (dryRun && steps.some((step) => isOpen(step) && isInside(step.id, id)))
     return plannedStep(id, "Not all of its steps were carried out.", at);
-  const counts = countInside(steps, id);
+  const counts = countInside(
+    steps.filter((step) => isInside(step.id, id) && !isHidden(run, step)),
+    id,
+  );
   const block = blocks[id];
   const text = `${counts.done} done${counts.failed > 0 ? `, ${counts.failed} failed` : ""}${counts.skipped > 0 ? `, ${counts.skipped} not needed` : ""}`;
   const result =
@@ -187,7 +196,7 @@ type StepStart = {
 export const MAX_ITEMS = 100;
 
 /** The limit for a whole run: nested loops multiply, and every decision scans all steps. */
-export const MAX_STEPS = 1000;
+export const MAX_STEPS = 8000;
 
 /** Throws `FailureError` if an expression cannot be evaluated. */
 // oxlint-disable-next-line complexity -- one line a kind
@@ -246,7 +255,7 @@ function beginLoop(run: OpenRun, { forEach }: ForEachStep, { path, compiled, sco
   const items = compiled.list(scope);
   if (items.length > MAX_ITEMS)
     throw refusedList(`"${forEach}" has ${items.length} items, and at most ${MAX_ITEMS} are worked off`);
-  const steps = run.steps.length + pathsInside(run, path, { items }).length;
+  const steps = run.steps.filter(isCurrentRound).length + pathsInside(run, path, { items }).length;
   if (steps > MAX_STEPS) throw refusedList(`the run would have ${steps} steps, and ${MAX_STEPS} are the most`);
   return { type: "LoopBegun", at, step: path, items };
 }
@@ -271,10 +280,10 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 
 /** A step with a remedy first consults the diagnosis (decide-guard.ts). */
 function beginManual(run: OpenRun, step: ManualStep, beginning: StepStart): RunEvent {
-  const { path, compiled, scope, at, program } = beginning;
+  const { path, compiled, scope, at } = beginning;
   const remedy = compiled.remedy?.(scope);
   if (remedy === undefined) return instructionOf(step, beginning);
-  const guard = newGuard(allowWipedNodes(remedy, run, program), compiled.title(scope));
+  const guard = newGuard(allowWipedNodes(remedy, run), compiled.title(scope));
   return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
 }
 

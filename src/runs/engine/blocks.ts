@@ -2,10 +2,10 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { builtInValues } from "../../runbook/expression/built-ins.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Names } from "../../runbook/expression/expand-names.ts";
-import type { Runbook, Step } from "../../runbook/schema.ts";
+import { stepKind, type Runbook, type Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import { CANCEL, childPath, parentOf, stepAtPath, stepsInside } from "../../runbook/steps.ts";
-import type { ScopeValues } from "./program.ts";
+import { pendingTitle, type ScopeValues } from "./program.ts";
 import type { Block, OpenRun, StepRecord, Values } from "./run.ts";
 
 type Blocks = Pick<OpenRun, "runbook" | "included" | "blocks" | "inputs" | "results">;
@@ -73,7 +73,10 @@ export function namesAt(run: Blocks, path: string): Names {
 export function valuesAt(run: OpenRun, path: string, now: Timestamp): ScopeValues {
   return {
     ...scopeAt(run, path),
-    builtIn: builtInValues({ product: run.product, site: run.site, startedAt: run.startedAt, now }),
+    builtIn: {
+      attended: run.origin.surface !== "schedule" && run.readOnly !== "assistant",
+      ...builtInValues({ product: run.product, site: run.site, startedAt: run.startedAt, now }),
+    },
   };
 }
 
@@ -124,4 +127,23 @@ function stepsUnder(run: Blocks, prefix: string): readonly Step[] {
   if (prefix === `${CANCEL}.`) return run.runbook.onCancel?.steps ?? [];
   const block = stepAtPath(run, prefix.slice(0, -1));
   return block === undefined ? [] : stepsInside(block, run.included);
+}
+
+export function pendingStep(path: string, step: Step, scope: ScopeValues): StepRecord {
+  return {
+    id: path,
+    kind: stepKind(step),
+    title: pendingTitle(step.title ?? step.id, scope),
+    status: "pending",
+    text: undefined,
+    startedAt: undefined,
+    endedAt: undefined,
+    by: undefined,
+    attempts: 0,
+  };
+}
+
+/** The path of the step `id` in the same list as the step at `path`. */
+export function siblingPath(path: string, id: string): string {
+  return path.slice(0, path.lastIndexOf(".") + 1) + id;
 }

@@ -1,5 +1,6 @@
 import type { Failure } from "../../lib/failure.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
+import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { ASIDE_KEYS, type AsideKey } from "../../runbook/steps.ts";
 
 /** The texts beside a step's main one, with their values filled in. */
@@ -11,6 +12,7 @@ export type Briefing = Asides &
     readonly text?: string;
     readonly commands?: readonly string[];
     readonly failure?: Failure;
+    readonly guard?: { readonly remedy: RenderedRemedy };
   };
 
 export type WithBriefings = { readonly briefings?: { readonly [step: string]: Briefing } };
@@ -19,7 +21,7 @@ export function briefingOf({ briefings = {} }: WithBriefings, step: string): Bri
   return (Object.hasOwn(briefings, step) ? briefings[step] : undefined) ?? {};
 }
 
-const PARTS: ReadonlySet<string> = new Set([...ASIDE_KEYS, "text", "commands", "failure"]);
+const PARTS: ReadonlySet<string> = new Set([...ASIDE_KEYS, "text", "commands", "failure", "guard"]);
 
 /** Keeps those parts of a briefing that the event has. */
 export function withBriefing<Run extends WithBriefings>(run: Run, event: Briefing & { readonly step: string }): Run {

@@ -87,7 +87,13 @@ type RunnerCommand =
       /** The watch of an open instruction, read after the diagnosis objected to it. */
       readonly watched?: Outcome<Values>;
     }
-  | { readonly type: "record-poll"; readonly step: string; readonly outcome: Outcome<Values> }
+  | {
+      readonly type: "record-poll";
+      readonly step: string;
+      readonly outcome: Outcome<Values>;
+      /** What the waiting step watches, read after the stop condition of its block. */
+      readonly watched?: StopReading;
+    }
   | {
       readonly type: "record-preconditions";
       readonly step: string;

@@ -1,4 +1,5 @@
 import { mergeAnnotations, type Annotations } from "../../runbook/annotations.ts";
+import { marksOf } from "../../runbook/assembly/marks.ts";
 import { advance, attemptEvaluation, fail } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
@@ -6,6 +7,7 @@ import { recordGoal } from "./decide-goal.ts";
 import { recordGuard } from "./decide-guard.ts";
 import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import { leftOutChange, plannedStep } from "./dry-run.ts";
+import { endBlock } from "./end-block.ts";
 import type { RunEvent } from "./events.ts";
 import { finishEarly } from "./finish.ts";
 import { guardOf, isWithdrawn } from "./guard.ts";
@@ -16,7 +18,8 @@ import type { OpenRun, Values, WaitingPhase } from "./run.ts";
 export function recordCheck(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
   if (phase.name === "between" || phase.step !== command.step) return nothing;
-  const poll = command.watched && ({ ...command, type: "record-poll", outcome: command.watched } as const);
+  const poll =
+    command.watched && ({ type: "record-poll", step: command.step, at: command.at, outcome: command.watched } as const);
   if (poll !== undefined && evaluatePoll(poll, run, program).done) return recordPoll(poll, run, program);
   const guard = guardOf(phase);
   if (guard !== undefined) return recordGuard(command, run, guard, program);
@@ -99,7 +102,8 @@ export function timeOut(
 type CheckResult = Message & { readonly step: string; readonly result: Values; readonly at: number };
 
 function succeed(run: OpenRun, ending: CheckResult, program: Program): readonly RunEvent[] {
-  const succeeded: RunEvent = { type: "StepSucceeded", ...ending, by: undefined };
+  const result = { ...ending.result, ...(marksOf(stepOf(run, ending.step)).stops?.endsBlock && { stopped: false }) };
+  const succeeded: RunEvent = { type: "StepSucceeded", ...ending, result, by: undefined };
   return followedBy(run, [succeeded], (state) => advance(state, ending.at, program));
 }
 
@@ -110,6 +114,9 @@ function unexpected(
 ): readonly RunEvent[] {
   const { step, text, annotations: shown, at } = ending;
   const declared = stepOf(run, step);
+  const { otherwise, ...rest } = ending;
+  if (marksOf(declared).stops?.endsBlock)
+    return followedBy(run, endBlock(run, rest, otherwise, program), (state) => advance(state, at, program));
   if (!("check" in declared) || declared.otherwise === undefined) {
     const expected = "expect" in declared ? (declared.expect ?? "") : "";
     const message = `"${step}" is not as expected: ${expected} does not hold (${text})`;
@@ -121,7 +128,6 @@ function unexpected(
       program,
     });
   }
-  const { otherwise, ...rest } = ending;
   const { text: message, annotations } = otherwise;
   const showsBoth = typeof declared.shows === "object";
   const fullText = showsBoth ? `${text} ${message}` : message;

@@ -1,9 +1,11 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { attemptEvaluation } from "./advance.ts";
+import { attemptEvaluation, advance } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command, Outcome, RunCommand, StopReading } from "./commands.ts";
+import { recordPoll } from "./decide-check.ts";
 import { recordPreconditions } from "./decide-gate.ts";
-import { emit, nothing, type Decision } from "./decision.ts";
+import { emit, nothing, type Decision, followedBy } from "./decision.ts";
+import { endBlock } from "./end-block.ts";
 import type { RunEvent } from "./events.ts";
 import { messageOf, resultMessage, stepProgram, type Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
@@ -22,7 +24,14 @@ export function decideStop(command: RunCommand, run: OpenRun, program: Program):
   if (type === "record-check")
     return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + RETRY_FOR_MS ? nothing : undefined;
   const evaluation = evaluateStop(command, run, at, program);
-  return evaluation.ok ? emit(...evaluation.value) : nothing;
+  if (!evaluation.ok || evaluation.value.length === 0) return nothing;
+  return finishedWork(command, run, program) ?? emit(...evaluation.value);
+}
+
+/** Work whose effect is there ends as done, although that effect may be what meets the stop condition. */
+function finishedWork({ watched, at }: Command<"record-poll">, run: OpenRun, program: Program): Decision | undefined {
+  const decision = watched && recordPoll({ type: "record-poll", ...watched, at }, run, program);
+  return decision && "events" in decision && decision.events[0]?.type === "StepSucceeded" ? decision : undefined;
 }
 
 /** SAFETY: an approved call is sent only if each stop condition was just read as false, or people have skipped it. */
@@ -43,7 +52,8 @@ function evaluateStop(
   at: Timestamp,
   program: Program,
 ): Outcome<readonly RunEvent[]> {
-  if (!watchedStops(run).some((each) => each.step === step)) return { ok: true, value: [] };
+  const watch = watchedStops(run).find((each) => each.step === step);
+  if (watch === undefined) return { ok: true, value: [] };
   if (!outcome.ok) return outcome;
   return attemptEvaluation((): readonly RunEvent[] => {
     const compiled = stepProgram(program, step);
@@ -51,6 +61,10 @@ function evaluateStop(
     const scope = { ...valuesAt(run, step, at), result };
     if (compiled.condition(scope)) return [];
     const shown = resultMessage(compiled, scope);
+    if (watch.endsBlock) {
+      const events = endBlock(run, { step, result, ...shown, at }, messageOf(compiled, scope), program);
+      return followedBy(run, events, (state) => advance(state, at, program));
+    }
     return [
       ...withdraw(run, at),
       { type: "StepSucceeded", at, step, result, ...shown, by: undefined, unexpected: true },

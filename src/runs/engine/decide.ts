@@ -121,12 +121,23 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
     );
   const { type: _type, team: _team, by, ...facts } = command;
   const lock = !command.dryRun && wantsLock(command, program) && { needsLock: true as const };
-  const started: RunEvent = { ...facts, ...lock, type: "RunStarted", annotated: true, by: withAccounts(by) };
+  const started: RunEvent = {
+    ...facts,
+    ...lock,
+    ...readOnlyFor(by),
+    type: "RunStarted",
+    annotated: true,
+    by: withAccounts(by),
+  };
   return emit(
     ...followedBy(run, [started, ...warnAtStart(command, program.actions)], (begun) =>
       advance(begun, command.at, program),
     ),
   );
+}
+
+function readOnlyFor({ isAssistant, isOnlooker }: Command<"start">["by"]): Pick<OpenRun, "readOnly"> {
+  return isAssistant || isOnlooker ? { readOnly: isAssistant ? "assistant" : "onlooker" } : {};
 }
 
 function tick(command: Command<"tick">, run: OpenRun, program: Program): Decision {

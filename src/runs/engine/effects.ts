@@ -13,7 +13,12 @@ const LOCK_EVERY_MS = 5000;
 /** Work that the engine wants the runner to do. The runner does not start a second one with the same `key`. */
 export type Effect = { readonly key: string; readonly step: string } & (
   | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number; readonly watch?: ResolvedCall }
-  | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
+  | {
+      readonly type: "poll";
+      readonly call: ResolvedCall;
+      readonly everyMs: number;
+      readonly watch?: Pick<StopWatch, "step" | "call">;
+    }
   | { readonly type: "lock"; readonly everyMs: number }
   | {
       readonly type: "preconditions";
@@ -30,8 +35,16 @@ export function effects(run: OpenRun): readonly Effect[] {
   const [own, stops] = [guardedEffects(run), watchedStops(run)];
   if (stops.length === 0) return own;
   if (run.phase.name === "rechecking") return own.map((effect) => ({ ...effect, stops }));
-  const polls = stops.map(({ step, call, everyMs, askedAt }): Effect => {
-    return { type: "poll", key: `${run.id}/${step}/${askedAt}/stop`, step, call, everyMs };
+  const watch = own.find((effect) => effect.type === "poll");
+  const polls = stops.map(({ step, call, everyMs, askedAt, endsBlock }): Effect => {
+    return {
+      type: "poll",
+      key: `${run.id}/${step}/${askedAt}/stop`,
+      step,
+      call,
+      everyMs,
+      ...(endsBlock && watch && { watch }),
+    };
   });
   return [...own, ...polls];
 }

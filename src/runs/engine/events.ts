@@ -20,6 +20,7 @@ import type {
   Plan,
   ProgramOutput,
   ProbeCause,
+  ReadOnlyStarter,
   ResolvedCall,
   RunResult,
   Values,
@@ -49,6 +50,7 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         /** Its texts come with their annotations, and its notes with their kinds. Absent before 1.2.0. */
         readonly annotated?: true;
         readonly site?: Site;
+        readonly readOnly?: ReadOnlyStarter;
       }
     | ({ readonly type: "StepStarted"; readonly step: string; readonly title: string } & Asides)
     | {
@@ -92,9 +94,18 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly by: Person | undefined;
         /** The check's expectation did not hold. Earlier versions did not record this. */
         readonly unexpected?: true;
+        /** The step ends a round of a `repeat`, and the next begins with these values. */
+        readonly nextRound?: Values;
       }
     | { readonly type: "StepFailed"; readonly step: string; readonly failure: Failure }
-    | { readonly type: "StepSkipped"; readonly step: string; readonly text: string; readonly by: Person | undefined }
+    | {
+        readonly type: "StepSkipped";
+        readonly step: string;
+        readonly text: string;
+        readonly by: Person | undefined;
+        /** The `stop` of its block ended it. */
+        readonly withdrawn?: true;
+      }
     | { readonly type: "StepStuck"; readonly step: string; readonly failure: Failure }
     /** Ends a step that a dry run leaves out. */
     | {

@@ -1,7 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { stepKind, type Step } from "../../runbook/schema.ts";
-import { cancelPaths, pathsInside, scopeAt, stepOf } from "./blocks.ts";
+import { cancelPaths, pathsInside, scopeAt, stepOf, pendingStep } from "./blocks.ts";
 import { commandContextIn } from "./command-context.ts";
 import { withBriefing } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
@@ -11,8 +10,8 @@ import { gateClosed, type GateClosing } from "./evolve-gate.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
-import { pendingTitle, type ScopeValues } from "./program.ts";
 import { rewound, undoneAttempts } from "./rewind.ts";
+import { withNextRound } from "./rounds.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
 import { withStops } from "./stops.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
@@ -90,7 +89,9 @@ function begin(event: RunStartedEvent): OpenRun {
     driver: event.driver,
     epoch: 0,
     attempts: 0,
-    steps: event.runbook.steps.map((step) => pending(step.id, step, { inputs: event.inputs, steps: {}, items: {} })),
+    steps: event.runbook.steps.map((step) =>
+      pendingStep(step.id, step, { inputs: event.inputs, steps: {}, items: {} }),
+    ),
     results: {},
     notes: [],
     gates: [],
@@ -99,23 +100,10 @@ function begin(event: RunStartedEvent): OpenRun {
     blocks: {},
     locked: false,
     ...(event.needsLock && { needsLock: true }),
+    ...(event.readOnly && { readOnly: event.readOnly }),
     ...(event.annotated && { annotated: true }),
     cancelling: undefined,
     evidence: [],
-  };
-}
-
-function pending(path: string, step: Step, scope: ScopeValues): StepRecord {
-  return {
-    id: path,
-    kind: stepKind(step),
-    title: pendingTitle(step.title ?? step.id, scope),
-    status: "pending",
-    text: undefined,
-    startedAt: undefined,
-    endedAt: undefined,
-    by: undefined,
-    attempts: 0,
   };
 }
 
@@ -136,17 +124,23 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
   Polled: polled,
-  StepSucceeded: (run, { step, result, text, by, at, unexpected, annotations }, own) => {
+  StepSucceeded: (run, { step, result, text, by, at, unexpected, annotations, nextRound }, own) => {
     const results = ownRecord(run.results, own);
     results[step] = result;
     const status = unexpected === true ? "unexpected" : "done";
     const ending = { status, text, annotations, by, endedAt: at } as const;
-    return stepEnded({ ...run, ...commandContextIn(result, run, step), results }, step, ending, own);
+    const ended = stepEnded({ ...run, ...commandContextIn(result, run, step), results }, step, ending, own);
+    return nextRound === undefined ? ended : withNextRound(ended, step, nextRound);
   },
   StepFailed: (run, { step, failure: { message: text }, annotations, at }, own) =>
     stepEnded(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),
-  StepSkipped: (run, { step, text, by, at }, own) =>
-    stepEnded(run, step, { status: "skipped", text, by, endedAt: at }, own),
+  StepSkipped: (run, { step, text, by, at, annotations, withdrawn }, own) =>
+    stepEnded(
+      run,
+      step,
+      { status: "skipped", text, by, endedAt: at, annotations, ...(withdrawn && { withdrawn }) },
+      own,
+    ),
   StepStuck: (run, { step, failure, annotations }) =>
     inPhase(withBriefing(run, { step, failure }), { name: "stuck", step, failure, annotations }),
   StepPlanned: (run, { step, text, annotations, at, mayBeSkipped = false }, own) =>
@@ -238,7 +232,7 @@ function stepStarted(run: OpenRun, { step: id, title, at }: StepStart, own: Owne
   return withStep(run, id, start, own);
 }
 
-type StepOutcome = Pick<StepRecord, "status" | "text" | "annotations"> & {
+type StepOutcome = Pick<StepRecord, "status" | "text" | "annotations" | "withdrawn"> & {
   readonly by?: StepRecord["by"];
   readonly endedAt: Timestamp;
 };
@@ -260,7 +254,7 @@ function blockBegun(run: OpenRun, path: string, block: Block, own: OwnedObjects)
   blocks[path] = block;
   const begun: OpenRun = { ...run, blocks };
   const inside = pathsInside(begun, path, block).map((each) =>
-    pending(each, stepOf(begun, each), scopeAt(begun, each)),
+    pendingStep(each, stepOf(begun, each), scopeAt(begun, each)),
   );
   const steps = ownArray(run.steps, own);
   const position = steps.findIndex((step) => step.id === path);
@@ -281,7 +275,7 @@ function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun
       ? { ...step, status: "skipped", text: `aborted by ${by.name}`, endedAt: event.at, by }
       : step,
   );
-  const steps = [...left, ...cancelPaths(run).map((path) => pending(path, stepOf(run, path), scopeAt(run, path)))];
+  const steps = [...left, ...cancelPaths(run).map((path) => pendingStep(path, stepOf(run, path), scopeAt(run, path)))];
   const cancelling = { since: event.at, by, reason, deadline, underWay, caution };
   return { ...run, steps, cancelling, phase: underWay === undefined ? { name: "between" } : run.phase };
 }

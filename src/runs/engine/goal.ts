@@ -1,16 +1,18 @@
 import { toFailure } from "../../lib/failure.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { mergeAnnotations } from "../../runbook/annotations.ts";
+import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { goalSteps } from "../../runbook/goal.ts";
-import { allSteps, definitionPath, goalsOf, stepAtPath } from "../../runbook/steps.ts";
+import { allSteps, definitionPath, goalsOf, stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { isInside, runbookAt, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import { resultMessage, stepProgram, type Message, type Program } from "./program.ts";
+import { latestRecord } from "./rounds.ts";
 import type { GoalReading, OpenRun, StepEnd, StepRecord } from "./run.ts";
 
 /** Whether a step is the closing `say` of its runbook. That would announce success, so the goal is read before it. */
 export function isClosing(run: OpenRun, { id, kind }: StepRecord): boolean {
-  if (kind !== "say") return false;
+  if (kind !== "say" || isRepeatMarker(stepAtPath(run, id))) return false;
   const last = runbookAt(run, id).steps.at(-1);
   return last !== undefined && last === stepAtPath(run, id) && "say" in last && last.finish !== "stopped";
 }
@@ -40,6 +42,7 @@ export function requestGoal(run: OpenRun, goal: GoalReading, program: Program, b
 function missesGoal(run: OpenRun, { id, kind, status, by }: StepRecord): boolean {
   const isLeftOut = status === "failed" || (status === "skipped" && by !== undefined);
   if (!isLeftOut || (kind !== "include" && kind !== "forEach")) return false;
+  if (latestRecord(run, plainPath(id))?.status === "done") return false;
   const block = definitionPath(id);
   return allSteps(run).some(({ path }) => (path === block || isInside(path, block)) && goalsOf(run, path).length > 0);
 }

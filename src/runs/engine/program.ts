@@ -29,7 +29,7 @@ export type StepProgram = {
   readonly asides?: Evaluate<Asides>;
   /** The step's `with`. */
   readonly input: Evaluate<Values>;
-  /** `expect` of a check, `until` of a wait. */
+  /** `expect` of a check, `until` of a wait or a `repeat`. */
   readonly condition: Evaluate<boolean>;
   /** `otherwise.say` of a check, the text of `ask`, `manual` and `say`. */
   readonly text: Evaluate<string>;
@@ -46,7 +46,7 @@ export type StepProgram = {
   readonly list: Evaluate<readonly Json[]>;
   /** The subjects of a table's likely causes. */
   readonly causes?: Evaluate<readonly string[]>;
-  /** The outputs of an included runbook. A value that cannot be evaluated is absent. */
+  /** What a `repeat` remembers, or those outputs of an included runbook that can be evaluated. */
   readonly gives?: Evaluate<Values>;
 };
 

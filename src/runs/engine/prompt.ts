@@ -3,6 +3,7 @@ import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { Person } from "../../people/access/person.ts";
 import type { StepTarget } from "./commands.ts";
 import { guardOf } from "./guard.ts";
+import { latestRecord } from "./rounds.ts";
 import type { OpenRun } from "./run.ts";
 
 /**
@@ -13,7 +14,7 @@ export function promptId({ steps, gates, phase }: OpenRun, step: string): string
   const isCurrent = "step" in phase && phase.step === step;
   const parts = [
     step,
-    steps.find(({ id }) => id === step)?.attempts ?? 0,
+    latestRecord({ steps }, step)?.attempts ?? 0,
     gates.filter(({ gate }) => gate.step === step).length,
     isCurrent ? (guardOf(phase)?.revision ?? 0) : 0,
     isCurrent && phase.name === "unknown" ? phase.attempt.id : "",
@@ -35,5 +36,5 @@ export function isStale(run: OpenRun, { step, prompt, by }: StepTarget & { reado
   if (prompt !== undefined) return prompt !== promptId(run, step) && prompt !== stepTarget(run).prompt;
   return (run.undone ?? [])
     .filter(({ id, question }) => id === step && question !== step)
-    .some(({ question }) => run.steps.find(({ id }) => id === question)?.by?.id !== by.id);
+    .some(({ question }) => latestRecord(run, question)?.by?.id !== by.id);
 }

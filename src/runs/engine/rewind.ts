@@ -1,14 +1,19 @@
 import { isGoalPath } from "../../runbook/goal.ts";
-import { parentOf } from "../../runbook/steps.ts";
+import { parentOf, plainPath } from "../../runbook/steps.ts";
 import { isInside } from "./blocks.ts";
 import { guardOf } from "./guard.ts";
+import { hasBegun, isAnswered, isCurrentRound, recordIdOf } from "./rounds.ts";
 import type { OpenRun, StepRecord } from "./run.ts";
 
 /** The latest answered question, unless something was done on it: a call was approved, or a task has ended. */
 export function changeableAnswer(run: OpenRun): StepRecord | undefined {
-  const index = run.steps.findLastIndex(({ kind, by }) => kind === "ask" && by !== undefined);
-  if (index === -1 || run.cancelling !== undefined || guardOf(run.phase)?.isConfirmed === true) return undefined;
-  return run.steps.slice(index + 1).some((step) => wasActedOn(run, step)) ? undefined : run.steps[index];
+  const index = run.steps.findLastIndex(isAnswered);
+  const question = run.steps[index];
+  if (question === undefined || run.cancelling !== undefined || guardOf(run.phase)?.isConfirmed === true)
+    return undefined;
+  return run.steps.slice(index + 1).some((step) => wasActedOn(run, step))
+    ? undefined
+    : { ...question, id: plainPath(question.id) };
 }
 
 /** A task that was skipped, has failed or was retried may be half done. */
@@ -17,19 +22,33 @@ function wasActedOn(run: OpenRun, { id, kind, attempts, status }: StepRecord): b
   if (kind === "manual")
     return attempts > 0 && (status !== "running" || phase.name === "stuck" || attempts > undoneAttempts(run, id) + 1);
   // A gate that was passed can become void later, also after a first attempt.
-  return gates.some(
-    ({ gate, brokenBy }) => gate.step === id && (brokenBy !== undefined || gate.votes.length >= gate.approvals),
-  );
+  return gates
+    .filter((record) => recordIdOf(record) === id)
+    .some(({ gate, brokenBy }) => brokenBy !== undefined || gate.votes.length >= gate.approvals);
 }
 
 export function undoneAttempts({ undone }: Pick<OpenRun, "undone">, step: string): number {
-  return undone?.findLast(({ id }) => id === step)?.attempts ?? 0;
+  return (undone ?? []).reduce((most, { id, attempts }) => (id === step ? Math.max(most, attempts) : most), 0);
 }
 
 const UNENDED = { text: undefined, endedAt: undefined, by: undefined } as const;
 
+/** Goes back to the latest answered question, also if later rounds have begun. */
+export function rewound(run: OpenRun, question: string): Partial<OpenRun> {
+  const index = run.steps.findLastIndex(isAnswered);
+  const [answered, round] = [run.steps[index], run.answeredRound];
+  if (answered === undefined || round === undefined || isCurrentRound(answered)) return forgetSince(run, question);
+  const since = run.steps.slice(index).filter(hasBegun);
+  const restored = {
+    ...round,
+    gates: run.gates.map((record, at) => ({ ...record, recordId: round.gates[at]?.recordId })),
+    undone: [...(run.undone ?? []), ...since.map(({ id, attempts }) => ({ id: plainPath(id), attempts, question }))],
+  };
+  return { ...restored, ...rewound({ ...run, ...restored }, question) };
+}
+
 /** Forgets a question's answer and every step since. The blocks around the question run again. */
-export function rewound(
+function forgetSince(
   run: OpenRun,
   question: string,
 ): Pick<OpenRun, "steps" | "results" | "blocks" | "undone" | "stops" | "phase"> {
@@ -41,6 +60,7 @@ export function rewound(
       .slice(0, index)
       .map((step): StepRecord => (isInside(question, step.id) ? { ...step, ...UNENDED, status: "running" } : step)),
     ...since
+      .filter(isCurrentRound)
       .filter(({ id }) => !begunBlocks.some((block) => isInside(id, block)))
       .map(({ id, kind, title }): StepRecord => ({
         id,
@@ -53,7 +73,9 @@ export function rewound(
       })),
   ];
   const ended = new Set(steps.filter(({ endedAt }) => endedAt !== undefined).map(({ id }) => id));
-  const undone = since.filter(({ attempts }) => attempts > 0).map(({ id, attempts }) => ({ id, attempts, question }));
+  const undone = since
+    .filter(({ attempts }) => attempts > 0)
+    .map(({ id, attempts }) => ({ id: plainPath(id), attempts, question }));
   return {
     steps,
     results: Object.fromEntries(

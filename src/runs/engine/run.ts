@@ -87,6 +87,8 @@ export type GateRecord = {
   readonly closedAt: Timestamp | undefined;
   /** The votes that expired while it was open. `gate.votes` no longer has them. */
   readonly expiredVotes?: readonly Vote[];
+  /** The id of its step's record, once that belongs to an earlier round. */
+  readonly recordId?: string | undefined;
 };
 
 /** SAFETY: stored BEFORE the call is made, so that no crash can hide a call. `holder` is the instance that calls. */
@@ -234,7 +236,7 @@ export type ProbeCause = "verify" | "interrupted" | "no-answer";
 
 /** `unexpected` is a check that took its `otherwise`; `planned` is a step that a dry run left out. */
 export type StepRecord = Annotated & {
-  /** Its path: `restart`, `rolling[2].restart`, `look.seal` (runbook/steps.ts). */
+  /** Its path: `restart`, `rolling[2].restart`, `look.seal`; `restart~2` in an earlier round (runbook/steps.ts). */
   readonly id: string;
   readonly kind: StepKind;
   readonly title: string;
@@ -245,11 +247,16 @@ export type StepRecord = Annotated & {
   readonly endedAt: Timestamp | undefined;
   /** The person who ended it; undefined if sealwatch did. */
   readonly by: Person | undefined;
-  /** How often it was begun, including retries; 0 if it was not needed. */
+  /** How often it was begun, including retries and earlier rounds; 0 if it was not needed. */
   readonly attempts: number;
   /** The program output of its last call, if any. */
   readonly printed?: ProgramOutput;
+  /** The `stop` of its block ended it. */
+  readonly withdrawn?: true;
 };
+
+/** Who started a run that may make no call. An onlooker is a person without a configuration. */
+export type ReadOnlyStarter = "assistant" | "onlooker";
 
 type RunBase = WithBriefings & {
   readonly id: string;
@@ -297,9 +304,15 @@ type RunBase = WithBriefings & {
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly needsLock?: true;
+  readonly readOnly?: ReadOnlyStarter;
+  /** How many rounds of a `repeat` were followed by another. */
+  readonly rounds?: number;
+  /** The run at the end of the latest such round with an answer, to which a changed answer goes back. */
+  readonly answeredRound?:
+    Pick<RunBase, "steps" | "results" | "blocks" | "briefings" | "stops" | "gates" | "answeredRound"> | undefined;
   /** Unset if it began before events had annotations (stored-annotations.ts). */
   readonly annotated?: true;
-  /** How often steps had begun before a changed answer undid them. Their next attempts count on from there. */
+  /** How often steps had begun before a changed answer or a new round. Their next attempts count on from there. */
   readonly undone?: readonly (Pick<StepRecord, "id" | "attempts"> & { readonly question: string })[];
   readonly cancelling: Cancelling | undefined;
   readonly evidence: readonly Evidence[];
@@ -311,6 +324,7 @@ export type StopWatch = ManualWatch & {
   readonly covers: readonly string[];
   readonly askedAt: Timestamp;
   readonly isStale: boolean;
+  readonly endsBlock?: true;
 };
 
 /** The list of a `forEach`, or the inputs of an `include`. */

@@ -1,7 +1,7 @@
-import { marksOf } from "../../runbook/assembly/marks.ts";
+import { marksOf, isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import type { StepKind } from "../../runbook/schema.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
-import { isInside } from "./blocks.ts";
+import { isInside, siblingPath } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import type { OpenRun, Phase, StepRecord, StopWatch } from "./run.ts";
 
@@ -15,8 +15,16 @@ export function withStops(run: OpenRun, event: RunEvent): OpenRun {
     const declared = stepAtPath(run, step);
     const stops = declared && marksOf(declared).stops;
     if (stops === undefined) return run;
-    const covers = stops.steps.map((id) => step.replace(/[^.]+$/u, id));
-    const watch = { step, call, covers, everyMs: stops.every, askedAt: at, isStale: false };
+    const covers = stops.steps.map((id) => siblingPath(step, id));
+    const watch = {
+      step,
+      call,
+      covers,
+      everyMs: stops.every,
+      askedAt: at,
+      isStale: false,
+      ...(stops.endsBlock && { endsBlock: true as const }),
+    };
     return { ...run, stops: [...(run.stops ?? []).filter((each) => each.step !== step), watch] };
   }
   if (run.stops === undefined || !("step" in event)) return run;
@@ -34,15 +42,24 @@ function recordOf({ steps }: OpenRun, step: string): StepRecord | undefined {
   return steps.find(({ id }) => id === step);
 }
 
-function isCovered(step: string, { covers }: StopWatch): boolean {
+export function isCovered(step: string, { covers }: Pick<StopWatch, "covers">): boolean {
   return covers.some((path) => step === path || isInside(step, path));
 }
 
 /** The check of a stop condition that must be repeated before the run goes on. */
 export function staleStop(run: OpenRun): StepRecord | undefined {
   if (run.cancelling !== undefined) return undefined;
-  const stale = (run.stops ?? []).filter(({ isStale }) => isStale).map(({ step }) => recordOf(run, step));
+  const stale = (run.stops ?? [])
+    .filter(({ isStale, endsBlock }) => isStale && !endsBlock)
+    .map(({ step }) => recordOf(run, step));
   return stale.find((record) => record !== undefined && record.status !== "pending");
+}
+
+/** A stop that ends only its block is repeated only before a step that it could cut off. */
+export function staleBlockStop(run: OpenRun, due: StepRecord): StepRecord | undefined {
+  const stale = run.stops?.find((watch) => watch.endsBlock && watch.isStale && isCovered(due.id, watch));
+  if (stale === undefined || due.kind === "forEach" || isRepeatMarker(stepAtPath(run, due.id))) return undefined;
+  return recordOf(run, stale.step);
 }
 
 /** SAFETY: a call that was sent is followed to its outcome, so the phases from `attempted` on are not among these. */

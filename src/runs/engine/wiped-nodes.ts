@@ -1,16 +1,13 @@
 import { NON_MEMBER } from "../../lib/raft.ts";
-import { stepOf, valuesAt } from "./blocks.ts";
-import { stepProgram, type Program } from "./program.ts";
+import { briefingOf } from "./briefing.ts";
 import type { Guard, OpenRun } from "./run.ts";
 
 /** The diagnosis cannot distinguish a sealed node that is joining empty from one with old data. The run that wiped it can. */
-export function allowWipedNodes(remedy: Guard["remedy"], run: OpenRun, program: Program): Guard["remedy"] {
+export function allowWipedNodes(remedy: Guard["remedy"], run: OpenRun): Guard["remedy"] {
   if (remedy.kind !== "unseal" && remedy.kind !== "restart") return remedy;
-  const wipes = run.steps.flatMap(({ id, status, endedAt = 0 }) => {
-    const step = stepOf(run, id);
-    if (status !== "done" || !("manual" in step) || step.remedy?.kind !== "wipe") return [];
-    return stepProgram(program, id).remedy?.(valuesAt(run, id, endedAt)) ?? [];
-  });
+  const wipes = run.steps
+    .flatMap(({ id, status }) => (status === "done" && briefingOf(run, id).guard?.remedy) || [])
+    .filter(({ kind }) => kind === "wipe");
   const isWiped = (node: string): boolean => wipes.some(({ nodes }) => nodes.length === 0 || nodes.includes(node));
   if (wipes.length === 0 || !remedy.nodes.every(isWiped)) return remedy;
   return { ...remedy, despite: [...(remedy.despite ?? []), NON_MEMBER] };

@@ -58,6 +58,7 @@ function programOf(step: CompiledStep): StepProgram {
     watch: step.kind === "manual" && step.watch !== undefined ? watchOf(step.watch) : undefined,
     list: (scope) => (step.kind === "forEach" ? evaluateList(step.list, valuesOf(scope)) : []),
     ...remedyOf(step),
+    ...repeatOf(step),
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
   };
@@ -158,6 +159,15 @@ function readBy({ text }: Expression, result: Values): Values {
 function remedyOf(step: CompiledStep): Pick<StepProgram, "remedy"> {
   const remedy = step.kind === "manual" ? step.remedy : undefined;
   return remedy === undefined ? {} : { remedy: (scope) => renderRemedy(remedy, valuesOf(scope)) };
+}
+
+function repeatOf(step: CompiledStep): Partial<StepProgram> {
+  if (step.kind !== "say" || step.repeat === undefined) return {};
+  const { until, remember } = step.repeat;
+  return {
+    condition: (scope) => evaluateCondition(until, valuesOf(scope)),
+    gives: (scope) => Object.fromEntries(remember.map(([name, value]) => [name, evaluate(value, valuesOf(scope))])),
+  };
 }
 
 function watchOf(watch: CompiledWatch): NonNullable<StepProgram["watch"]> {

@@ -5,9 +5,9 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
-import type { Command, Outcome, Rights, RunCommand } from "../engine/commands.ts";
+import type { Command, Outcome, Rights, RunCommand, StopReading } from "../engine/commands.ts";
 import type { Effect } from "../engine/effects.ts";
-import type { OpenRun, ResolvedCall } from "../engine/run.ts";
+import type { OpenRun, ResolvedCall, StopWatch } from "../engine/run.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import type { ClusterLocks } from "./ports.ts";
 
@@ -43,6 +43,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         type: "record-poll",
         step: effect.step,
         outcome: await outcomeOf(() => read(effect.call, deps)),
+        ...(effect.watch && { watched: await readStep(effect.watch, deps) }),
         at: clock.now(),
       };
     case "preconditions": {
@@ -92,11 +93,15 @@ async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["rea
   return await check.read(deps.context, call.with);
 }
 
+async function readStep({ step, call }: Pick<StopWatch, "step" | "call">, deps: EffectDeps): Promise<StopReading> {
+  return { step, outcome: await outcomeOf(() => read(call, deps)) };
+}
+
 async function readStops(
   stops: OpenRun["stops"],
   deps: EffectDeps,
 ): Promise<Pick<Command<"record-preconditions">, "stops">> {
-  const readings = stops?.map(async ({ step, call }) => ({ step, outcome: await outcomeOf(() => read(call, deps)) }));
+  const readings = stops?.map(async (stop) => await readStep(stop, deps));
   return readings === undefined ? {} : { stops: await Promise.all(readings) };
 }
 

@@ -177,9 +177,9 @@ describe("the catalog", () => {
 
     it("lints each runbook once, however many include it", async () => {
       const levels = ["a", "b", "c", "d"];
-      await putAll(Object.fromEntries(levels.map((id, at) => [id, at === 3 ? [] : Array(7).fill(levels[at + 1])])));
+      await putAll(Object.fromEntries(levels.map((id, at) => [id, at === 3 ? [] : Array(13).fill(levels[at + 1])])));
       expect(await findings()).toEqual([
-        "a.yaml:9:1: 799 steps including included runbooks; the limit is 500 (too-many-steps)",
+        "a.yaml:9:1: 4759 steps including included runbooks; the limit is 4000 (too-many-steps)",
       ]);
     });
   });

@@ -65,6 +65,6 @@ export const includes: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-too-many-included",
-    findings: ["9:1: 505 steps including included runbooks; the limit is 500 (too-many-steps)"],
+    findings: ["9:1: 4040 steps including included runbooks; the limit is 4000 (too-many-steps)"],
   },
 ];

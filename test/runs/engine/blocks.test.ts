@@ -70,13 +70,18 @@ describe("forEach", () => {
       id: "inner",
       forEach: "[1]",
       as: "digit",
-      steps: Array.from({ length: 30 }, (_, index) => ({ id: `s${index}`, say: "x" })),
+      steps: Array.from({ length: 40 }, (_, index) => ({ id: `s${index}`, say: "x" })),
     };
     const list = (): readonly string[] => Array.from({ length: 100 }, (_, index) => `vault-${index}`);
-    const play = playBook(bookOf([loop([inside])]), {}, {}, { rolling: { list }, "rolling.inner": { list } });
+    const play = playBook(
+      bookOf([loop([inside, ...inside.steps])]),
+      {},
+      {},
+      { rolling: { list }, "rolling.inner": { list } },
+    );
     const { phase } = play.open();
     expect(phase).toMatchObject({ name: "stuck", step: "rolling[0].inner" });
-    expect(phase.name === "stuck" ? phase.failure.message : "").toContain("1000 are the most");
+    expect(phase.name === "stuck" ? phase.failure.message : "").toContain("8000 are the most");
   });
 
   it("may stand in another, each round with both items", () => {
