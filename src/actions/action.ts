@@ -18,7 +18,7 @@ export type ActionContext = {
   readonly services: ActionServices;
   /** Set by `tolerateSlowAudit`: each request with a token gets a minute. */
   readonly isAuditSlow?: boolean;
-  /** For `perform`: the preconditions as they were approved. See `requireApproved`. */
+  /** For `perform` and `manualCommand`: the preconditions as they were approved. See `requireApproved`. */
   readonly approved?: readonly Precondition[] | undefined;
   /** For `perform`: reports the progress of a long call. It is throttled, so it may be called for every chunk. */
   readonly progress?: (text: string) => void;
@@ -121,6 +121,10 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   ) => { readonly call: string; readonly cost: string; readonly proof: string };
   readonly preconditions: (context: ActionContext, input: Values) => Promise<readonly Precondition[]>;
   readonly perform: (context: ActionContext, input: Values) => Promise<Values>;
+  /** The shell command with which a person makes the approved call if sealwatch cannot. Must only read. */
+  readonly manualCommand?: (context: ActionContext, input: Values) => Promise<string>;
+  /** Only the response shows the effect, so a person who runs `manualCommand` confirms it. */
+  readonly needsConfirmation?: true;
   /** Checks whether the effect is there. Must only read. */
   readonly probe: (context: ActionContext, input: Values, attempt: ProbedAttempt) => Promise<Probe>;
   /**
@@ -175,13 +179,14 @@ const DEFAULT_LIMITS = { performWithinMs: 30_000, probeTimeoutMs: 10_000, probeE
 
 type ActionDefinition<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
   Action<N, I>,
-  "kind" | "output" | "explain" | "preconditions" | "perform" | "probe" | keyof typeof DEFAULT_LIMITS
+  "kind" | "output" | "explain" | "preconditions" | "perform" | "probe" | "manualCommand" | keyof typeof DEFAULT_LIMITS
 > &
   Partial<Pick<Action, keyof typeof DEFAULT_LIMITS>> & {
     readonly output: O;
     readonly explain: (input: z.infer<I>, context?: ActionContext) => ReturnType<Action["explain"]>;
     readonly preconditions: (context: ActionContext, input: z.infer<I>) => Promise<readonly Precondition[]>;
     readonly perform: (context: ActionContext, input: z.infer<I>) => Promise<z.infer<O>>;
+    readonly manualCommand?: (context: ActionContext, input: z.infer<I>) => Promise<string>;
     readonly probe: (context: ActionContext, input: z.infer<I>, attempt: ProbedAttempt) => Promise<Probe>;
   };
 
@@ -208,10 +213,15 @@ export function defineCheck<N extends string, I extends z.ZodObject, O extends z
 export function defineAction<N extends string, I extends z.ZodObject, O extends z.ZodObject>(
   action: ActionDefinition<N, I, O>,
 ): Action<N, I> {
+  const { manualCommand, ...declared } = action;
   const { name } = action;
   return {
     ...DEFAULT_LIMITS,
-    ...action,
+    ...declared,
+    ...(manualCommand && {
+      manualCommand: async (context: ActionContext, input: Values) =>
+        await manualCommand(context, parseInput(name, action.input, input)),
+    }),
     kind: "action",
     explain: (input, context) => action.explain(parseInput(name, action.input, input), context),
     preconditions: async (context, input) => {

@@ -217,6 +217,7 @@ export type ListedToken = {
 
 /** Tokens that an audit log search found. */
 export type RevocationList = {
+  readonly file?: string;
   readonly cluster: string;
   readonly digest: string;
   readonly madeAt: Timestamp;

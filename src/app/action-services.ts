@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { createBackupAge, type ClosableBackupAge } from "../actions/adapters/backup-age.ts";
 import { createHttpCalls } from "../actions/adapters/http-calls.ts";
 import { createExecCommands } from "../actions/programs.ts";
@@ -102,7 +103,8 @@ function openInvestigations({ directory }: InvestigationsConfig): Investigations
     find: async (cluster, name, options) => {
       const found = await lists.find(cluster, name, options);
       if (found === undefined) return undefined;
-      return { ...found, madeAt: Date.parse(found.madeAt), unresolved: found.unresolved.length };
+      const file = resolve(directory, cluster, `${name}.json`);
+      return { ...found, file, madeAt: Date.parse(found.madeAt), unresolved: found.unresolved.length };
     },
   };
 }

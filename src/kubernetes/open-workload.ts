@@ -40,7 +40,12 @@ export function openWorkload(settings: Settings, login: KubernetesLogin): Worklo
     may: async (grant, options) => await read(reviewAccess(grant), options),
   };
   const send: Workload["change"] = async (wanted, options) => await change(requestFor(wanted, namespace), options);
-  return { settings, ...reads, change: retryingConflicts(send, reads) };
+  return {
+    settings,
+    ...reads,
+    change: retryingConflicts(send, reads),
+    command: (wanted) => requestFor(wanted, namespace).command(),
+  };
 }
 
 function getStatefulSet({ namespace, statefulSet: name, container }: Settings): Request<StatefulSet> {

@@ -12,6 +12,7 @@ import {
 } from "../lib/kubernetes.ts";
 import { plain } from "../lib/plain-text.ts";
 import { redact } from "../lib/secret.ts";
+import { shellWord } from "../lib/shell-word.ts";
 import type { Options } from "./workload.ts";
 
 export type Request<T> = {
@@ -107,4 +108,12 @@ function messageOf(error: unknown): string {
 /** A JSON merge patch; the client's default is a JSON patch. */
 export function asMergePatch(client: Kubernetes["client"]) {
   return client.setHeaderOptions("Content-Type", client.PatchStrategy.MergePatch);
+}
+
+/** `command` makes the same change with kubectl. */
+export type ChangeRequest = Request<unknown> & { readonly command: () => string };
+
+export function kubectl(subcommand: string, namespace: string, name: string, patch?: object): string {
+  const merge = patch === undefined ? "" : ` --type merge --patch ${shellWord(JSON.stringify(patch))}`;
+  return `kubectl ${subcommand} -n ${shellWord(namespace)} ${shellWord(name)}${merge}`;
 }

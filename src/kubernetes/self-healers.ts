@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { SELF_HEALER_RESOURCES, type SelfHealer } from "../lib/kubernetes-role.ts";
-import { asMergePatch, type Request } from "./request.ts";
+import { asMergePatch, kubectl, type ChangeRequest, type Request } from "./request.ts";
 import type { SelfHealerState } from "./workload.ts";
 
 /** Holds a self-healer's setting while sealwatch has stopped it. */
@@ -92,18 +92,23 @@ export function readSelfHealer(healer: SelfHealer): Request<SelfHealerState> {
   };
 }
 
-export function switchSelfHealer(healer: SelfHealerState, to: "stop" | "restore"): Request<unknown> {
+export function switchSelfHealer(healer: SelfHealerState, to: "stop" | "restore"): ChangeRequest {
   const { kind, namespace, name, resourceVersion } = healer;
   const { apiGroup: group, resource: plural } = SELF_HEALER_RESOURCES[kind];
   const { version, stopped, spec } = KINDS[kind];
   const annotations = { [STOPPED_FROM]: to === "stop" ? healer.setting : null };
+  const wanted = (): object => spec(to === "stop" ? stopped : JSON.parse(healer.stoppedFrom ?? healer.setting));
   return {
     task: `${to} ${plural} ${name}`,
+    command: () =>
+      version === undefined
+        ? kubectl("patch deployment", namespace, name, { spec: wanted() })
+        : kubectl(`patch ${plural}.${group}`, namespace, name, { metadata: { annotations }, spec: wanted() }),
     grant: { verb: "patch", ...SELF_HEALER_RESOURCES[kind], namespace, name },
     send: async (client, configuration): Promise<unknown> => {
       const body = {
         metadata: { resourceVersion, ...(version !== undefined && { annotations }) },
-        spec: spec(to === "stop" ? stopped : JSON.parse(healer.stoppedFrom ?? healer.setting)),
+        spec: wanted(),
       };
       const target = { namespace, name, body };
       return await (version === undefined

@@ -30,6 +30,8 @@ export type Workload = {
   readonly selfHealer: (healer: SelfHealer, options: Options) => Promise<SelfHealerState>;
   /** Checks with the API server whether sealwatch has this permission. Any authenticated client may do so. */
   readonly may: (grant: Grant, options: Options) => Promise<boolean>;
+  /** The same change with kubectl, for any resourceVersion. */
+  readonly command?: (change: Change) => string;
   /** ONLY for an approved call. After `refused` and `denied` the API server has changed nothing. */
   readonly change: (change: Change, options: Options) => Promise<void>;
 };

@@ -7,6 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites, type AuditWrites } from "../shared/audit.ts";
 import { AUDITED_CALL_MS, auditedCall, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedUnlessTimeout } from "../shared/preconditions.ts";
 import { readReplicationLinks } from "../shared/replication.ts";
 
@@ -52,6 +53,7 @@ export const auditDisable = defineAction({
     await active.change(auditDeviceRemoval(bare(device)), await auditedCall(context, { signal: context.signal }));
     return { disabled: bare(device) };
   },
+  manualCommand: async (context, { device }) => await cliCommand(context, "audit disable", [bare(device)]),
   probe: async (context, { device }) => await orUnknown(context, async () => await probeDevices(context, device)),
   readWithinMs: AUDIT_WRITES_MS,
   // Four requests: log in, mint the token, list the devices, disable one.

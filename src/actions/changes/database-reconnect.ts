@@ -4,6 +4,7 @@ import { connectionReset, type ConnectionName, type DatabaseConnection } from ".
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { changeCall, orUnknown, refusedCall } from "../shared/calls.ts";
 import { CONNECTION_INPUT, CONNECTION_POLICY, readConnection } from "../shared/databases.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 
 const NAME = "vault.database-reconnect";
@@ -42,6 +43,9 @@ export const databaseReconnect = defineAction({
     }
     return { connection: name.connection };
   },
+  manualCommand: async (context, { mount, connection }) =>
+    await cliCommand(context, "write -f", [`${mount}/reset/${connection}`], { namespace: context.cluster.namespace }),
+  needsConfirmation: true,
   probe: async (context, name, { isAnswered = false }) =>
     await orUnknown(context, async () => await evaluateResponse(context, name, isAnswered)),
   verifyWithinMs: 5000,

@@ -12,6 +12,7 @@ import {
   SHARING_WITHIN_MS,
   type UserSharing,
 } from "../shared/databases.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 
 const NAME = "vault.database-rotate-root";
@@ -53,6 +54,11 @@ export const databaseRotateRoot = defineAction({
   },
   withoutProof: () => "answer-suffices",
   describeResponse: () => ({ text: "Vault answered that it has set and stored a new password" }),
+  manualCommand: async (context, { mount, connection }) =>
+    await cliCommand(context, "write -f", [`${mount}/rotate-root/${connection}`], {
+      namespace: context.cluster.namespace,
+    }),
+  needsConfirmation: true,
   probe: async () => await Promise.resolve({ verdict: "unknown", evidence: "Vault does not show when it rotated" }),
   readWithinMs: SHARING_WITHIN_MS,
   verifyWithinMs: 10_000,

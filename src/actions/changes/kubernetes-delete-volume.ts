@@ -14,6 +14,7 @@ import {
   workloadOf,
   type PodTarget,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
@@ -62,6 +63,11 @@ export const kubernetesDeleteVolume = defineAction({
     await workloadOf(context).change({ kind: "delete-claim", claim }, context);
     return { deleted: name };
   },
+  manualCommand: async (context, { node, uid }) =>
+    kubectlCommand(context, {
+      kind: "delete-claim",
+      claim: { name: dataClaimNameOf(context, node), uid, resourceVersion: "" },
+    }),
   probe: async (context, { node, uid }) => {
     const name = dataClaimNameOf(context, node);
     return await orUnknown(context, async () => evaluateClaim(name, uid, await workloadOf(context).claims(context)));

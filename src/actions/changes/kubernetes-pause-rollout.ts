@@ -9,6 +9,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 
 /** A rolling update goes by ordinal and readiness. It knows nothing of the leader, or of who has caught up. */
 export const kubernetesPauseRollout = defineAction({
@@ -40,6 +41,8 @@ export const kubernetesPauseRollout = defineAction({
     if (statefulSet.strategy !== "OnDelete") await workload.change({ kind: "pause-rollout", statefulSet }, context);
     return {};
   },
+  manualCommand: async (context) =>
+    kubectlCommand(context, { kind: "pause-rollout", statefulSet: await workloadOf(context).statefulSet(context) }),
   probe: async (context) =>
     await orUnknown(context, async () => {
       const { name, strategy } = await workloadOf(context).statefulSet(context);

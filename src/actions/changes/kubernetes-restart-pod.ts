@@ -18,6 +18,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
 
 const Input = z.strictObject({
@@ -55,6 +56,8 @@ export const kubernetesRestartPod = defineAction({
     await workloadOf(context).change({ kind: "evict", pod }, context);
     return { evicted: name };
   },
+  manualCommand: async (context, { node, uid }) =>
+    kubectlCommand(context, { kind: "evict", pod: { name: podNameOf(context, node), uid, resourceVersion: "" } }),
   probe: async (context, { node, uid }) => {
     const name = podNameOf(context, node);
     return await orUnknown(context, async () => evaluatePod(name, uid, await workloadOf(context).pod(name, context)));

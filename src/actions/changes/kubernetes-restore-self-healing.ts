@@ -18,6 +18,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 
 /** Leaves alone an Application or a release that a person has stopped. */
 export const kubernetesRestoreSelfHealing = defineAction({
@@ -48,6 +49,10 @@ export const kubernetesRestoreSelfHealing = defineAction({
     const healers = (await readBeforeCall(context, async () => await readStopped(context))).toReversed();
     await switchHealers(workloadOf(context), { kind: "restore-healer", healers }, context);
     return { restored: healers.map(healerName) };
+  },
+  manualCommand: async (context) => {
+    const healers = (await readStopped(context)).toReversed();
+    return kubectlCommand(context, ...healers.map((healer) => ({ kind: "restore-healer" as const, healer })));
   },
   probe: async (context) =>
     await orUnknown(context, async () => {

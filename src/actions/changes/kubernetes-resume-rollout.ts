@@ -11,6 +11,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 
 /** Only when no pod is outdated, because Kubernetes would replace such pods without checking raft. */
 export const kubernetesResumeRollout = defineAction({
@@ -43,6 +44,8 @@ export const kubernetesResumeRollout = defineAction({
     await workloadOf(context).change({ kind: "resume-rollout", statefulSet }, context);
     return {};
   },
+  manualCommand: async (context) =>
+    kubectlCommand(context, { kind: "resume-rollout", statefulSet: await workloadOf(context).statefulSet(context) }),
   probe: async (context) =>
     await orUnknown(context, async () => {
       const { name, strategy } = await workloadOf(context).statefulSet(context);

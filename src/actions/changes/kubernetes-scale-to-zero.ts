@@ -12,6 +12,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 
 /**
  * Stops every node without calling Vault, so it works without a leader or a token. No action scales down to any other
@@ -52,6 +53,12 @@ export const kubernetesScaleToZero = defineAction({
     await workload.change({ kind: "scale", statefulSet, replicas: 0 }, context);
     return { from: statefulSet.replicas };
   },
+  manualCommand: async (context) =>
+    kubectlCommand(context, {
+      kind: "scale",
+      statefulSet: await workloadOf(context).statefulSet(context),
+      replicas: 0,
+    }),
   probe: async (context) => await orUnknown(context, async () => await probePods(context)),
   verifyWithinMs: 120_000,
 });

@@ -13,6 +13,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 import { readTopology } from "../shared/topology.ts";
 
 export const kubernetesScaleUp = defineAction({
@@ -58,6 +59,8 @@ export const kubernetesScaleUp = defineAction({
     await workload.change({ kind: "scale", statefulSet, replicas }, context);
     return { from: statefulSet.replicas };
   },
+  manualCommand: async (context, { replicas }) =>
+    kubectlCommand(context, { kind: "scale", statefulSet: await workloadOf(context).statefulSet(context), replicas }),
   probe: async (context, { replicas }) =>
     await orUnknown(context, async () => {
       const set = await workloadOf(context).statefulSet(context);

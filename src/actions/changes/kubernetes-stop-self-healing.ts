@@ -16,6 +16,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { kubectlCommand } from "../shared/manual-command.ts";
 
 export const kubernetesStopSelfHealing = defineAction({
   name: "kubernetes.stop-self-healing",
@@ -52,6 +53,10 @@ export const kubernetesStopSelfHealing = defineAction({
     const healers = all.filter(({ isActive }) => isActive);
     await switchHealers(workloadOf(context), { kind: "stop-healer", healers }, context);
     return { stopped: healers.map(healerName) };
+  },
+  manualCommand: async (context) => {
+    const healers = (await readHealers(workloadOf(context), context)).filter(({ isActive }) => isActive);
+    return kubectlCommand(context, ...healers.map((healer) => ({ kind: "stop-healer" as const, healer })));
   },
   probe: async (context) =>
     await orUnknown(context, async () => {

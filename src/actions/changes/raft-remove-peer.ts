@@ -8,6 +8,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { approvedValue, requireApproved } from "../shared/approved.ts";
 import { nodeRead, orUnknown } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { describeRefusing, readNodeState, type NodeReading } from "../shared/nodes.ts";
 import {
   identityPrecondition,
@@ -69,6 +70,8 @@ export const raftRemovePeer = defineAction({
     await listing.active.change(peerRemoval(member.nodeId), { signal: context.signal });
     return { removed_id: member.nodeId };
   },
+  manualCommand: async (context) =>
+    await cliCommand(context, "operator raft remove-peer", [String(approvedValue(context.approved, RAFT_ID))]),
   probe: async (context, { node }, { facts }) =>
     await orUnknown(context, async () => await probeMembers(context, node, approvedValue(facts, RAFT_ID))),
   verifyWithinMs: 10_000,

@@ -5,6 +5,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, orUnknown } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { describeQuota, QUOTA_POLICY, QuotaName, quotaValue, readQuota } from "../shared/quotas.ts";
 
@@ -31,6 +32,7 @@ const action = defineAction({
     await active.change(quotaDeletion(name), changeCall(context));
     return { name };
   },
+  manualCommand: async (context, { name }) => await cliCommand(context, "delete", [`sys/quotas/rate-limit/${name}`]),
   probe: async (context, { name }) =>
     await orUnknown(context, async () => {
       const active = await readActive(context);

@@ -5,6 +5,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { readQuotaConflicts, type QuotaConflicts } from "../shared/quota-precedence.ts";
 import {
@@ -68,6 +69,13 @@ const action = defineAction({
     const { name, path, rate, interval_seconds } = input;
     return { name, path, rate, interval_seconds };
   },
+  manualCommand: async (context, { name, path, rate, interval_seconds: seconds }) =>
+    await cliCommand(context, "write", [
+      `sys/quotas/rate-limit/${name}`,
+      `path=${path}`,
+      `rate=${rate}`,
+      `interval=${seconds}s`,
+    ]),
   probe: async (context, input) => await orUnknown(context, async () => await probeQuota(context, input)),
   verifyWithinMs: 10_000,
 });

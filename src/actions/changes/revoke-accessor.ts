@@ -4,6 +4,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { tolerateSlowAudit } from "../shared/audit.ts";
 import { ifFound, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { watchRevocation, REVOKE, revokeToken, TOKEN_REVOCATION } from "../shared/tokens.ts";
 
@@ -47,6 +48,8 @@ const action = defineAction({
     await revokeToken(context, active, accessor);
     return { display_name: found.displayName, path: found.path };
   },
+  manualCommand: async (context, { accessor }) =>
+    await cliCommand(context, "token revoke -accessor", [accessor], { namespace: context.cluster.namespace }),
   probe: async (context, { accessor }, { at }) =>
     await orUnknown(context, async () => {
       const active = await readActive(context);

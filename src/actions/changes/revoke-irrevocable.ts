@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError, serverMessageOf, statusCodeOf } from "../../lib/failure.ts";
+import { shellWord } from "../../lib/shell-word.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { leaseRevocation, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -14,6 +15,7 @@ import {
   requireMount,
   type CountedMount,
 } from "../shared/irrevocable.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 
 const NAME = "vault.revoke-irrevocable";
@@ -59,6 +61,20 @@ export const revokeIrrevocable = defineAction({
         ? `the backend still refuses ${describeErrors(refusals).join(", ")}; fix that, then retry`
         : "the others did not fit into one call; retry";
     throw refusedCall(`cannot revoke all irrevocable leases of ${mount.name}: ${revoked} revoked, and ${why}`);
+  },
+  manualCommand: async (context, { mount }) => {
+    const node = await readActive(context);
+    const leases = await listIrrevocable(context, node, await readMount(context, node, mount));
+    const revocation = await cliCommand(context, "lease revoke -sync", [], {
+      node,
+      namespace: context.cluster.namespace,
+    });
+    // More would not fit into a message. The next ones are shown when these are gone.
+    const ids = leases
+      .map(({ id }) => shellWord(id))
+      .toSorted()
+      .slice(0, 20);
+    return `for id in ${ids.join(" ")}; do ${revocation} -- "$id"; done`;
   },
   probe: async (context, { mount }) =>
     await orUnknown(context, async () => {

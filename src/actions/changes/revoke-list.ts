@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { MAX_REVOKED } from "../../lib/revocation-list.ts";
+import { shellWord } from "../../lib/shell-word.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -9,6 +10,7 @@ import type { ListedToken, RevocationList } from "../services.ts";
 import { requireApproved } from "../shared/approved.ts";
 import { tolerateSlowAudit } from "../shared/audit.ts";
 import { ifFound, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import {
   findRevocationList,
@@ -52,6 +54,14 @@ const action = defineAction({
     if (first !== undefined && failures.length === list.items.length) throw failures.find(isUnclear) ?? first;
     const { length: listed } = list.items;
     return { listed, answered: listed - failures.length, failed: failures.length };
+  },
+  manualCommand: async (context, { list }) => {
+    // The accessors stay in their file, and out of messages and the store.
+    const { file = "LIST_FILE" } = await requireList(context, list);
+    const revocation = await cliCommand(context, "token revoke -accessor", [], {
+      namespace: context.cluster.namespace,
+    });
+    return `# The file is where sealwatch runs.\nfor id in $(jq -r '.items[].accessor' ${shellWord(file)}); do ${revocation} -- "$id"; done`;
   },
   probe: async (context, { list: name }, { at, facts }) =>
     await orUnknown(context, async () => {

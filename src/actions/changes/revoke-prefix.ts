@@ -22,6 +22,7 @@ import {
   type LeasesBelow,
   type PrefixScope,
 } from "../shared/leases.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { fromRootNamespace } from "../shared/namespaces.ts";
 import { readClockAhead } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
@@ -84,6 +85,11 @@ const action = defineAction({
       changeCall(context),
     );
     return { prefix: canonicalPrefix(prefix) };
+  },
+  manualCommand: async (context, { prefix }) => {
+    const { location } = await readPrefixScope(context, await readActive(context), prefix);
+    const namespace = namespacePath(context.cluster.namespace) + location.namespace;
+    return await cliCommand(context, "lease revoke -prefix", [location.prefix], { namespace });
   },
   probe: async (context, { prefix }, { at }) =>
     await orUnknown(context, async () => await probeLeases(context, prefix, at)),

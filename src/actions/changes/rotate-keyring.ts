@@ -6,6 +6,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { tolerateSlowAudit } from "../shared/audit.ts";
 import { changeCall, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import {
   CEREMONY_POLICY,
   readActive,
@@ -49,6 +50,7 @@ const action = defineAction({
     await active.change(keyringRotation, changeCall(context));
     return { replaced_term: term };
   },
+  manualCommand: async (context) => await cliCommand(context, "operator rotate"),
   probe: async (context, { term }) => await orUnknown(context, async () => await probeTerm(context, term)),
   verifyWithinMs: 10_000,
 });

@@ -6,6 +6,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedUnlessTimeout } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
@@ -81,6 +82,7 @@ export const sealCluster = defineAction({
     }));
     return { nodes, not_sealed: nodes.filter(({ result }) => result === "not-sealed").map(({ node }) => node) };
   },
+  manualCommand: async (context) => await sealCommand(context),
   probe: async (context, { cluster }) => {
     requireNamedCluster(context, cluster, "check the seal of");
     return await orUnknown(context, async () => await probeAllSeals(context));
@@ -88,6 +90,20 @@ export const sealCluster = defineAction({
   verifyWithinMs: 30_000,
   performWithinMs: 4 * AUDITED_CALL_MS,
 });
+
+/** Vault seals only the active node, and a load balancer hides the others, so there it repeats through the elections. */
+async function sealCommand(context: ActionContext): Promise<string> {
+  const { cluster } = context;
+  const [active, product] = await Promise.all([readActive(context), cluster.product(nodeRead(context))]);
+  const entry = cluster.oneAddress?.entry();
+  const isBalanced = entry?.kind === "balancer";
+  const nodes = isBalanced
+    ? [cluster.node(entry.name)]
+    : [...cluster.nodes.filter(({ name }) => name !== active.name), active];
+  const seals = await Promise.all(nodes.map(async (node) => await cliCommand(context, "operator seal", [], { node })));
+  if (!isBalanced && (product === "openbao" || nodes.length === 1)) return seals.join("; ");
+  return `for round in $(seq ${5 * Math.max(3, cluster.expectedNodes)}); do ${seals.join("; ")}; sleep 2; done`;
+}
 
 async function sealAll(context: ActionContext): Promise<readonly NodeSeal[]> {
   const { cluster } = context;

@@ -6,6 +6,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readNodeState, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
@@ -49,6 +50,8 @@ export const sealNode = defineAction({
     await target.seal({ signal: context.signal });
     return { sealed: node };
   },
+  manualCommand: async (context, { node }) =>
+    await cliCommand(context, "operator seal", [], { node: context.cluster.node(node) }),
   probe: async (context, { node }) => {
     const target = context.cluster.node(node);
     return await orUnknown(context, async () => await probeSeal(context, target));

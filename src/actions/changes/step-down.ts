@@ -9,6 +9,7 @@ import { leaderStepDown } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall, unlessFailed } from "../shared/calls.ts";
+import { cliCommand } from "../shared/manual-command.ts";
 import { readLeaderReports, leadersOf, readClockAhead } from "../shared/nodes.ts";
 import {
   readActive,
@@ -63,6 +64,8 @@ export const stepDown = defineAction({
     await active.change(leaderStepDown, { signal: context.signal });
     return { stepped_down: node };
   },
+  manualCommand: async (context, { node }) =>
+    await cliCommand(context, "operator step-down", [], { node: context.cluster.node(node) }),
   probe: async (context, { node }, { at }) => {
     context.cluster.node(node);
     return await orUnknown(context, async () => await probeLeader(context, node, at));

@@ -207,8 +207,10 @@ function countedCheck(check: Check, { work }: Lifetime): Check {
 }
 
 function countedAction(action: Action, { work }: Lifetime): Action {
+  const { manualCommand } = action;
   return {
     ...action,
+    ...(manualCommand && { manualCommand: async (...given) => await work(async () => await manualCommand(...given)) }),
     preconditions: async (...given) => await work(async () => await action.preconditions(...given)),
     perform: async (...given) => await work(async () => await action.perform(...given)),
     probe: async (...given) => await work(async () => await action.probe(...given)),
