@@ -32,6 +32,7 @@ export const ACTIONS = {
   details: "sealwatch.run.details",
   /** Opens the form of a runbook that a run offers. */
   followUp: "sealwatch.run.follow-up",
+  startFollowUp: "sealwatch.run.follow-up-start",
   /** Aborts the run whose lock is in the way. */
   stopBlocker: "sealwatch.run.stop-blocker",
   takeOver: "sealwatch.run.take-over",

@@ -162,7 +162,7 @@ export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay):
     timers,
     delay,
     steps,
-    titleOf: (id) => bot.catalog().get(id)?.runbook.title,
+    findRunbook: (id) => bot.catalog().get(id),
     waits: { remindAfterMs, escalateAfterMs, escalateTo },
     offered: (group) => offeredRunbooks(bot, group),
     approversOf: approversOf(options),

@@ -1,9 +1,11 @@
 import type { Actor } from "../../people/access/person.ts";
+import type { SearchableRunbook } from "../../runbook/request/search.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { expectedAnswer, viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest, RunService } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
+import { offeredIds } from "../../runs/screen/offers.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
 import { promptFor, readReply } from "./prompt.ts";
 import { renderRun } from "./render-run.ts";
@@ -12,6 +14,7 @@ import { renderRun } from "./render-run.ts";
 type FollowOptions = {
   readonly io: Io;
   readonly runs: Pick<RunService, "get" | "summaries" | "request" | "subscribe">;
+  readonly loadRunbook?: (id: string) => Promise<SearchableRunbook | undefined>;
   /** Prints every step, not only what people need. */
   readonly details?: boolean | undefined;
   /** Returns the user with their current role; called again for every answer. */
@@ -27,7 +30,7 @@ const SUCCESS_RESULTS: ReadonlySet<string> = new Set(["resolved", "planned"]);
 
 /** Prints a run as it progresses, prompts when it needs a decision, and returns the exit code. */
 export async function followRun(runId: string, options: FollowOptions): Promise<number> {
-  const printed: PrintState = { keys: new Set(), stateKeys: [] };
+  const printed: PrintState = { keys: new Set(), stateKeys: [], runbooks: new Map() };
   const changes = createChanges(options.runs, runId);
   try {
     while (!options.signal.aborted) {
@@ -49,12 +52,25 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
   }
 }
 
-type PrintState = { readonly keys: Set<string>; stateKeys: readonly string[] };
+type PrintState = {
+  readonly keys: Set<string>;
+  stateKeys: readonly string[];
+  readonly runbooks: Map<string, { readonly runbook: SearchableRunbook } | undefined>;
+};
 
-async function print({ run }: LoadedRun, printed: PrintState, { io, runs, details }: FollowOptions): Promise<void> {
+async function print(
+  { run }: LoadedRun,
+  printed: PrintState,
+  { io, runs, details, loadRunbook }: FollowOptions,
+): Promise<void> {
   const shouldFindBlocker = printed.keys.size === 0 || viewRun(run).state === "waiting";
   const blocker = shouldFindBlocker ? await findBlocker(runs, run).catch(() => undefined) : undefined;
-  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker });
+  for (const id of offeredIds(run).filter((each) => !printed.runbooks.has(each))) {
+    const runbook = await loadRunbook?.(id).catch(() => undefined);
+    printed.runbooks.set(id, runbook && { runbook });
+  }
+  const findRunbook = (id: string) => printed.runbooks.get(id);
+  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker, findRunbook });
   const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
   // A state that another has replaced is printed again when it returns.
   if (stateKeys.length > 0) {

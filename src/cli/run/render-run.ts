@@ -14,6 +14,7 @@ import { isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../ru
 import { helpOf, approvalRequestOf } from "../../runs/screen/request.ts";
 import { bannersOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
+import { offerLines } from "./render-offers.ts";
 import { renderLine, renderTerminalText } from "./render-text.ts";
 import { printedLines, renderRunStatus, type RenderText, type RunLine } from "./render-status.ts";
 
@@ -32,7 +33,7 @@ const MARKS: Readonly<Record<Tone, string>> = {
 const SHORT_HASH = 12;
 
 /** With `details`, every step is printed, and the help for the current one. */
-type RenderOptions = Pick<ScreenContext, "blocker"> & { readonly details?: boolean | undefined };
+type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & { readonly details?: boolean | undefined };
 
 /** `isState`: the lines describe the current state, not a past event. */
 type RenderedLine = RunLine & { readonly isState?: true };
@@ -42,7 +43,7 @@ export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
-  { details = false, blocker }: RenderOptions = {},
+  { details = false, blocker, findRunbook }: RenderOptions = {},
 ): readonly RenderedLine[] {
   const render: RenderText = (text, step, indent = "") =>
     renderTerminalText(formatRunText(run, text, step), { indent, styled });
@@ -73,6 +74,7 @@ export function renderRun(
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
     ...renderRunStatus(run, render).map((line): RenderedLine => ({ ...line, isState: true })),
+    ...offerLines(run, findRunbook),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }

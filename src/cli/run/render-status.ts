@@ -1,5 +1,3 @@
-import { shellWord } from "../../lib/shell-word.ts";
-import { allSteps } from "../../runbook/steps.ts";
 import {
   LAST_LINES,
   currentProgramOutput,
@@ -7,11 +5,10 @@ import {
   type ProgramOutputView,
 } from "../../runs/engine/program-output.ts";
 import type { FinishedRun, LockHolder, ManualPhase, OpenRun } from "../../runs/engine/run.ts";
-import { REOPEN_RUNBOOK, shownState } from "../../runs/engine/sealed-outcome.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { choiceCommand, expectedAnswer, viewRun } from "../../runs/engine/view.ts";
-import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { answerOptions, exitLabels, skipConsequence, taskOf } from "../../runs/screen/request.ts";
-import { nextOf, outcomeOf, screenOf } from "../../runs/screen/screen.ts";
+import { nextOf, outcomeOf } from "../../runs/screen/screen.ts";
 
 /** `key` identifies the lines, so that they are printed only once. */
 export type RunLine = { readonly key: string; readonly lines: readonly string[] };
@@ -81,15 +78,7 @@ function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], ren
 function endLine(run: FinishedRun, render: RenderText): RunLine {
   const { heading, text } = outcomeOf(run);
   const label = shownState(run) === "sealed" ? heading : heading.toUpperCase();
-  return { key: "finished", lines: [render(`${label}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
-}
-
-/** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */
-function offerLines(run: AnyRun): readonly string[] {
-  const offered = new Set(allSteps(run).map(({ step }) => step.offer));
-  if (shownState(run) === "sealed") offered.add(REOPEN_RUNBOOK);
-  const { offers } = screenOf(run, { now: run.startedAt, titleOf: (id) => (offered.has(id) ? id : undefined) });
-  return offers.map(({ id }) => `    next: sealwatch run ${shellWord(id)} ${shellWord(`cluster=${run.cluster}`)}`);
+  return { key: "finished", lines: [render(`${label}: ${text}`, undefined).join("\n")] };
 }
 
 function titleLines(run: OpenRun, render: RenderText): readonly string[] {
@@ -112,7 +101,6 @@ function manualLines(run: OpenRun, phase: ManualPhase, render: RenderText): read
     ...(skip === undefined
       ? []
       : [`    or: ${choiceCommand("skip", view, skip)}`, ...render(skipConsequence(run), step, "        ")]),
-    ...offerLines(run),
   ];
   return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, render)];
 }

@@ -2,6 +2,7 @@ import type { ConfigSettings } from "../../app/load-settings.ts";
 import { loadRunbook, loadRunbooks } from "../../app/load-settings.ts";
 import { gateDemand } from "../../lib/danger.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
+import type { SearchableRunbook } from "../../runbook/request/search.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { stepsInside } from "../../runbook/steps.ts";
 import { stepOf } from "../../runs/engine/blocks.ts";
@@ -50,7 +51,13 @@ export async function startRun(
     if (!result.ok) return reportRefusal(terminal.io, result, json);
     const title = (catalog?.runbooks.get(runbook) ?? (await runs.get(result.runId))?.run)?.runbook.title;
     io.out(`${result.runId}: ${title ?? runbook}`);
-    const code = await followRun(result.runId, { io, runs, who, signal: terminal.signal });
+    const code = await followRun(result.runId, {
+      io,
+      runs,
+      who,
+      signal: terminal.signal,
+      loadRunbook: runbookLoader(terminal, access),
+    });
     await printResult(terminal.io, access, { runId: result.runId, dryRun, json });
     return code;
   };
@@ -66,6 +73,13 @@ function progressIo(io: Io, json: boolean): Io {
 async function loadFor(settings: ConfigSettings, first: string, rest: readonly string[]): Promise<LoadedCatalog> {
   const isInput = (arg: string): boolean => /[=\d]/u.test(arg) || allClusterNames(settings).includes(arg);
   return rest.every(isInput) ? await loadRunbook(settings, first) : await loadRunbooks(settings);
+}
+
+function runbookLoader(terminal: RunTerminal | RemoteTerminal, access: RunAccess) {
+  return async (id: string): Promise<SearchableRunbook | undefined> =>
+    "settings" in terminal
+      ? (await loadRunbook(terminal.settings, id)).runbooks.get(id)?.runbook
+      : (await access.offer())?.runbooks.find((runbook) => runbook.id === id);
 }
 
 type ResultOptions = { readonly runId: string; readonly dryRun: boolean; readonly json: boolean };
@@ -92,7 +106,14 @@ export async function followOpenRun(
     const { runs, who } = access;
     await access.begin();
     if ((await runs.get(runId)) === undefined) return await noSuchRun(io, access, runId, json);
-    const code = await followRun(runId, { io: progressIo(io, json), runs, who, signal, details });
+    const code = await followRun(runId, {
+      io: progressIo(io, json),
+      runs,
+      who,
+      signal,
+      details,
+      loadRunbook: runbookLoader(terminal, access),
+    });
     await printResult(io, access, { runId, dryRun: false, json });
     return code;
   });

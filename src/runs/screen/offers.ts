@@ -1,20 +1,73 @@
+import type { ProblemView } from "../../diagnosis/status-view.ts";
+import type { Json } from "../../lib/json.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
+import type { Input } from "../../runbook/input-schema.ts";
+import { defaultText, readInputText } from "../../runbook/input-value.ts";
+import { inputsFor } from "../../runbook/request/targets.ts";
+import type { Runbook } from "../../runbook/schema.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
-import type { StepRecord } from "../engine/run.ts";
+import { showValue } from "../engine/program.ts";
 import { REOPEN_RUNBOOK, sealedOutcome } from "../engine/sealed-outcome.ts";
 import { annotationsOf } from "../engine/stored-annotations.ts";
-import type { AnyRun } from "./remarks.ts";
+import { latestRemarks, type AnyRun } from "./remarks.ts";
 
-/** A runbook that is suggested to people. */
-export type RunbookOffer = { readonly id: string; readonly title: string };
+/** A runbook that is suggested to people, with the inputs that this run knows. */
+export type RunbookOffer = {
+  readonly id: string;
+  readonly title: string;
+  readonly digest?: string | undefined;
+  readonly inputs: Readonly<Record<string, string>>;
+  readonly nodes: readonly string[];
+  /** Nothing is missing, so one click starts it. */
+  readonly isReady: boolean;
+};
 
-/** Undefined for a runbook that cannot be started. */
-export type TitleOf = (runbook: string) => string | undefined;
+type Entry = { readonly runbook: Pick<Runbook, "title" | "inputs">; readonly digest?: string | undefined };
+
+export type OfferContext = {
+  /** Undefined for a runbook that cannot be started. */
+  readonly findRunbook?: ((id: string) => Entry | undefined) | undefined;
+  readonly facts?: { readonly problems: readonly Pick<ProblemView, "runbook" | "node">[] } | undefined;
+};
 
 const MAX_OFFERS = 3;
 
+export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): readonly RunbookOffer[] {
+  const offers = offeredIds(run).flatMap((id) => {
+    const entry = findRunbook?.(id);
+    if (entry === undefined) return [];
+    const { title, inputs: declared } = entry.runbook;
+    const affected = (facts?.problems ?? []).flatMap(({ runbook, node }) => (runbook === id && node) || []);
+    const inputs = carriedInputs(run, declared, id === run.runbook.id ? [] : affected);
+    const nodes = Object.entries(inputs).flatMap(([name, value]) => (declared[name]?.type === "node" ? value : []));
+    const isComplete = Object.entries(declared).every(
+      ([name, input]) => Object.hasOwn(inputs, name) || input.default !== undefined,
+    );
+    // An open reopening lifts "Do not unseal", so one tap must not start it.
+    return { id, title, digest: entry.digest, inputs, nodes, isReady: isComplete && id !== REOPEN_RUNBOOK };
+  });
+  return offers.slice(0, MAX_OFFERS);
+}
+
+/** The run's cluster, and its inputs of the same name and type. An `affected` node replaces one that is not. */
+function carriedInputs(run: AnyRun, declared: Runbook["inputs"], affected: readonly string[]): RunbookOffer["inputs"] {
+  const carried = Object.entries(declared).flatMap(([name, input]): [string, string][] => {
+    if (run.runbook.inputs[name]?.type !== input.type) return [];
+    const text = inputText(input, run.inputs[name] ?? "");
+    return text !== "" && text !== defaultText(input) && readInputText(input, text).ok ? [[name, text]] : [];
+  });
+  const node = carried.some(([, text]) => affected.includes(text)) ? undefined : affected[0];
+  return { ...Object.fromEntries(carried), ...inputsFor(declared, { cluster: run.cluster, node }) };
+}
+
+function inputText({ type }: Input, value: Json): string {
+  if (type === "duration") return `${showValue(value)}s`;
+  return typeof value === "boolean" ? (value ? "yes" : "no") : showValue(value);
+}
+
 /** Those of the steps that are shown, and of the run's current message. */
-export function offersIn(run: AnyRun, shown: readonly StepRecord[], titleOf?: TitleOf): readonly RunbookOffer[] {
+export function offeredIds(run: AnyRun): readonly string[] {
+  const shown = [...run.steps.filter(({ attempts }) => attempts > 0).slice(-1), ...latestRemarks(run)];
   const annotations = [currentAnnotations(run), ...shown.map((step) => annotationsOf(run, step, step.id))];
   // A second run of the same runbook is of no use while this one is open.
   const same = run.status === "finished" ? run.runbook.id : [];
@@ -23,11 +76,7 @@ export function offersIn(run: AnyRun, shown: readonly StepRecord[], titleOf?: Ti
     ...shown.flatMap(({ id }) => offersOf(stepAtPath(run, id))),
     ...annotations.flatMap(({ offers = [] }) => offers),
   ].flatMap((id) => (id === SELF ? same : id));
-  const known = [...new Set(ids)].flatMap((id) => {
-    const title = titleOf?.(id);
-    return title === undefined ? [] : [{ id, title }];
-  });
-  return known.slice(0, MAX_OFFERS);
+  return [...new Set(ids)];
 }
 
 function currentAnnotations(run: AnyRun): Annotations {
@@ -37,6 +86,7 @@ function currentAnnotations(run: AnyRun): Annotations {
   return "text" in phase ? annotationsOf(run, phase, phase.step) : {};
 }
 
-export function offerLabel({ id, title }: RunbookOffer): string {
-  return id === REOPEN_RUNBOOK ? "Reopen…" : `Start: ${title}`;
+export function offerLabel({ id, title, nodes, isReady }: RunbookOffer): string {
+  if (id === REOPEN_RUNBOOK) return "Reopen…";
+  return `Start: ${title}${nodes.length === 0 ? "" : ` (${nodes.join(", ")})`}${isReady ? "" : "…"}`;
 }

@@ -6,7 +6,7 @@ import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
 import { sealedOutcome, type RunOutcome } from "../engine/sealed-outcome.ts";
 import { viewRun } from "../engine/view.ts";
 import type { Blocker } from "./blocker.ts";
-import { offersIn, type RunbookOffer, type TitleOf } from "./offers.ts";
+import { offersIn, type RunbookOffer, type OfferContext } from "./offers.ts";
 import { phasesOf, type ShownPhase } from "./phases.ts";
 import { latestRemarks, passedChecks, type AnyRun } from "./remarks.ts";
 import { currentTitle } from "./request.ts";
@@ -18,7 +18,7 @@ export type ScreenContext = {
   /** The state of the run's cluster; undefined until it has been read. */
   readonly facts?: ClusterStatusView | undefined;
   readonly blocker?: Blocker | undefined;
-  readonly titleOf?: TitleOf | undefined;
+  readonly findRunbook?: OfferContext["findRunbook"];
 };
 
 /** The first screen of a run in Slack, on the web and in a terminal: state, impact, the next action and who takes it. */
@@ -35,18 +35,17 @@ export type Screen = {
   readonly changeable: StepRecord | undefined;
 };
 
-export function screenOf(run: AnyRun, { now, facts, titleOf }: ScreenContext): Screen {
+export function screenOf(run: AnyRun, { now, facts, findRunbook }: ScreenContext): Screen {
   const remarks = latestRemarks(run);
   const open = run.status === "open" ? run : undefined;
-  const latest = run.steps.filter(({ attempts }) => attempts > 0).slice(-1);
   return {
     banners: bannersOf(run),
-    situation: open && situationOf(open, facts, now),
+    situation: situationOf(run, facts, now),
     phases: phasesOf(run),
     checks: passedChecks(run),
     next: open && nextOf(open),
     remarks,
-    offers: offersIn(run, [...latest, ...remarks], titleOf),
+    offers: offersIn(run, { facts, findRunbook }),
     changeable: open && changeableAnswer(open),
   };
 }

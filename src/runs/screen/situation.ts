@@ -1,6 +1,7 @@
 import type { Condition } from "../../diagnosis/condition.ts";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
 import { isRemark, type AnyRun } from "./remarks.ts";
@@ -11,9 +12,24 @@ export type Situation = { readonly condition: Condition; readonly sentences: rea
 /** An older reading is not shown as the present. */
 const STALE_MS = 60_000;
 
-export function situationOf(run: OpenRun, view: ClusterStatusView | undefined, now: Timestamp): Situation | undefined {
-  if (view === undefined) return undefined;
-  if (isOutdated(run, view, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
+/** A run that ended without success leaves the incident open, so its card keeps the cluster's state. */
+export function hasSituation(run: AnyRun): boolean {
+  return run.status === "open" || (run.result !== "resolved" && !run.dryRun);
+}
+
+export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, now: Timestamp): Situation | undefined {
+  if (view === undefined || !hasSituation(run)) return undefined;
+  if (run.status === "open")
+    return isOutdated(run, view, now)
+      ? { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] }
+      : describeView(run, view);
+  if (view.at < run.finishedAt) return undefined;
+  // Nothing refreshes the card of a finished run.
+  const { condition, sentences } = describeView(run, view);
+  return { condition, sentences: [...sentences, `As of ${formatMinute(view.at)} UTC.`] };
+}
+
+function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const { condition, problems, doNot, gaps, firingNames = [] } = view;
   if (condition === "Healthy") return { condition, sentences: [] };
   const worst = primaryProblem(run, problems);
@@ -26,7 +42,7 @@ export function situationOf(run: OpenRun, view: ClusterStatusView | undefined, n
 }
 
 /** The most severe problem, and among those the run's own. An overdue backup must not read as the cause of an incident. */
-function primaryProblem(run: OpenRun, problems: readonly ProblemView[]): ProblemView | undefined {
+function primaryProblem(run: AnyRun, problems: readonly ProblemView[]): ProblemView | undefined {
   const isOwn = ({ runbook }: ProblemView): boolean => runbook === run.runbook.id;
   const relevant = problems.filter(
     (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),

@@ -11,7 +11,7 @@ import { draftPostmortem } from "./postmortem.ts";
 import { rejectGate, submitReject } from "./reject.ts";
 import { openSilence } from "./silence-form.ts";
 import { removeSilence, submitSilence } from "./silence.ts";
-import { changeCluster, pickRunbook, submitStartRun } from "./start-run.ts";
+import { changeCluster, pickRunbook, startFollowUp, submitStartRun } from "./start-run.ts";
 import {
   abortRun,
   confirmManual,
@@ -49,6 +49,7 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.help]: showHelp,
   [ACTIONS.details]: showDetails,
   [ACTIONS.followUp]: followUp,
+  [ACTIONS.startFollowUp]: startFollowUp,
   [ACTIONS.stopBlocker]: stopBlocker,
   [ACTIONS.takeOver]: takeOver,
   [ACTIONS.breakGlass]: breakGlass,

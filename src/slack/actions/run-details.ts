@@ -9,6 +9,7 @@ import { describeRequirement, isAwaitingApproval, planBlocks } from "../render/g
 import { bold, code, cut, line, link, time } from "../render/mrkdwn.ts";
 import { describeRunStatus, pageOf } from "../render/run-status.ts";
 import { renderText } from "../render/runbook-text.ts";
+import { readPrefill } from "../render/start-button.ts";
 import { traceBlocks } from "../render/trace.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
 import type { ButtonHandler, Click } from "./button.ts";
@@ -78,13 +79,23 @@ export const stopBlocker = runModalButton(
 export const followUp = runModalButton(
   { title: START_TITLE, role: "responder", verb: "start a runbook" },
   (bot, run, { value, location }) => {
-    const found = bot.catalog().get(readValue(value).what);
+    const { id, inputs: filled } = readPrefill(readValue(value).what);
+    const found = bot.catalog().get(id);
     if (found === undefined) return "This runbook is gone. `/vault runbook` lists what can be started.";
     const { runbook, digest } = found;
     const clusterInputs = Object.entries(runbook.inputs).filter(([, { type }]) => type === "cluster");
     const inputs = Object.fromEntries(clusterInputs.map(([name]) => [name, run.cluster]));
     const how = { dryRun: run.dryRun, drill: run.drill };
-    return startRunModal({ runbook, digest, inputs, how, clusters: bot.clusters, location, alertGroup: undefined });
+    return startRunModal({
+      runbook,
+      digest,
+      inputs,
+      filled,
+      how,
+      clusters: bot.clusters,
+      location,
+      alertGroup: undefined,
+    });
   },
 );
 

@@ -13,9 +13,9 @@ import { section } from "../render/content.ts";
 import { code, escape, link } from "../render/mrkdwn.ts";
 import { pageOf } from "../render/run-card.ts";
 import { readPrefill } from "../render/start-button.ts";
-import { BLOCKS } from "../ids.ts";
+import { BLOCKS, readValue } from "../ids.ts";
 import { secretRefusal } from "../secrets.ts";
-import { needsRole, type ButtonHandler } from "./button.ts";
+import { needsRole, refusalOf, type ButtonHandler } from "./button.ts";
 import { openForm, locationOf, readMetadata, type ModalHandler, type FormMetadata, type Outcome } from "./form.ts";
 import { readChoices, type Inputs } from "./inputs.ts";
 import {
@@ -43,6 +43,24 @@ export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackI
   const { runbook, digest } = found;
   const form = { runbook, digest, inputs: {}, filled, how, clusters: bot.clusters, location, alertGroup: undefined };
   return await openStartForm(bot, { triggerId, slackId }, form);
+};
+
+/** Starts the runbook that a run offers, as a dry run or drill if that was one. A second press starts nothing. */
+export const startFollowUp: ButtonHandler = async (bot, { value, identify }) => {
+  const { runId, what } = readValue(value);
+  const { id: runbook, inputs } = readPrefill(what);
+  const by = await identify();
+  if (!covers(by.role, "viewer")) return needsRole("responder", "start a runbook");
+  const from = (await bot.runs.get(runId))?.run;
+  if (from === undefined) return "This run can no longer be found.";
+  const how = { dryRun: from.dryRun, drill: from.drill };
+  return await bot.serialize(`follow-up:${runbook}`, async () => {
+    const open = await bot.runs.list({ runbook, open: true, limit: 200 });
+    const same = open.find(({ run }) => run.dryRun === how.dryRun && isSame(run, { runbook, inputs }))?.run;
+    if (same !== undefined) return describeOpenRun(bot, same);
+    const outcome = await bot.runs.start({ runbook, inputs, by, origin: { surface: "slack" }, ...how });
+    return outcome.ok ? describeStartedRun(bot, { ...outcome, cluster: from.cluster, how }) : refusalOf(outcome);
+  });
 };
 
 /** No check for a duplicate delivery is needed: a trigger works only once. */
@@ -223,9 +241,12 @@ export async function describeOpenDuplicate(
 ): Promise<string | undefined> {
   const open = await bot.runs.list({ open: true, limit: 200 });
   const found = open.find(({ run }) => run.origin.alertGroup === alertGroup && isSame(run, requested))?.run;
-  if (found === undefined) return undefined;
+  return found && describeOpenRun(bot, found);
+}
+
+function describeOpenRun(bot: Starter, found: LoadedRun["run"]): string {
   const page = link(pageOf(found, bot.externalUrl), "the web UI") ?? "the web UI";
-  return `This run is already open: started by ${escape(found.startedBy.name)}, see this thread or ${page}.`;
+  return `This run is already open: started by ${escape(found.startedBy.name)}, see its thread or ${page}.`;
 }
 
 /** Compares only the inputs that can come from labels: those distinguish the alerts of a group. */

@@ -4,7 +4,7 @@ import type { Logger } from "../../lib/logger.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
-import { isOutdated } from "../../runs/screen/situation.ts";
+import { hasSituation, isOutdated } from "../../runs/screen/situation.ts";
 import { assignRemarks, withRemarks } from "../render/remarks.ts";
 import { closedMessage } from "../render/closed-request.ts";
 import type { RenderedMessages, DesiredMessage } from "../render/content.ts";
@@ -126,7 +126,7 @@ function closingCalls(
 }
 
 /** Like `RunContext`, but with the functions that look things up instead of their results. */
-export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "titleOf"> & {
+export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "findRunbook"> & {
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
@@ -153,15 +153,20 @@ export async function renderRun(
       now: rendering.clock.now(),
       facts,
       blocker: rendering.blocker,
-      titleOf: rendering.titleOf,
+      findRunbook: rendering.findRunbook,
       ...(rendering.memberOf !== undefined && { memberOf: rendering.memberOf }),
       breakGlass: rendering.breakGlass?.() ?? false,
       approversOf: (_run, { id }) => approvers.get(id) ?? NO_APPROVERS,
       waits: { ...rendering.waits, postedAt, linkOf },
     });
   const rendered = await withLinks(rendering, records, render);
-  if (run.status !== "open") return rendered;
   const now = rendering.clock.now();
+  if (run.status !== "open") {
+    const awaitsReading = hasSituation(run) && facts !== undefined && facts.at < run.finishedAt;
+    return awaitsReading && now < run.finishedAt + 3 * RERENDER_MS
+      ? { ...rendered, againAt: now + FRESH_MS }
+      : rendered;
+  }
   const refreshAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : RERENDER_MS);
   return { ...rendered, againAt: Math.min(rendered.againAt ?? refreshAt, refreshAt) };
 }

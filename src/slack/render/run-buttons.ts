@@ -12,6 +12,7 @@ import { buttons, section, type Block, type Button } from "./content.ts";
 import { cut, line, link } from "./mrkdwn.ts";
 import type { RunContext } from "./run-context.ts";
 import { pageOf } from "./run-status.ts";
+import { writePrefill } from "./start-button.ts";
 
 /** The buttons for one of the run's choices. A gate has its own. */
 export function choiceButtons(run: OpenRun, choice: RunChoice): readonly Button[] {
@@ -79,16 +80,23 @@ export function changeButtons(run: AnyRun): readonly Button[] {
 }
 
 export function offerButtons(run: AnyRun, offers: readonly RunbookOffer[]): readonly Button[] {
-  return offers.map(({ id, title }, index) => ({
-    action: numbered(ACTIONS.followUp, index),
-    text: offerLabel({ id, title }),
-    value: writeValue(run.id, id),
-  }));
+  return offers.map((offer, index) => {
+    const prefill = writePrefill(offer);
+    // Inputs that do not fit into a button are left out, and the form asks for them.
+    const isReady = offer.isReady && prefill !== offer.id;
+    return {
+      action: numbered(isReady ? ACTIONS.startFollowUp : ACTIONS.followUp, index),
+      text: offerLabel({ ...offer, isReady }),
+      value: writeValue(run.id, prefill),
+    };
+  });
 }
 
 /** For a run that left its cluster sealed. */
 export function reopenButtons(run: AnyRun): readonly Button[] {
-  return sealedOutcome(run) === undefined ? [] : offerButtons(run, [{ id: REOPEN_RUNBOOK, title: "" }]);
+  return sealedOutcome(run) === undefined
+    ? []
+    : offerButtons(run, [{ id: REOPEN_RUNBOOK, title: "", inputs: {}, nodes: [], isReady: false }]);
 }
 
 /** Names the run that holds the lock, and how to proceed. */

@@ -12,7 +12,7 @@ export type Prefill = {
 const LONGEST_INPUTS = 1700;
 
 /** The value for `ACTIONS.pickRunbook`: `sealed-node`, or `sealed-node?cluster=prod&--drill`. */
-function writePrefill({ id, inputs = {}, how }: Prefill): string {
+export function writePrefill({ id, inputs = {}, how }: Prefill): string {
   const given = new URLSearchParams(inputs).toString();
   const query = [
     ...(given === "" || given.length > LONGEST_INPUTS ? [] : [given]),

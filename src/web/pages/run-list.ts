@@ -43,8 +43,10 @@ export function runChip(state: string): Html {
   return html`<span class="chip ${TONES[state]}">${state}</span>`;
 }
 
-/** The run's cluster and its other inputs. */
+/** The run's cluster and its inputs that are names or text. A bare number or `false` would say nothing. */
 export function runTarget(run: OpenRun | FinishedRun): string {
-  const others = Object.values(run.inputs).filter((value) => value !== run.cluster);
+  const others = Object.values(run.inputs).filter(
+    (value) => typeof value === "string" && value !== "" && value !== run.cluster,
+  );
   return [run.cluster, ...others.map(showValue)].join(" · ");
 }

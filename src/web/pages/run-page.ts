@@ -50,7 +50,7 @@ export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
     ${runBanners(run)}
     ${statusPanel(run, screen)}
     ${remarkList(run, above)}
-    ${offerLinks(run, screen)}
+    ${offerLinks(run, screen, context.actor)}
     ${run.status === "open" ? waitPanels(run, context, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
     ${run.status === "open" && latestNote(run)}
     ${remarkList(run, below)}

@@ -1,5 +1,6 @@
 import type { Condition } from "../../diagnosis/condition.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { covers, type Actor } from "../../people/access/person.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
@@ -8,6 +9,7 @@ import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import type { Screen } from "../../runs/screen/screen.ts";
 import { runChip } from "./run-list.ts";
+import { INPUT_FIELD } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
 
 export const TONE_MARKS: Readonly<Record<Tone, string>> = {
@@ -50,6 +52,16 @@ export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {
   })}`;
 }
 
-export function offerLinks({ cluster }: AnyRun, { offers }: Screen): Html {
-  return html`${offers.map(({ id, title }) => html`<a class="button" href="/runbooks/${encodeURIComponent(id)}?cluster=${encodeURIComponent(cluster)}">${offerLabel({ id, title })}</a>`)}`;
+/** A button that starts the offered runbook, or else a link to its form. */
+export function offerLinks({ dryRun, drill }: AnyRun, { offers }: Screen, actor: Actor | undefined): Html {
+  const how = dryRun ? "dry" : drill ? "drill" : "run";
+  return html`${offers.map((offer) => {
+    const page = `/runbooks/${encodeURIComponent(offer.id)}`;
+    if (!offer.isReady || !covers(actor?.role, "responder"))
+      return html`<a class="button" href="${page}?${new URLSearchParams(offer.inputs).toString()}">${offerLabel(offer)}</a>`;
+    const fields = Object.entries(offer.inputs).map(
+      ([name, value]) => html`<input type="hidden" name="${INPUT_FIELD + name}" value="${value}" />`,
+    );
+    return html`<form method="post" action="${page}"><input type="hidden" name="digest" value="${offer.digest}" />${fields}<button id="offer-${offer.id}" name="how" value="${how}">${offerLabel(offer)}</button></form>`;
+  })}`;
 }

@@ -5,6 +5,7 @@ import type { ListedRun, LoadedRun } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { ScreenContext } from "../../runs/screen/screen.ts";
+import { hasSituation } from "../../runs/screen/situation.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
 import type { Refusal } from "../pages/run-forms.ts";
@@ -78,12 +79,12 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
 }
 
 async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<ScreenContext, "now">> {
-  const cluster = run.status === "open" ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
+  const cluster = hasSituation(run) ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
   const [facts, blocker] = await Promise.all([
     cluster && web.poll(cluster).catch(() => undefined),
     findBlocker(web.runs, run),
   ]);
-  return { facts, blocker: blocker && redactTexts(blocker), titleOf: (id) => web.catalog().get(id)?.runbook.title };
+  return { facts, blocker: blocker && redactTexts(blocker), findRunbook: (id) => web.catalog().get(id) };
 }
 
 function nodesOf({ clusters }: Web, cluster: string): readonly string[] {

@@ -15,7 +15,7 @@ const alice = { by: actor("alice"), at: T0 + 5 };
 
 function shown(events: readonly RunEvent[]): { offers: string[]; warnings: string[] } {
   const { run } = loaded(events);
-  const { offers, remarks } = screenOf(run, { now: T0, titleOf: (id) => id });
+  const { offers, remarks } = screenOf(run, { now: T0, findRunbook: (id) => ({ runbook: { title: id, inputs: {} } }) });
   return {
     offers: offers.map(({ id }) => id),
     warnings: remarks.filter((step) => isWarning(run, step)).map(({ id }) => id),

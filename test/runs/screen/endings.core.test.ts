@@ -52,7 +52,7 @@ const VISITOR = {
   nodes: [],
   slackUrl: undefined,
   vitals: [],
-  titleOf: (id: string) => id,
+  findRunbook: (id: string) => ({ runbook: { title: id, inputs: { cluster: { type: "cluster" as const } } } }),
 };
 
 function screensOf(events: readonly RunEvent[]): readonly string[] {
@@ -61,7 +61,7 @@ function screensOf(events: readonly RunEvent[]): readonly string[] {
   return [
     JSON.stringify([messages[0], messages.at(-1)]),
     String(runPage(now, VISITOR).body),
-    JSON.stringify(renderRun(now.run)),
+    JSON.stringify(renderRun(now.run, new Set(), false, VISITOR)),
   ];
 }
 
@@ -96,7 +96,7 @@ describe("a run that seals the cluster", () => {
       expect(screen).not.toMatch(/\*Resolved|RESOLVED|chip ok|phase good/u);
     expect(slack).toContain(':reopen-after-seal"');
     expect(page).toContain("/runbooks/reopen-after-seal?cluster=prod");
-    expect(terminal).toContain("sealwatch run reopen-after-seal 'cluster=prod'");
+    expect(terminal).toContain("sealwatch run reopen-after-seal cluster=prod");
   });
 
   it("and unseals it again is resolved", async () => {

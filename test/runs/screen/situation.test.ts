@@ -32,3 +32,10 @@ it("a card only counts the maintenance that its run is not about", () => {
   expect(sentences(backup)?.[0]).toBe("up, with 1 maintenance warning.");
   expect(sentences({ ...backup, runbook: run.runbook.id })?.[0]).toBe("No backup.");
 });
+
+it("a stopped run keeps the cluster's state, but no reading from before its end", () => {
+  const stopped = { ...run, status: "finished", result: "stopped", text: "", finishedAt: SEALED.at } as const;
+  expect(situationOf(stopped, SEALED, T0)?.condition).toBe(SEALED.condition);
+  expect(situationOf({ ...stopped, finishedAt: SEALED.at + 1 }, SEALED, T0)).toBeUndefined();
+  expect(situationOf({ ...stopped, result: "resolved" }, SEALED, T0)).toBeUndefined();
+});

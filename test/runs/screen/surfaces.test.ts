@@ -126,6 +126,6 @@ it.each([
   { step: { say: "Start the runbook of your team." }, offered: [] },
 ])("offers $offered for $step.say", ({ step, offered }) => {
   const { run } = loaded(playBook(bookOf([{ id: "end", finish: "stopped", ...step }])).events());
-  const titleOf = (id: string) => (["lost-peer", "outer"].includes(id) ? id : undefined);
-  expect(screenOf(run, { now: T0, titleOf }).offers.map(({ id }) => id)).toEqual(offered);
+  const findRunbook = (id: string) => (["lost-peer", "outer"].includes(id) ? run : undefined);
+  expect(screenOf(run, { now: T0, findRunbook }).offers.map(({ id }) => id)).toEqual(offered);
 });

@@ -24,7 +24,7 @@ describe("a run's buttons", () => {
     ]);
   });
 
-  it("give a task's help, its labelled exit, and the form of the runbook that it names", async () => {
+  it("give a task's help, its labelled exit, and start the runbook that it names with its inputs", async () => {
     await using fixture = await openBotFixture();
     const task = {
       id: "work",
@@ -34,10 +34,12 @@ describe("a run's buttons", () => {
     };
     fixture.runs.append("R1", ...playBook(bookOf([task])).events());
     expect(await click(fixture, "U0CAROL", "manual:work:1", ACTIONS.help)).toContain("Kick it.");
-    expect(await click(fixture, "U0BOB", "manual:work:1", numbered(ACTIONS.followUp, 0))).toContain(VIEWS.startRun);
+    await click(fixture, "U0BOB", "manual:work:1", numbered(ACTIONS.startFollowUp, 0));
     await click(fixture, "U0ALICE", "manual:work:1", ACTIONS.leave);
     expect(fixture.runs.asked).toMatchObject([{ type: "skip", step: "work", reason: "It is gone" }]);
-    expect(fixture.runs.started).toEqual([]);
+    expect(fixture.runs.started).toMatchObject([
+      { runbook: "sealed-node", inputs: { cluster: "prod", node: "vault-2" }, by: { id: "bob" } },
+    ]);
   });
 
   it("show no details to a person without a role, and a drill's warning in the approval form", async () => {
