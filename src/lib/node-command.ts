@@ -41,6 +41,12 @@ function locate(node: string, { placement = { nodes: [] } }: Site): { address: s
 const SOME_ARCHIVE = "/OTHER_DISK/NODE_NAME-raft.tar.gz";
 const RETAIN_CLAIMS = '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}';
 
+const KMS_TESTS: ReadonlyMap<string, string> = new Map([
+  ["awskms", "aws kms encrypt --key-id KEY_ID --plaintext dGVzdA=="],
+  ["gcpckms", "gcloud kms keys versions list --key KEY --keyring RING --location LOCATION"],
+  ["azurekeyvault", "az keyvault key show --vault-name VAULT --name KEY"],
+]);
+
 const BUILDERS = {
   start: ({ lines }) => lines("start"),
   stop: ({ lines }) => lines("stop"),
@@ -68,6 +74,10 @@ const BUILDERS = {
   // The server's user owns the directory, and so may delete root's file.
   peers: ({ directory }, json) =>
     `(cd ${directory}/raft && printf %s ${shellWord(json.replaceAll(/[\p{C}\u2028\u2029]\s*/gu, ""))} > peers.json && chmod 644 peers.json)`,
+  kmsTest: ({ binary }, seal) =>
+    seal === "transit"
+      ? `${binary} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==`
+      : (KMS_TESTS.get(seal) ?? ""),
   deletePod,
   scale: ({ namespace, statefulSet }, replicas) => {
     const object = `statefulset -n ${namespace} ${statefulSet}`;
@@ -81,7 +91,8 @@ export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
 
 /**
  * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
- * `argument` is the version for `install`, `verify` and `rejoin`, the JSON for `peers`, and the replicas for `scale`.
+ * `argument` is the version for `install`, `verify` and `rejoin`, the JSON for `peers`, the seal's type for
+ * `kmsTest`, and the replicas for `scale`.
  */
 export function nodeCommand(
   name: NodeCommand,

@@ -6,7 +6,9 @@ import { advanceRecovery, OUTCOMES } from "../../diagnosis/recovery/advance.ts";
 import { buildContext, unhealthyNodes, type RecoveryContext } from "../../diagnosis/recovery/context.ts";
 import { initialHistory } from "../../diagnosis/recovery/current-step.ts";
 import { describeNodes, describeStep, titleOf } from "../../diagnosis/recovery/describe.ts";
-import { Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
+import { remainingNodes } from "../../diagnosis/recovery/effects.ts";
+import { hasFailed, Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
+import { nextStep } from "../../diagnosis/recovery/next-step.ts";
 import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
 import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
@@ -54,6 +56,9 @@ const Output = z.object({
   version: z.string().describe("The version to install before a start, because it has been active; otherwise empty."),
   failed: z.string().describe("The title of the last step, if that had no effect."),
   following: z.string().describe("At `ask-continue`, the title of the step that a yes leads to."),
+  was_started: z.boolean().describe("A start of `node` has failed."),
+  remaining_names: Names.describe("Those of `nodes` that do not show the step's effect yet."),
+  is_unfinished: z.boolean().describe("The goal is not reached, or a snapshot is due."),
   is_final: z.boolean().describe("No further step follows."),
   progress: z.enum(PROGRESS).describe("`superseded`: the step's effect is not there, but another step is next now."),
   session: z.string().describe("What was tried and answered so far, for the next reading."),
@@ -114,6 +119,8 @@ export const clusterNextStep = defineCheck({
       ...aboutStep(evaluation, context, step),
       ...aboutCluster(evaluation, context),
       ...aboutSurvivors(evaluation, context),
+      remaining_names: [...remainingNodes(state, step)],
+      is_unfinished: nextStep(state, intent, { ...history, left: [], isAbandoned: false }).kind !== "done",
       following: following === undefined ? "" : titleOf(following, cluster.name),
       progress: watched ? progressOf(state, intent, history) : "pending",
       session: JSON.stringify({ intent, history }),
@@ -161,7 +168,15 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
   const texts = { title, reason, advice, warning, failed: failed ? titleOf(failed, evaluation.cluster) : "" };
   const address = isConfigured === false ? raftMemberOf(evaluation, node)?.address : undefined;
   const target = { nodes: [...step.nodes], node, node_state: state, member_address: address ?? "" };
-  return { kind, subject, version, is_final: isFinal(step), ...target, ...texts };
+  return {
+    kind,
+    subject,
+    version,
+    is_final: isFinal(step),
+    was_started: hasFailed(context.history, "start", node),
+    ...target,
+    ...texts,
+  };
 }
 
 function aboutCluster({ cluster, nodes, layout, topology }: Evaluation, context: RecoveryContext) {

@@ -1,7 +1,7 @@
 import { buildContext } from "./context.ts";
 import { refreshHistory, without, type History, type Intent } from "./history.ts";
 import { nextStep } from "./next-step.ts";
-import { hasEffect, isReplaced, memberNames, remainingNodes } from "./progress.ts";
+import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts";
 import { namesOf, type RecoveryState } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
@@ -32,8 +32,7 @@ export function advanceRecovery(
 function recordOutcome(state: RecoveryState, history: History, outcome: Outcome): History {
   const { pending: step } = history;
   if (step === undefined) return history;
-  // SAFETY: survivors that merely crashed are no confirmation of a loss.
-  const isDone = outcome === "yes" || (step.kind !== "stop-survivors" && hasEffect(state, step));
+  const isDone = outcome === "yes" || hasEffect(state, step);
   const closed = { ...history, pending: undefined, failed: undefined };
   if (!isDone && outcome === "withdrawn") return closed;
   const update = isDone ? ON_YES[step.kind] : ((outcome === "no" ? ON_NO : ON_SKIP)[step.kind] ?? fail);

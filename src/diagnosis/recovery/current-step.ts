@@ -3,7 +3,8 @@ import { buildContext } from "./context.ts";
 import { describeStep, type DescribedStep } from "./describe.ts";
 import { inheritHistory, NO_HISTORY, parseSession, type History } from "./history.ts";
 import { nextStep } from "./next-step.ts";
-import { progressOf, remainingNodes } from "./progress.ts";
+import { progressOf } from "./progress.ts";
+import { remainingNodes } from "./effects.ts";
 import { recoveryStateOf } from "./state.ts";
 import { isFinal } from "./step.ts";
 

@@ -22,12 +22,15 @@ export const Intent = z.object({
 
 export type Intent = Readonly<z.infer<typeof Intent>>;
 
+/** A step as it began: with the number of members, and those of its nodes that were configured. */
+const BegunStep = RecoveryStep.extend({ members: z.number(), configured: Names });
+
 /** What was tried and answered in one recovery. It is stored with runs, so a new field needs a default. */
 const History = z.object({
-  /** The step that people are working on, with the number of members and those of its nodes that were configured. */
-  pending: RecoveryStep.extend({ members: z.number(), configured: Names }).optional(),
+  /** The step that people are working on. */
+  pending: BegunStep.optional(),
   /** The last step, if it had no effect. */
-  failed: RecoveryStep.optional(),
+  failed: BegunStep.optional(),
   /** A node's entries go once it is healthy. `node` is empty for the whole cluster. */
   attempts: z
     .array(z.object({ kind: RecoveryStep.shape.kind, node: z.string(), hasFailed: z.boolean() }))

@@ -1,4 +1,5 @@
 import { buildContext, type RecoveryContext } from "./context.ts";
+import { hasEffect } from "./effects.ts";
 import { hasFailed, without, type History, type Intent } from "./history.ts";
 import { memberStep } from "./member-step.ts";
 import { isMissing, namesOf, runsWithData, type RecoveryNode, type RecoveryState } from "./state.ts";
@@ -34,7 +35,9 @@ export function nextStep(state: RecoveryState, intent: Intent, history: History)
   if (step === undefined || isFinal(step)) return step ?? DONE;
   if (needsKmsTest(context, step)) return { kind: "test-kms", nodes: step.nodes };
   const { failed } = history;
-  return failed === undefined || isQuestion(step) ? step : { kind: "ask-continue", nodes: failed.nodes };
+  return failed === undefined || isQuestion(step) || hasEffect(state, failed)
+    ? step
+    : { kind: "ask-continue", nodes: failed.nodes };
 }
 
 /**

@@ -1,61 +1,11 @@
 import { without, type History, type Intent } from "./history.ts";
 import { nextStep } from "./next-step.ts";
-import { isDown, isMissing, namesOf, runsWithData, type RecoveryNode, type RecoveryState } from "./state.ts";
-import type { RecoveryStep, StepKind } from "./step.ts";
+import type { RecoveryNode, RecoveryState } from "./state.ts";
+import type { RecoveryStep } from "./step.ts";
+import { remainingNodes, hasEffect, type PendingStep } from "./effects.ts";
 
 /** `superseded`: its effect is not there, but another step is next now. */
 export const PROGRESS = ["pending", "done", "superseded"] as const;
-
-type PendingStep = NonNullable<History["pending"]>;
-type NodeTest = (node: RecoveryNode, state: RecoveryState, step: RecoveryStep) => boolean;
-
-const isUnsealed: NodeTest = ({ state }) => state === "unsealed";
-const hasStarted: NodeTest = (node) => runsWithData(node) || (isMissing(node) && !isDown(node));
-
-/** What each step does to its node. A start may also reveal that the node has no data. */
-const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
-  start: (node, state, step) => (step.subject === "quorum" ? runsWithData(node) : hasStarted(node, state, step)),
-  unseal: isUnsealed,
-  migrate: isUnsealed,
-  inspect: isUnsealed,
-  restart: ({ state }) => state === "unsealed" || state === "uninitialized" || state === "removed",
-  fix: (node, { leader }) => node.isHealthy || (node.state === "unsealed" && leader === undefined),
-  stop: isMissing,
-  "stop-survivors": isDown,
-  "peers-json": hasStarted,
-  remove: ({ role }) => role === "non-member",
-  rejoin: ({ state, role }) => state === "unsealed" && role !== "non-member",
-};
-
-/** Steps after which discovery may no longer list the node. */
-const HIDING: ReadonlySet<StepKind> = new Set(["stop", "stop-survivors", "remove"]);
-
-/** The step's nodes that do not show its effect. */
-export function remainingNodes(state: RecoveryState, step: RecoveryStep): readonly string[] {
-  return step.nodes.filter((name) => {
-    const node = state.nodes.find((each) => each.name === name);
-    return node === undefined ? !HIDING.has(step.kind) : EFFECTS[step.kind]?.(node, state, step) !== true;
-  });
-}
-
-export function hasEffect(state: RecoveryState, step: PendingStep): boolean {
-  const { kind, nodes, problem } = step;
-  if (kind === "fix" && problem !== undefined) return state.problems.every(({ name }) => name !== problem);
-  if (nodes.length === 0) return (kind === "fix" || kind === "inspect") && state.leader !== undefined;
-  const remaining = remainingNodes(state, step).length;
-  // The first node that starts may be enough for a quorum, and the others may never come.
-  return remaining === 0 || (kind === "start" && remaining < nodes.length) || isReplaced(state, step);
-}
-
-/** A new machine has joined under another name. */
-export function isReplaced(state: RecoveryState, { kind, nodes, members }: PendingStep): boolean {
-  const listed = memberNames(state);
-  return kind === "rejoin" && listed.length > members && without(nodes, listed).length > 0;
-}
-
-export function memberNames({ nodes }: RecoveryState): readonly string[] {
-  return namesOf(nodes.filter(({ role }) => role !== "non-member"));
-}
 
 /** Whether the step that people are working on is still the one to do. */
 export function progressOf(state: RecoveryState, intent: Intent, history: History): (typeof PROGRESS)[number] {

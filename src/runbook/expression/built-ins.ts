@@ -68,6 +68,10 @@ export const BUILT_IN_FUNCTIONS = {
     summary: "Moves a stopped server's data aside, and unpacks the last archive.",
   },
   peersCommand: { usage: "peersCommand(nodes, json)", summary: "Writes `raft/peers.json` in `raftPath`." },
+  kmsTestCommand: {
+    usage: "kmsTestCommand(node, seal)",
+    summary: "Tries the key of this type of KMS; empty if no command is known.",
+  },
   deletePodCommand: { usage: "deletePodCommand(nodes)", summary: "Deletes each node's pod." },
   scaleCommand: {
     usage: "scaleCommand(replicas)",

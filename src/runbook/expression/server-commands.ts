@@ -8,7 +8,7 @@ export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
   NODE_COMMANDS.map((name) => [`${name}Command`, name]),
 );
 
-const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers"]);
+const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers", "kmsTest"]);
 
 export function declareCommands(environment: Environment): Environment {
   environment.registerVariable(COMMANDS, "string");

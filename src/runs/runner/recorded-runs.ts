@@ -61,13 +61,14 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
 
 /** A run that only reads the next step leads nobody. One that leads passes the session on, to watch its step. */
 function recoveryOf(events: readonly RunEvent[]): RecordedRun["recovery"] {
-  return events
-    .flatMap((event) => {
-      const isReading = event.type === "CheckRequested" && event.call.name === NEXT_STEP_CHECK;
-      const session = isReading ? event.call.with["session"] : undefined;
-      return typeof session === "string" && session !== "" ? { session, at: event.at } : [];
-    })
-    .at(-1);
+  const readings = events.flatMap((event) =>
+    event.type === "CheckRequested" && event.call.name === NEXT_STEP_CHECK ? [event] : [],
+  );
+  if (readings.every(({ call }) => (call.with["session"] ?? "") === "")) return undefined;
+  const steps = new Set(readings.filter(({ call }) => "session" in call.with).map(({ step }) => step));
+  const last = events.findLast((event) => event.type === "StepSucceeded" && steps.has(event.step));
+  const session = last?.type === "StepSucceeded" ? last.result["session"] : undefined;
+  return last !== undefined && typeof session === "string" ? { session, at: last.at } : undefined;
 }
 
 const FAILED: ReadonlySet<RunEvent["type"]> = new Set(["StepFailed", "StepStuck"]);

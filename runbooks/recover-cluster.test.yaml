@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../docs/runbook-test.schema.json
+runbook: recover-cluster
+inputs: { cluster: prod }
+tests:
+  - name: a healthy cluster needs nothing
+    expect: { outcome: resolved }
+
+  - name: two stopped nodes are started and unsealed
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: [vault-1, vault-2] }] }
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-1 }] }
+      - { when: "each[1].key_shares", after: 10s, do: [{ unseal: vault-2 }] }
+    expect: { outcome: resolved, neverReaches: [way], commands: [systemctl start openbao] }
+
+  - name: after peers.json it leads back to three voters and a snapshot
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    people:
+      - { at: start_node, skip: It does not start }
+      - { at: way, answer: "no" }
+      - { at: copies, confirm: true }
+      - { at: replace, answer: replace }
+      - { at: saved_by_hand, confirm: true }
+    changes:
+      - { when: stop, after: 10s, do: [{ stop: vault-0 }] }
+      - { when: peers, after: 10s, do: [{ recover: vault-0 }] }
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] }
+      - { when: joined, nth: 1, after: 10s, do: [{ empty: vault-1 }, { join: vault-1 }, { unseal: vault-1 }] }
+      - { when: joined, nth: 2, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
+    expect: { outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
