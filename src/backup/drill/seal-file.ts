@@ -1,6 +1,7 @@
 import { errorCode, refusal } from "../../lib/failure.ts";
 import { FileTooLargeError } from "../../lib/file-too-large.ts";
 import { readText } from "../../lib/files/read-text.ts";
+import { hclTokens, unquote } from "../../lib/hcl.ts";
 import { Secret } from "../../lib/secret.ts";
 
 export type SealFile = {
@@ -13,9 +14,6 @@ export type SealFile = {
 
 /** OpenBao may load a seal from a `plugin`; the other two are Vault Enterprise's. */
 const PARTS = new Set(["seal", "plugin", "enable_multiseal", "license_path"]);
-
-/** HCL's comments, heredocs, strings, words and brackets. */
-const TOKEN = /#.*|\/\/.*|\/\*[^]*?\*\/|<<-?(\w+)\n[^]*?\n\s*\1\b|"(?:[^"\\]|\\.)*"|[\w.-]+|[{}[\]=]/gu;
 
 const SECRET_SETTING = /token$|secret|password|pin$|^(?:access|current|previous|client)_key$/u;
 
@@ -31,7 +29,7 @@ export async function readSealFile(file: string): Promise<SealFile> {
 
 /** Throws if the text has more than seals: a cluster's whole configuration would bring its storage and listeners. */
 export function parseSealFile(text: string, origin: string): SealFile {
-  const tokens = (text.match(TOKEN) ?? []).filter((token) => !/^[#/]/u.test(token));
+  const tokens = hclTokens(text);
   const parts = topLevelParts(tokens);
   const unexpected = parts.find(({ name }) => !PARTS.has(name));
   const types = parts.flatMap(({ name, label }) => (name === "seal" ? [label] : []));
@@ -58,8 +56,4 @@ function topLevelParts(tokens: readonly string[]): readonly { readonly name: str
     isAtStart = depth === 0 && (token === "}" || token === "]" || tokens[at - 1] === "=");
   }
   return parts;
-}
-
-function unquote(token = ""): string {
-  return token.replaceAll(/^"|"$/gu, "");
 }

@@ -2,6 +2,7 @@ import type { z } from "zod";
 import type { Config } from "../../config/schema.ts";
 import { commentedYaml, type Comments } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
+import { raftPathOf } from "./raft-path.ts";
 
 type ConfigInput = z.input<typeof Config>;
 type ClusterInput = ConfigInput["clusters"][number];
@@ -66,6 +67,7 @@ function clusterOf(plan: Plan): ClusterInput {
     product,
     namespace,
     ...(pods === undefined ? { nodes: [...nodes] } : discoveryOf(pods, found.tls.serverName)),
+    raftPath: found.raft && found.pods === undefined ? raftPathOf(found.raft, nodes) : undefined,
     ...(isShort && { expectedNodes: size }),
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
     auth: login("sealwatch"),
@@ -115,6 +117,7 @@ const COMMENTS: Comments = {
   externalUrl: "Where people reach sealwatch. Signing in needs https, or loopback through a tunnel.",
   store: "Whoever can write the store or read secrets/ can forge approvals. Keep both to one account.",
   "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
+  "clusters.0.raftPath": "Recovery commands use this. It was read from one node: check that it is right on every host.",
   "clusters.0.auth": "This login only reads.",
   "clusters.0.operator": "This login mints a token for each approved call. None is kept.",
   exporter: `Adds the active node's own metrics to /metrics. Vault has none by default: each node needs\n${TELEMETRY_STANZA}`,

@@ -7,6 +7,7 @@ import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
 import type { Env } from "../settings.ts";
+import { readRaftStanza, type RaftStanza } from "./raft-path.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
 
@@ -24,9 +25,12 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly pods: Pods | undefined;
   /** Vault's standbys do not report it, nor does a node to a token that may not read `sys/metrics`. */
   readonly telemetry: "on" | "off" | "unknown";
+  readonly raft?: RaftStanza | undefined;
 };
 
 type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
+
+const PACKAGED_CONFIG = { vault: "/etc/vault.d/vault.hcl", openbao: "/etc/openbao/openbao.hcl" };
 
 const CALL = { timeoutMs: 5000 };
 
@@ -53,7 +57,8 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
     );
   const product = health.hasVaultOnlyKeys ? "vault" : "openbao";
   const members = await readMembers(cluster, entry);
-  return { product, version, clusterId, clusterName, ...members, telemetry: await readTelemetry(entry) };
+  const raft = await readRaftStanza(entry, members.nodes, PACKAGED_CONFIG[product]);
+  return { product, version, clusterId, clusterName, ...members, raft, telemetry: await readTelemetry(entry) };
 }
 
 async function readMembers(
