@@ -276,12 +276,10 @@ steps:
     otherwise:
       finish: stopped
       say:
-        [
-          *hung,
-          *failed,
-          *timed,
-          { say: "Start this runbook again, and find what fills the disk or stalls the reader.", offer: self },
-        ]
+        - *hung
+        - *failed
+        - *timed
+        - { say: "Start this runbook again, and find what fills the disk or stalls the reader.", offer: self }
   - id: done
     title: Follow-up
     say:

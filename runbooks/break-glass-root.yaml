@@ -32,6 +32,7 @@ names:
   replaced: has(steps.shares) && steps.shares.started
   variable: 'product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"'
   has_token: has(steps.got) && steps.got.answer
+  is_ours: has(steps.ours) && steps.ours.answer
 goal:
   - check: vault.token
     with: &token { accessor: "${steps.accessor.answer}" }
@@ -105,7 +106,7 @@ steps:
     answer: { type: bool }
     labels: { "yes": It is mine, "no": It is not mine }
   - id: not_ours
-    when: before.started && !(has(steps.ours) && steps.ours.answer)
+    when: before.started && !is_ours
     steps:
       - id: foreign
         title: Someone else started it
@@ -291,10 +292,8 @@ steps:
             warning: >-
               sealwatch has *only your word* that the root token of ${inputs.cluster} is revoked. Have a second person find
               the revocation in the audit log.
-          - {
-              elseWhen: has_token,
-              warning: "*The root token of ${inputs.cluster} may still work*, and never expires: revoke it.",
-            }
+          - elseWhen: has_token
+            warning: "*The root token of ${inputs.cluster} may still work*, and never expires: revoke it."
           - else: >-
               This run has no root token for ${inputs.cluster}. Search the log of `${before.node}` for your nonce:
               `root generation finished` means that a token exists, so find its holder. After a cancellation or a leader
@@ -303,10 +302,9 @@ steps:
           - when: replaced
             say: Another root generation has started. Start this runbook again to see and cancel it.
             offer: self
-          - &revert {
-              when: still_open,
-              warning: "*The servers may still allow root generation without a login.* Revert that setting.",
-            }
+          - &revert
+            when: still_open
+            warning: "*The servers may still allow root generation without a login.* Revert that setting."
         loud: true
       - { id: unfinished, title: Not verified, say: sealwatch could not verify a clean end., finish: stopped }
   - id: done
@@ -316,13 +314,11 @@ steps:
     loud: true
 onCancel:
   steps:
-    - {
-        id: left,
-        title: Is a root generation in progress?,
-        check: vault.root-generation,
-        onFailure: continue,
-        fold: false,
-      }
+    - id: left
+      title: Is a root generation in progress?
+      check: vault.root-generation
+      onFailure: continue
+      fold: false
     - id: undo
       title: What may be left
       when: has(steps.reason)
@@ -332,9 +328,7 @@ onCancel:
         - else: >-
             A generated token works until you revoke it: `${program} token revoke -self`. Cancel a generation in progress:
             `${program} operator generate-root -cancel`.
-        - {
-            when: locked_out && product == "openbao",
-            say: "Without a login, cancel with `bao delete sys/generate-root/attempt`.",
-          }
+        - when: locked_out && product == "openbao"
+          say: "Without a login, cancel with `bao delete sys/generate-root/attempt`."
         - *revert
       loud: true

@@ -38,6 +38,7 @@ names:
   new: result.nodes.filter(each, each.name == node)[0]
   lost_names: old.names.filter(name, old.verdict != "other-name" && !(name in new.names))
   got_sealed: new.state == "sealed" && old.state != "sealed"
+  is_renewed: is_seen && new.verdict == "good" && lost_names.size() == 0
 goal:
   - check: vault.certificates
     with: &days { days: "${inputs.days}" }
@@ -112,7 +113,7 @@ steps:
           check: vault.certificates
           with: *days
           every: 2s
-          until: is_seen && new.verdict == "good" && lost_names.size() == 0 && new.state != "unknown" && !got_sealed
+          until: is_renewed && new.state != "unknown" && !got_sealed
           progress:
             - when: "!is_seen"
               say: "`${node}` serves no certificate. Is its process running?"

@@ -55,6 +55,7 @@ names:
   # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
   standbys_lock: cause == "lockout" && product != "vault" && steps.look.nodes.unsealed > 1
   is_watched: is_seen && !standbys_lock
+  clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
 goal:
   - check: cluster.client-problems
     with: &wanted { mount: "${inputs.mount}" }
@@ -66,8 +67,7 @@ goal:
     with: &there { mount: "${mount}" }
     expect: result.permitted && result.stuck == 0
     shows: { yes: No request hangs., no: "requests to `${mount}` still hang." }
-  # Its clients may have moved to another path.
-  - when: from_status && !(is_seen && cause in ["not-mounted", "half-disabled"])
+  - when: from_status && !clients_may_have_moved
     check: vault.mount-status
     with: *there
     expect: result.cause == "" && result.type != ""

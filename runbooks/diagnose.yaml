@@ -26,12 +26,13 @@ names:
   unconfirmed: found.alert_beyond || found.alert_is == "unknown"
   # A problem that can no longer be checked is not gone.
   lost_sight: found.worst_names.exists(name, name in result.unknown_names)
+  warnings_settled: result.count == 0 || found.critical > 0 # after a critical problem, warnings may stay
+  seen_fixed: '!lost_sight && (warnings_settled || found.alert_is == "there")'
+  first_problem_gone: 'found.alert_is == "there" ? result.alert_is == "not-there" : warnings_settled'
 goal:
   - check: cluster.problems
     with: &alert { alert: "${inputs.alert}" }
-    expect: >-
-      result.critical == 0 && result.alert_is in ["", "not-there"] && (unconfirmed || !lost_sight)
-      && (result.count == 0 || found.critical > 0 || found.alert_is == "there" || unconfirmed)
+    expect: result.critical == 0 && result.alert_is in ["", "not-there"] && (unconfirmed || seen_fixed)
     shows:
       yes: sealwatch finds no critical problem.
       no:
@@ -66,9 +67,7 @@ steps:
     watch:
       check: cluster.problems
       with: *alert
-      until: >-
-        result.critical == 0 && !lost_sight
-        && (found.alert_is == "there" ? result.alert_is == "not-there" : result.count == 0 || found.critical > 0)
+      until: result.critical == 0 && !lost_sight && first_problem_gone
       # The advice may be to restart or unseal, so it must come from the latest diagnosis.
       progress:
         - when: result.count > 0

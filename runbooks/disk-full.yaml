@@ -190,7 +190,7 @@ steps:
     remedy: { kind: unseal, node: "${node}" }
     commands:
       - { when: "!steps.runs.reachable && !kube.configured", run: "${startCommand(node)}" }
-      - { when: "!auto_unseals", run: "${program} operator unseal -address=${disk.address}" }
+      - { when: "!auto_unseals", run: "${unsealCommand(node)}" }
     manual:
       - { when: "!steps.runs.reachable && kube.configured", say: Wait for Kubernetes to restart its container. }
       - { elseWhen: "!steps.runs.reachable", say: Start it with its existing data. }
@@ -255,12 +255,11 @@ steps:
       say:
         - when: read.state == "full" || read.state == "failing"
           say: "`${node}` is still full or failing. Start this runbook again, and find what fills the disk."
-          offer: self
         - else: Another disk is full. Start this runbook again for ${result.full_names}.
-          offer: self
+      offer: self
   - id: unproven
     title: Not verified
-    when: "!(room_was_seen || room_was_typed) || !has(steps.audited) || !has(steps.caught_up)"
+    when: "(!room_was_seen && !room_was_typed) || !has(steps.audited) || !has(steps.caught_up)"
     say:
       - when: has(steps.df) && !room_was_typed
         say: The disk of `${node}` is still ${steps.df.answer} % full.

@@ -1,22 +1,20 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: emergency-seal
 aliases:
-  [
-    seal,
-    emergency,
-    lockdown,
-    lock down,
-    breach,
-    compromised,
-    hacked,
-    attack,
-    intrusion,
-    token leaked,
-    root token leaked,
-    panic,
-    stop access,
-    kill switch,
-  ]
+  - seal
+  - emergency
+  - lockdown
+  - lock down
+  - breach
+  - compromised
+  - hacked
+  - attack
+  - intrusion
+  - token leaked
+  - root token leaked
+  - panic
+  - stop access
+  - kill switch
 title: Emergency seal
 meaning: An attacker can read secrets. This runbook revokes their access, or seals the whole cluster.
 impact: >-
@@ -69,12 +67,17 @@ names:
   set: steps.set
   heals: has(steps.healers) && steps.healers.active.size() > 0
   must_close: may_serve && !(has(set) && set.replicas == 0 && set.pods == 0)
+  may_delete_claims: has(set) && !set.keeps_volumes
   keeps_volumes: "has(steps.retained) ? steps.retained.keeps_volumes : has(set) && set.keeps_volumes"
   may_lose_data: has(set) && !keeps_volumes
+  still_heals: heals && !has(steps.stop_healers)
+  scaling_is_unsafe: may_delete_claims || (has(set) && k8s.acts && still_heals)
+  pod_restart_seals: k8s.configured && shamir
   can_scale: k8s.acts && keeps_volumes
   # A Shamir seal holds through restarts, and keeps the pods with their logs. Any other may not outlast a second gate.
   scales_first: must_close && can_scale && !shamir && set.replicas > 0
   can_seal: has(steps.leader_now) && steps.leader_now.known
+  may_be_open: steps.after.open || steps.after.silent > 0
   scaled: has(steps.scale) || has(steps.scale_rest)
   not_sealed: "has(steps.after_rest) ? steps.after_rest.open_nodes : steps.after.open_nodes"
   no_pods: has(steps.pods) && steps.pods.replicas == 0 && steps.pods.pods == 0
@@ -327,22 +330,22 @@ steps:
     shows: Self-healing is off until the cluster is reopened.
   - id: healing
     title: Prepare the StatefulSet for scaling to 0
-    when: must_close && !shamir && has(set) && (!set.keeps_volumes || (k8s.acts && heals && !has(steps.stop_healers)))
+    when: must_close && !shamir && scaling_is_unsafe
     manual:
-      - when: "!set.keeps_volumes"
+      - when: may_delete_claims
         say: >-
           Do not scale it to 0 as it is: that may delete the data, because `whenScaled` is `Delete` or there is no volume
           claim. The command sets `Retain`; sealwatch then checks again.
-      - when: heals && !has(steps.stop_healers)
+      - when: still_heals
         say: Suspend ${steps.healers.active}, which would bring the pods back.
     commands:
-      - when: "!set.keeps_volumes"
+      - when: may_delete_claims
         run: >-
           kubectl patch statefulset -n ${k8s.namespace} ${k8s.stateful_set} --type merge
           --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'
   - id: retained
     title: Check that scaling keeps the data
-    when: must_close && has(set) && !set.keeps_volumes
+    when: must_close && may_delete_claims
     check: kubernetes.stateful-set
     onFailure: continue
   - id: scale
@@ -365,49 +368,41 @@ steps:
         say: "- Recovery keys do not unseal, but a new root token needs ${seal.threshold} of them."
       - { when: leader.known, say: *list_tokens }
     meanwhile: &checklist
-      - "Before the last approval, make sure that you can reopen it:"
-      - &phone_holders
-        when: shamir
+      - "Before it is closed, make sure that you can reopen it:"
+      - when: shamir
         say: "- Phone ${seal.threshold} of the ${seal.shares} key holders: can they get their shares without this cluster?"
-      - &phone_owner
-        elseWhen: has(seal)
+      - elseWhen: has(seal)
         say: "- Phone the owner of the `${seal.type}` key: can they log in without this cluster?"
-      - &phone_either { else: "- The seal type is unknown. Phone the key holders, or the owner of the KMS key." }
-      - &passwords "- Fetch the passwords that reopening needs: VPN, bastion, pager."
-      - &unsealers { when: shamir, say: "- Switch off any job that enters key shares." }
-      - &kms
-        else: >-
+      - { else: "- The seal type is unknown. Phone the key holders, or the owner of the KMS key." }
+      - "- Fetch the passwords that reopening needs: VPN, bastion, pager."
+      - { when: shamir, say: "- Switch off any job that enters key shares." }
+      - else: >-
           - A restart undoes an auto-unseal node's seal. Disable the KMS key, unless another cluster uses it, or revoke
           the nodes' access to it. *Do not delete the key or schedule its deletion*: that destroys the data.
-      - &aws { when: seal_type == "awskms", say: "`aws kms disable-key --key-id KEY_ID`" }
-      - &gcp
-        when: seal_type == "gcpckms"
+      - { when: seal_type == "awskms", say: "`aws kms disable-key --key-id KEY_ID`" }
+      - when: seal_type == "gcpckms"
         say: "`gcloud kms keys versions disable VERSION --key KEY --keyring KEYRING --location LOCATION`"
-      - &azure
-        when: seal_type == "azurekeyvault"
+      - when: seal_type == "azurekeyvault"
         say: "`az keyvault key set-attributes --vault-name VAULT --name KEY --enabled false`"
-      - &supervisors
-        when: "!shamir && !k8s.configured"
+      - when: "!shamir && !k8s.configured"
         say: >-
           - Pause configuration management and supervisors: a sealed server may exit. For systemd, on every node (until
           its next reboot): `printf "[Service]\nRestart=no\n" | sudo install -D -m 644 /dev/stdin
           /run/systemd/system/${service}.service.d/90-incident.conf && sudo systemctl daemon-reload`
-      - &deployers { when: k8s.configured, say: "- Pause autoscalers, drains, node upgrades and whatever deploys." }
-      - &managers
-        when: has(steps.healers) && steps.healers.unconfigured.size() > 0
+      - { when: k8s.configured, say: "- Pause autoscalers, drains, node upgrades and whatever deploys." }
+      - when: has(steps.healers) && steps.healers.unconfigured.size() > 0
         say: Suspend ${steps.healers.unconfigured} yourself.
-      - &healers { when: "heals && !has(steps.stop_healers)", say: "Suspend ${steps.healers.active} yourself." }
+      - { when: still_heals, say: "Suspend ${steps.healers.active} yourself." }
       - { when: "!shamir && has(set) && set.liveness_probe", say: The liveness probe may restart a sealed pod. }
       - when: k8s.configured
         say: >-
           - Logs go with their pods: `kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods
           --all-containers --timestamps --tail=-1 > pods.log`
-      - &secondaries
-        when: product == "vault" && (!has(seal) || seal.version.contains("+"))
+      - when: product == "vault" && (!has(seal) || seal.version.contains("+"))
         say: >-
           - Enterprise performance secondaries keep serving, and each needs its own seal:
           `vault read sys/replication/performance/status` lists them.
-      - &audit_logs "- Copy the audit logs off the nodes."
+      - "- Copy the audit logs off the nodes."
   - { id: leader_now, title: Find the active node again, when: must_close && !has(steps.scale), check: vault.leader }
   - id: seal_all
     title: Seal every node
@@ -419,25 +414,13 @@ steps:
   - id: without_gate
     when: must_close && !scales_first && !can_seal
     steps:
+      - id: no_gate
+        title: No leader
+        say: There is no leader, so sealwatch cannot revoke or seal. Closing the nodes is a full outage, and revokes nothing.
+        warning: true
       - id: holders
         title: Prepare to close the nodes by hand
-        manual:
-          - There is no leader, so sealwatch cannot revoke or seal. Closing the nodes is a full outage, and revokes nothing.
-          - *phone_holders
-          - *phone_owner
-          - *phone_either
-          - *passwords
-          - *unsealers
-          - *kms
-          - *aws
-          - *gcp
-          - *azure
-          - *supervisors
-          - *deployers
-          - *managers
-          - *healers
-          - *secondaries
-          - *audit_logs
+        manual: *checklist
         secrets: shamir
       - id: evidence
         title: Save the pods' logs
@@ -453,7 +436,7 @@ steps:
   - { id: after, phase: Verify, title: Check every node, check: vault.open-nodes }
   - id: scale_rest
     title: Stop the pods that are not sealed
-    when: can_scale && !scales_first && set.replicas > 0 && (steps.after.open || steps.after.silent > 0)
+    when: can_scale && !scales_first && set.replicas > 0 && may_be_open
     do: kubernetes.scale-to-zero
     shows: *scaled
   - { id: after_rest, title: Check every node again, when: has(steps.scale_rest), check: vault.open-nodes }
@@ -465,10 +448,10 @@ steps:
       - "Still unsealed: ${not_sealed}."
       - &why { when: product == "vault", say: Vault cannot seal a standby. }
       - &why_openbao { else: OpenBao serves reads even without a leader. }
-      - when: may_lose_data && !scaled && !(k8s.configured && shamir)
+      - when: may_lose_data && !scaled && !pod_restart_seals
         warning: &no_scaling "*Do not scale to 0*, which may delete the data."
       - { when: scaled, say: "Scaling has not stopped it. Delete each such pod, or end its process on its host." }
-      - { elseWhen: k8s.configured && shamir, say: "Delete each such pod: it comes back sealed." }
+      - { elseWhen: pod_restart_seals, say: "Delete each such pod: it comes back sealed." }
       - &keep_claims { elseWhen: may_lose_data, say: Disable any KMS key first. Then delete each such pod. }
       - &scale_down { elseWhen: k8s.configured, say: "Scale to 0. Delete a pod that stays, or end its process." }
       - { elseWhen: restart_seals, say: "Restart it on its host: it comes back sealed." }
@@ -482,11 +465,8 @@ steps:
       - { when: "!k8s.configured && restart_seals", run: "${restartCommand(not_sealed)}" }
       - { elseWhen: "!k8s.configured", run: "${stopCommand(not_sealed)}" }
       - elseWhen: "!scaled && !shamir && !may_lose_data"
-        run: &scale_by_hand >-
-          kubectl patch statefulset -n ${k8s.namespace} ${k8s.stateful_set} --type merge
-          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'
-          && kubectl scale statefulset -n ${k8s.namespace} ${k8s.stateful_set} --replicas=0
-      - { when: k8s.configured, run: "kubectl delete pod -n ${k8s.namespace} ${not_sealed[0]}" }
+        run: ${scaleCommand(0)}
+      - { when: k8s.configured, run: "${deletePodCommand(not_sealed)}" }
     help: &other_ways
       - when: product != "vault"
         say: "`bao operator seal -address=NODE_URL` needs no leader, only a token that may update sys/seal."
@@ -524,7 +504,7 @@ steps:
       - { when: k8s.configured, run: "kubectl get pods -n ${k8s.namespace} -o wide" }
       - { elseWhen: hides_nodes, run: '${stopCommand("")}' }
       - else: ${stopCommand(steps.closed.silent_nodes)}
-      - { when: "k8s.configured && !at_zero && !may_lose_data", run: *scale_by_hand }
+      - { when: "k8s.configured && !at_zero && !may_lose_data", run: "${scaleCommand(0)}" }
     help: *other_ways
     labels: { done: I saw them stopped }
   - id: sealed
@@ -597,13 +577,11 @@ steps:
           - "Stand by: the step that closes it follows in seconds."
           - { when: shamir, say: Find out who entered key shares. }
           - else: "Find what started it: a supervisor, a probe, an autoscaler, configuration management or a reboot."
-      - {
-          id: healers_now,
-          title: Check self-healing,
-          when: can_scale,
-          check: kubernetes.self-healing,
-          onFailure: continue,
-        }
+      - id: healers_now
+        title: Check self-healing
+        when: can_scale
+        check: kubernetes.self-healing
+        onFailure: continue
       - id: stop_healers_again
         title: Stop self-healing again
         when: has(steps.healers_now) && steps.healers_now.active.size() > 0
@@ -650,8 +628,8 @@ steps:
         textFirst: may_lose_data
         commands:
           - { when: "!k8s.configured", run: "${stopCommand(reopened)}" }
-          - { elseWhen: "!may_lose_data", run: *scale_by_hand }
-          - { elseWhen: reopened.size() > 0, run: "kubectl delete pod -n ${k8s.namespace} ${reopened[0]}" }
+          - { elseWhen: "!may_lose_data", run: "${scaleCommand(0)}" }
+          - { elseWhen: reopened.size() > 0, run: "${deletePodCommand(reopened)}" }
         help: *other_ways
         watch:
           check: vault.open-nodes

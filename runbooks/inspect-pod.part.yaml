@@ -2,6 +2,9 @@
 explicit: true
 inputs:
   node: { type: node, description: The node whose pod is read. }
+names:
+  pod_unhealthy: steps.pod.restarts > 0 || steps.pod.phase != "Running" || steps.pod.waiting != ""
+  host_unhealthy: has(steps.host) && steps.host.troubles.size() > 0
 steps:
   - { id: pod, title: Pod, check: kubernetes.pod, with: &node { node: "${inputs.node}" }, onFailure: continue }
   - id: host
@@ -25,14 +28,12 @@ steps:
     onFailure: continue
   - id: pod_trouble
     title: What Kubernetes reports
-    when: >-
-      has(steps.pod) && (steps.pod.restarts > 0 || steps.pod.phase != "Running" || steps.pod.waiting != ""
-      || (has(steps.host) && steps.host.troubles.size() > 0))
+    when: has(steps.pod) && (pod_unhealthy || host_unhealthy)
     say:
       - ${steps.pod.summary}.
       - when: steps.pod.last_exit.startsWith("OOMKilled")
         say: It may run out of memory again until its limit is raised.
-      - when: has(steps.host) && steps.host.troubles.size() > 0
+      - when: host_unhealthy
         say: ${steps.host.summary}.
       - when: has(steps.crash) && steps.crash.count > 0
         say: |

@@ -40,6 +40,7 @@ names:
   is_counted: result.total_known && has(steps.stopped) && steps.stopped.total_known
   # 2 % and 5 leases more are normal traffic.
   is_flat: is_counted && result.total <= steps.stopped.total + steps.stopped.total / 50 + 5
+  quota_is_set: has(steps.quota) && !has(steps.clear)
 goal:
   - check: vault.leases-count
     expect: (culprits.complete && culprits.prefix == "") || is_flat
@@ -50,7 +51,7 @@ goal:
           say: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
         - else: the lease count is unknown, so it may still be growing.
     unverified:
-      - when: has(target) && !has(steps.source) && !has(steps.client) && (!has(steps.quota) || has(steps.clear))
+      - when: has(target) && !has(steps.source) && !has(steps.client) && !quota_is_set
         say: the count is flat for now, but the client was not stopped and no quota limits it. Check again in an hour.
 steps:
   - { id: look, phase: Find the source, title: Check the cluster, include: first-look }
@@ -209,7 +210,7 @@ steps:
     with: &quota { name: sealwatch-lease-explosion }
   - id: kept_quota
     title: The quota is still set
-    when: has(steps.quota) && !has(steps.clear)
+    when: quota_is_set
     say: &remove_quota >-
       When the client is fixed, remove the quota: `${program} delete sys/quotas/rate-limit/sealwatch-lease-explosion`.
   - id: end

@@ -4,15 +4,12 @@ inputs:
   node: { type: node, description: A sealed node with the new configuration. }
   to: { type: enum, options: [auto-unseal, shamir] }
   irreversible: { type: string, default: "", description: "What the last share makes final, if anything." }
-names:
-  pod: steps.?pod.?name.orValue(inputs.node)
 steps:
-  - {
-      id: seal_of,
-      title: "Read the seal of `${inputs.node}`",
-      check: vault.seal-status,
-      with: &node { node: "${inputs.node}" },
-    }
+  - id: seal_of
+    title: "Read the seal of `${inputs.node}`"
+    check: vault.seal-status
+    with: &node { node: "${inputs.node}" }
+  # Teams' runbooks and tests may name these two checks.
   - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - { id: pod, title: Find its pod, when: steps.platform.reads, check: kubernetes.pod, with: *node }
   - id: unseal
@@ -23,15 +20,8 @@ steps:
       - { when: inputs.to == "shamir", say: Enter the *recovery key* at the prompt. }
       - else: Enter the key share at the prompt.
     commands:
-      - when: steps.platform.configured && steps.seal_of.migration
-        run: kubectl exec -it -n ${steps.platform.namespace} ${pod} -- ${program} operator unseal -migrate
-      - elseWhen: steps.platform.configured
-        run: kubectl exec -it -n ${steps.platform.namespace} ${pod} -- ${program} operator unseal
-      - {
-          elseWhen: steps.seal_of.migration,
-          run: "${program} operator unseal -migrate -address=${steps.seal_of.address}",
-        }
-      - else: ${program} operator unseal -address=${steps.seal_of.address}
+      - { when: steps.seal_of.migration, run: "${migrateCommand(inputs.node)}" }
+      - else: ${unsealCommand(inputs.node)}
     help:
       - "- Do not put a share on the command line. Use this node's own address."
       - when: steps.seal_of.migration
@@ -44,8 +34,6 @@ steps:
       every: 1s
       until: result.stage in ["prepared", "new"]
       progress:
-        - {
-            when: 'result.stage in ["waiting", "sealed-new"]',
-            say: "Unseal progress ${result.progress}/${result.threshold}",
-          }
+        - when: 'result.stage in ["waiting", "sealed-new"]'
+          say: "Unseal progress ${result.progress}/${result.threshold}"
         - else: ${result.says}

@@ -230,11 +230,7 @@ steps:
     remedy: { kind: stop, node: "${nodes.uninitialized_nodes}" }
     manual: Stop the server on ${nodes.uninitialized_nodes}. A running empty node would join the temporary cluster.
     commands:
-      - when: kube.configured
-        run: >-
-          kubectl patch statefulset ${kube.stateful_set} -n ${kube.namespace} --type merge
-          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-          kubectl scale statefulset ${kube.stateful_set} -n ${kube.namespace} --replicas=0
+      - { when: kube.configured, run: "${scaleCommand(0)}" }
       - else: ${stopCommand(nodes.uninitialized_nodes)}
     watch: { check: vault.cluster-nodes, until: result.reachable == 0, every: 2s }
   - id: first
@@ -299,8 +295,7 @@ steps:
       - when: unseals_itself
         run: ${program} operator init -address=${address} -recovery-shares=1 -recovery-threshold=1
       - else: ${program} operator init -address=${address} -key-shares=1 -key-threshold=1
-      - when: "!unseals_itself"
-        run: ${program} operator unseal -address=${address}
+      - { when: "!unseals_itself", run: "${unsealCommand(inputs.node)}" }
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -356,7 +351,7 @@ steps:
     commands:
       - { when: kube.configured, run: "kubectl get pods -n ${kube.namespace}" }
       - else: ${startCommand(inputs.node)}
-      - { when: "!unseals_itself", run: "${program} operator unseal -address=${address}" }
+      - { when: "!unseals_itself", run: "${unsealCommand(inputs.node)}" }
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -442,10 +437,9 @@ steps:
       - warning: Do not start a node on old data, and do not run `init`.
     textFirst: true
     commands:
-      - when: kube.configured
-        run: kubectl scale statefulset ${kube.stateful_set} -n ${kube.namespace} --replicas=${all_nodes}
+      - { when: kube.configured, run: "${scaleCommand(all_nodes)}" }
       - else: ${startCommand("")}
-      - { when: "!unseals_itself", run: "${program} operator unseal -address=NODE_ADDRESS" }
+      - { when: "!unseals_itself", run: '${unsealCommand("")}' }
     labels: { skip: Add them later }
     ifSkipped: The rebuild stays unfinished, and one failure may take the cluster down.
     help: |

@@ -19,10 +19,8 @@ goal:
   - check: vault.leader
     expect: result.known
     shows:
-      {
-        yes: "`${result.node}` is active.",
-        no: [{ say: there is no leader. Start the runbook no-leader., offer: no-leader }],
-      }
+      yes: "`${result.node}` is active."
+      no: [{ say: there is no leader. Start the runbook no-leader., offer: no-leader }]
 steps:
   - id: nodes
     phase: Check
@@ -45,7 +43,6 @@ steps:
       offer: diagnose
     steps:
       - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: &node { node: "${node}" } }
-      - { id: pod, title: "Which pod runs `${node}`?", when: steps.kube.reads, check: kubernetes.pod, with: *node }
       - id: restart
         title: Restart `${node}`
         remedy: { kind: restart, node: "${node}" }
@@ -57,8 +54,7 @@ steps:
             say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's current image."
         textFirst: true
         commands:
-          - when: steps.kube.configured
-            run: kubectl delete pod ${steps.?pod.?name.orValue(node)} -n ${steps.kube.namespace}
+          - { when: steps.kube.configured, run: "${deletePodCommand(node)}" }
           - else: ${restartCommand(node)}
         labels: { done: Restarted }
       - id: comeback

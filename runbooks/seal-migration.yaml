@@ -35,6 +35,7 @@ names:
   needs_key: "!(began_migrated && to_shamir)"
   key_untested: needs_key && !(has(steps.access) && steps.access.answer)
   needs_holders: to_shamir || !began_migrated
+  holders_absent: needs_holders && !(has(steps.present) && steps.present.answer)
   on_kubernetes: steps.kube.configured
   time: formatDate(steps.start.at_seconds, "YYYY-MM-DD-HHmmss")
   holders: count(steps.ready.threshold, "key holder")
@@ -43,6 +44,7 @@ names:
   has_ended: result.migrated && result.leader != "" && result.prepared_names.size() == 0
   # In each round of `prepare`. The leader is last in the list, and is prepared only if it is the single node.
   standby: steps.next.old_names[0]
+  has_standby: steps.next.old_names.size() > 0 && (steps.next.single || standby != steps.next.leader)
   # A node whose migration failed still votes, but is reported as unhealthy, so each would forbid the other's restart.
   only_stalled: "!steps.stalled.settled && steps.stalled.lost_names.all(name, name in steps.stalled.failed_names)"
   has_started: result.stage in ["new", "waiting"] || (to_shamir && result.stage == "sealed-new")
@@ -95,10 +97,8 @@ steps:
     otherwise:
       finish: stopped
       say:
-        - {
-            when: result.settled,
-            say: "Not now: a restart would cost the quorum. The cluster needs three voters first.",
-          }
+        - when: result.settled
+          say: "Not now: a restart would cost the quorum. The cluster needs three voters first."
         - else: "Not now: ${result.waits_for}. Start a node that you stopped, then this runbook. For other faults, start the runbook diagnose."
           offer: diagnose
         - when: "!result.settled && result.migrated"
@@ -152,25 +152,21 @@ steps:
     labels: { "yes": They are here, "no": "No, stop here" }
   - id: unprepared
     title: Not ready
-    when: key_untested || (needs_holders && !(has(steps.present) && steps.present.answer))
+    when: key_untested || holders_absent
     say:
-      - {
-          when: key_untested,
-          say: A node that cannot use the key does not come back. Try the key from every node first.,
-        }
+      - when: key_untested
+        say: A node that cannot use the key does not come back. Try the key from every node first.
       - else: "Not now: without ${holders}, a restarted node stays sealed."
     finish: stopped
   - id: preparation
     phase: Prepare
     when: "!began_migrated"
     steps:
-      - {
-          id: before,
-          title: Take a snapshot with the old seal,
-          when: "!saves_by_hand",
-          do: vault.snapshot-save,
-          with: { name: "old-seal-${time}.snap" },
-        }
+      - id: before
+        title: Take a snapshot with the old seal
+        when: "!saves_by_hand"
+        do: vault.snapshot-save
+        with: { name: "old-seal-${time}.snap" }
       - { use: manual-snapshot, when: saves_by_hand, with: { name: "old-seal-${time}.snap" } }
       - id: unsaved
         title: No snapshot
@@ -201,25 +197,15 @@ steps:
             until: can_spare_a_node
             timeout: 5m
           - id: one_standby
-            when: >-
-              has(steps.next) && !steps.next.migrated && steps.next.old_names.size() > 0
-              && (steps.next.single || standby != steps.next.leader)
+            when: has(steps.next) && !steps.next.migrated && has_standby
             steps:
-              - {
-                  id: first_pod,
-                  title: Find its pod,
-                  when: steps.kube.reads,
-                  check: kubernetes.pod,
-                  with: { node: "${standby}" },
-                }
               - id: configure
                 title: Restart with the new configuration
                 remedy: { kind: restart, node: "${standby}", outage: steps.next.single }
                 manual:
-                  - &on_delete {
-                      when: on_kubernetes,
-                      say: "Make sure that the update strategy is `OnDelete` before you change the chart's values.",
-                    }
+                  - &on_delete
+                    when: on_kubernetes
+                    say: "Make sure that the update strategy is `OnDelete` before you change the chart's values."
                   - when: to_shamir
                     say: First add `disabled = "true"` to the `seal` stanza of `${standby}`.
                     warning: Do not remove the stanza yet.
@@ -227,8 +213,7 @@ steps:
                   - Then restart this node only. It comes back sealed.
                 textFirst: true
                 commands:
-                  - when: on_kubernetes
-                    run: kubectl delete pod ${steps.?first_pod.?name.orValue(standby)} -n ${steps.kube.namespace}
+                  - { when: on_kubernetes, run: "${deletePodCommand(standby)}" }
                   - else: ${restartCommand(standby)}
                 help: "It does not start: read the end of its log. It needs its KMS to start. The old configuration still works."
                 watch:
@@ -237,10 +222,9 @@ steps:
                   every: 1s
                   until: result.stage in ["waiting", "prepared", "new", "sealed-new"] || another_is_lost
                   progress:
-                    - &lost {
-                        when: another_is_lost,
-                        say: "Do not stop any node: the cluster lost ${result.lost_names}.",
-                      }
+                    - &lost
+                      when: another_is_lost
+                      say: "Do not stop any node: the cluster lost ${result.lost_names}."
                     - elseWhen: result.stage == "sealed-old"
                       say: It started with the old configuration. Correct the file, and repeat this step.
                     - &away { elseWhen: result.stage == "away", say: It does not answer. }
@@ -268,7 +252,7 @@ steps:
       finish: stopped
       say:
         - The seal was not seen to migrate. Do not let the leader step down yet.
-        - { say: &resume "Bring every node back, then start this runbook again: it resumes here.", offer: self }
+        - &resume { say: "Bring every node back, then start this runbook again: it resumes here.", offer: self }
   - id: hand_over
     when: "!steps.standing.migrated"
     steps:
@@ -286,12 +270,10 @@ steps:
         title: Point of no return
         say: A prepared standby takes over and migrates the seal, using the KMS. *The old configuration then stops working.*
         warning: true
-      - {
-          id: step_down,
-          title: Step down to migrate the seal,
-          do: vault.step-down,
-          with: { node: "${steps.standing.leader}" },
-        }
+      - id: step_down
+        title: Step down to migrate the seal
+        do: vault.step-down
+        with: { node: "${steps.standing.leader}" }
   - id: ending
     title: Wait for the migration
     wait: vault.seal-migration
@@ -322,19 +304,10 @@ steps:
       + steps.standing.prepared_names.filter(name, !(name in steps.after_failure.lost_names))
     as: node
     steps:
-      - {
-          id: stalled,
-          title: Read its seal,
-          check: vault.seal-migration,
-          with: &at_node { to: "${inputs.to}", node: "${node}" },
-        }
-      - {
-          id: stalled_pod,
-          title: Find its pod,
-          when: steps.kube.reads,
-          check: kubernetes.pod,
-          with: { node: "${node}" },
-        }
+      - id: stalled
+        title: Read its seal
+        check: vault.seal-migration
+        with: &at_node { to: "${inputs.to}", node: "${node}" }
       - id: again
         title: Restart `${node}`
         when: steps.stalled.stage != "new"
@@ -343,22 +316,17 @@ steps:
           - { say: Keep its configuration., warning: Do not restart other nodes. }
           - { when: only_stalled, say: The cluster may be down until this node is unsealed again. }
         commands:
-          - {
-              when: on_kubernetes,
-              run: "kubectl delete pod ${steps.?stalled_pod.?name.orValue(node)} -n ${steps.kube.namespace}",
-            }
+          - { when: on_kubernetes, run: "${deletePodCommand(node)}" }
           - else: ${restartCommand(node)}
         watch:
           check: vault.seal-migration
           with: *at_node
           every: 1s
           until: has_started || (only_stalled && !result.lost_names.all(name, name in result.failed_names))
-      - {
-          use: migration-unseal,
-          when: has(steps.again) && steps.again.stage != "new" && steps.again.stage != steps.stalled.stage,
-          with: *at_node,
-          prefix: retry_,
-        }
+      - use: migration-unseal
+        when: has(steps.again) && steps.again.stage != "new" && steps.again.stage != steps.stalled.stage
+        with: *at_node
+        prefix: retry_
   - id: ended
     title: Has the migration finished?
     check: vault.seal-migration
@@ -368,10 +336,8 @@ steps:
       finish: stopped
       say:
         - The migration was not seen to end.
-        - {
-            when: result.leader == "",
-            say: "*There is no leader.* If none is elected within a minute, wake the cluster's owner.",
-          }
+        - when: result.leader == ""
+          say: "*There is no leader.* If none is elected within a minute, wake the cluster's owner."
         - else: "Do not stop `${result.leader}`, the active node."
         - { say: "Start this runbook again: it resumes here.", offer: self }
   - id: shares
@@ -397,7 +363,6 @@ steps:
         every: 1s
         until: can_spare_a_node
         timeout: 5m
-      - { id: last_pod, title: Find its pod, when: steps.kube.reads, check: kubernetes.pod, with: { node: "${node}" } }
       - id: stop
         title: Stop `${node}`
         when: has(steps.steady)
@@ -405,19 +370,14 @@ steps:
         manual:
           - *on_delete
           - { when: to_shamir, say: First remove the whole `seal` stanza from its configuration. }
-          - {
-              elseWhen: steps.steady.stage == "old",
-              say: First add the other nodes' `seal` stanza to its configuration.,
-            }
+          - elseWhen: steps.steady.stage == "old"
+            say: First add the other nodes' `seal` stanza to its configuration.
           - else: Keep its `seal` stanza.
           - Stop only `${node}`, with SIGTERM.
           - { when: steps.steady.leader == node, say: "It is active, so requests fail until there is a new leader." }
         textFirst: on_kubernetes || to_shamir || steps.steady.stage == "old"
         commands:
-          - {
-              when: on_kubernetes,
-              run: "kubectl delete pod ${steps.?last_pod.?name.orValue(node)} -n ${steps.kube.namespace}",
-            }
+          - { when: on_kubernetes, run: "${deletePodCommand(node)}" }
           - else: ${stopCommand(node)}
         watch:
           check: vault.seal-migration
@@ -462,11 +422,9 @@ steps:
         otherwise:
           finish: stopped
           say:
-            [
-              "`${node}` was not seen to come back with its final configuration.",
-              *migrated,
-              { say: *resume, offer: self },
-            ]
+            - "`${node}` was not seen to come back with its final configuration."
+            - *migrated
+            - *resume
   - id: whole
     phase: Verify
     title: Wait until every node is back
@@ -482,21 +440,15 @@ steps:
     with: *target
     expect: has(steps.ended) && result.settled && result.types.size() == 1 && result.new_names == result.restart_names
     otherwise:
-      {
-        finish: stopped,
-        say:
-          [
-            "Not every node is proven to have the new seal, and no new snapshot was taken.",
-            { say: *resume, offer: self },
-          ],
-      }
-  - {
-      id: after,
-      title: Take a snapshot with the new seal,
-      when: "!saves_by_hand",
-      do: vault.snapshot-save,
-      with: { name: "new-seal-${time}.snap" },
-    }
+      finish: stopped
+      say:
+        - Not every node is proven to have the new seal, and no new snapshot was taken.
+        - *resume
+  - id: after
+    title: Take a snapshot with the new seal
+    when: "!saves_by_hand"
+    do: vault.snapshot-save
+    with: { name: "new-seal-${time}.snap" }
   - id: done
     title: Follow up
     say:

@@ -3,7 +3,7 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { TestExecution } from "./execute.ts";
-import { toReleasedWording, toCurrentWording, withoutBinaryCheck } from "./released-quotes.ts";
+import { toReleasedWording, toCurrentWording, inExpectedForm } from "./released-quotes.ts";
 import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
@@ -236,7 +236,7 @@ export function compare(expected: Expectation, facts: ActualResults): readonly D
       : compareLists(
           "commands",
           expected.commands,
-          withoutBinaryCheck(facts.commands, expected.commands).slice(0, Math.max(1, expected.commands.length)),
+          inExpectedForm(facts.commands, expected.commands).slice(0, Math.max(1, expected.commands.length)),
         )),
     ...clusterEnd(expected, facts),
   ];

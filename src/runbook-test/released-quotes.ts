@@ -84,6 +84,7 @@ const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[
   ["let them finish or cancel it first", "let them end or cancel it first"],
   ["do not restart any node", "restart no node"],
   ["` is the leader.", "` leads."],
+  ["Before it is closed, make sure", "Before the last approval, make sure"],
   ["last exited with", "last ended with"],
 ];
 
@@ -94,12 +95,23 @@ export function toReleasedWording(text: string): string {
 
 const BINARY_CHECK = /^\.\/\w+ version \| grep '[^']*' && /u;
 
-/** Up to 1.1.0, the commands that are now chained to a check of the binary stood alone. A test may expect either form. */
-export function withoutBinaryCheck(commands: readonly string[], expected: readonly string[]): readonly string[] {
-  if (expected.some((command) => BINARY_CHECK.test(command))) return commands;
-  return commands.flatMap((command) =>
-    BINARY_CHECK.test(command)
-      ? command.replace(BINARY_CHECK, "").split(/ && (?=mv RAFT_PATH |install -m )/u)
-      : command,
-  );
+/**
+ * Up to 1.1.0, the commands that are now chained to a check of the binary stood alone, and kubectl's `-n` had no fixed
+ * position. A test may expect either form.
+ */
+export function inExpectedForm(commands: readonly string[], expected: readonly string[]): readonly string[] {
+  const isChained = expected.some((command) => BINARY_CHECK.test(command));
+  return commands
+    .flatMap((command) =>
+      !isChained && BINARY_CHECK.test(command)
+        ? command.replace(BINARY_CHECK, "").split(/ && (?=mv RAFT_PATH |install -m )/u)
+        : command,
+    )
+    .map((command, at) =>
+      namespaceFirst(command) === namespaceFirst(expected[at] ?? "") ? (expected[at] ?? "") : command,
+    );
+}
+
+function namespaceFirst(command: string): string {
+  return command.replaceAll(/\bkubectl((?: (?!-- )[\w./-]+){0,3}) -n (\S+)/gu, "kubectl -n $2$1");
 }
