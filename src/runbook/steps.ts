@@ -104,7 +104,18 @@ export function allSteps({ runbook, included }: RunbookWithIncludes): readonly S
 
 /** Whether any step makes a call that changes something, also in an included runbook or after an abort. */
 export function changesSomething(book: RunbookWithIncludes): boolean {
-  return allSteps(book).some(({ step }) => "do" in step);
+  return allSteps(book).some(({ path, step }) => "do" in step && !isOptionalCall(book, path));
+}
+
+/**
+ * `no-leader` was released without calls, so it may be started read-only and included with `lock: none`. The calls of
+ * its recovery loop fail in a read-only run, and take the lock in any other.
+ */
+export function isOptionalCall(book: RunbookWithIncludes, path: string): boolean {
+  const starts = allSteps(book).flatMap(({ path: at, step }) =>
+    "include" in step && step.include === "no-leader" ? `${at}.` : [],
+  );
+  return (book.runbook.id === "no-leader" || starts.some((start) => path.startsWith(start))) && isRepeated(book, path);
 }
 
 function allStepsIn(

@@ -44,7 +44,9 @@ const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
 
 /** The part of `docs/reference/runbook-reference.md` that says what expressions may read and call. */
 export function expressionSections(): string {
-  const names = Object.entries(BUILT_IN_NAMES).map(([name, summary]) => [`\`${name}\``, summary]);
+  const attended =
+    "A bool: false if a schedule or an assistant started the run, so that nobody may be there to answer.";
+  const names = Object.entries({ ...BUILT_IN_NAMES, attended }).map(([name, summary]) => [`\`${name}\``, summary]);
   const functions = Object.values(BUILT_IN_FUNCTIONS).map(({ usage, summary }) => [
     `\`${usage.replaceAll("), ", ")`, `")}\``,
     summary,

@@ -144,17 +144,22 @@ ${STEP_KINDS.map((kind) => `### \`${kind}\`\n\n${keysOf(kind, false)}`).join("\n
 function assemblySection(): string {
   return `## Blocks, parts and points
 
-Besides steps, \`steps\` may hold these three. They give no result, and do not show in the names of steps.
+Besides steps, \`steps\` may hold these three. They do not show in the names of steps.
 
 A block. A \`forEach\` takes the same \`stop\`:
 
 ${keyTable({ ...Block.shape, steps: ForEachStep.shape.steps.describe("What is done, in order.") })}
 
+- With \`repeat\`, steps have the same names in every round, and approvals and confirmations are asked for again. Later
+  steps read the last round's results. At \`max\`, the step \`<id>_until\` fails. A dry run does one round.
+- With \`ends: block\`, \`say\` takes the place of the step that waits; a task whose \`watch\` holds ends as done instead.
+  \`stopped\` is true only if a step was cut off. In a \`forEach\`, it ends the current item.
+
 The use of a part:
 
 ${keyTable(Use.shape)}
 
-A point:
+A point. That of a part belongs to each runbook that uses the part without \`prefix\`:
 
 ${keyTable(Point.shape)}
 

@@ -2,8 +2,10 @@ import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { cleanText, formatUntrusted, formatLine } from "../../runbook/formatting.ts";
+import { plainPath } from "../../runbook/steps.ts";
 import { isInside } from "../../runs/engine/blocks.ts";
 import { viewProgramOutput } from "../../runs/engine/program-output.ts";
+import { isHidden, recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPosition, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
@@ -50,7 +52,7 @@ export function renderRun(
   const noteLines = (note: Note) => renderTerminalText(formatUntrusted(noteText(note)), { indent: "    ", styled });
   const steps = run.steps.filter((step) => step.attempts > 0);
   const shown = unprintedSteps(run.steps, printed).filter(
-    (step) => details || step.by !== undefined || isRemark(run, step),
+    (step) => (details && !isHidden(run, step)) || step.by !== undefined || isRemark(run, step),
   );
   const notes = run.notes
     .map((note, index) => ({ key: `note:${index}`, note }))
@@ -133,7 +135,7 @@ function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
 export function requestLines(run: AnyRun, gate: Gate): readonly string[] {
   const { who, why } = approvalRequestOf(run, gate);
   return [
-    `${who} asks: ${run.steps.find(({ id }) => id === gate.step)?.title ?? gate.step} (${why})`,
+    `${who} asks: ${run.steps.find(({ id }) => id === recordIdOf(run, gate))?.title ?? gate.step} (${why})`,
     ...bannersOf(run),
   ].map((text) => `    ${cleanText(text)}`);
 }
@@ -180,7 +182,7 @@ function unprintedSteps(steps: readonly StepRecord[], printed: ReadonlySet<strin
 }
 
 function stepKey({ id, attempts, status }: StepRecord): string {
-  return `step:${id}:${attempts}:${status}`;
+  return `step:${plainPath(id)}:${attempts}:${status}`;
 }
 
 function renderStep(

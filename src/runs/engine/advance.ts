@@ -8,9 +8,9 @@ import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
-import { allSteps, CANCEL } from "../../runbook/steps.ts";
+import { allSteps, CANCEL, isOptionalCall } from "../../runbook/steps.ts";
 import { countInside, enclosingInclude, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
-import { followedBy } from "./decision.ts";
+import { followedBy, refusal } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
@@ -204,7 +204,7 @@ function beginKind(run: OpenRun, beginning: StepStart): readonly RunEvent[] {
   const { path, step, compiled, scope, at, program } = beginning;
   if ("check" in step) return [beginCheck(step, beginning)];
   if ("wait" in step) return [run.dryRun ? beginCheck({ check: step.wait }, beginning) : beginWait(step, beginning)];
-  if ("do" in step) return [requestCall(run, { path, call: callOf(step, beginning), at, program })];
+  if ("do" in step) return [requestCall(run, { path, call: callOf(run, step, beginning), at, program })];
   if ("forEach" in step) return [beginLoop(run, step, beginning)];
   if ("include" in step) return [beginInclude(run, step, beginning)];
   if (run.dryRun && ("ask" in step || "manual" in step)) return [assume(step, beginning)];
@@ -247,7 +247,14 @@ function beginWait(step: WaitStep, { path, compiled, scope, at }: StepStart): Ru
   return { type: "WaitBegun", at, step: path, call, everyMs: step.every, deadline: at + step.timeout };
 }
 
-function callOf(step: DoStep, { compiled, scope }: StepStart) {
+const READ_ONLY = {
+  assistant: "an assistant started this run, so it changes nothing; start the runbook yourself",
+  onlooker: "sealwatch changes nothing without a configuration; do this by hand, or run `sealwatch init`",
+};
+
+/** SAFETY: every call begins here, and none does in a read-only run. */
+function callOf({ readOnly, dryRun }: OpenRun, step: DoStep, { compiled, scope }: StepStart): ResolvedCall {
+  if (readOnly !== undefined && !dryRun) throw new FailureError(refusal(READ_ONLY[readOnly]));
   return { name: step.do, with: compiled.input(scope) };
 }
 
@@ -338,9 +345,10 @@ export function wantsLock(
   { runbook, included }: Pick<OpenRun, "runbook" | "included">,
   program: { readonly actions: ReadonlyMap<string, { readonly danger: Danger }> },
 ): boolean {
-  if (runbook.lock !== undefined) return runbook.lock === "exclusive";
-  return allSteps({ runbook, included }).some(({ step }) => {
+  if (runbook.lock === "exclusive") return true;
+  return allSteps({ runbook, included }).some(({ step, path }) => {
     const danger = "do" in step ? program.actions.get(step.do)?.danger : undefined;
-    return danger === "disruptive" || danger === "destructive";
+    const hurts = danger === "disruptive" || danger === "destructive";
+    return hurts && (runbook.lock === undefined || isOptionalCall({ runbook, included }, path));
   });
 }

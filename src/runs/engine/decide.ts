@@ -1,5 +1,5 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { changesSomething } from "../../runbook/steps.ts";
+import { changesSomething, allSteps } from "../../runbook/steps.ts";
 import { wantsLock, abortedText, advance } from "./advance.ts";
 import type { Command, RunCommand } from "./commands.ts";
 import { interrupted, recordPerformed, recordProbe, recordProgress } from "./decide-attempt.ts";
@@ -51,7 +51,9 @@ const NEEDS_CONFIGURATION =
 function isBarredOnlooker(command: RunCommand, run: Run): boolean {
   if (!("by" in command) || command.by.isOnlooker !== true) return false;
   if (command.type === "start") return !command.dryRun && changesSomething(command);
-  return run.status !== "none" && !run.dryRun && changesSomething(run);
+  return (
+    run.status !== "none" && !run.dryRun && run.readOnly === undefined && allSteps(run).some(({ step }) => "do" in step)
+  );
 }
 
 // oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked

@@ -5,6 +5,7 @@ import { enclosingInclude, isInside, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import { requestGoal, withResult } from "./goal.ts";
 import { stepProgram, type Program } from "./program.ts";
+import { shownSteps } from "./rounds.ts";
 import type { FinishedRun, GoalReading, OpenRun, StepRecord, Values } from "./run.ts";
 
 type SuccessEvent = Extract<RunEvent, { type: "StepSucceeded" }>;
@@ -74,7 +75,7 @@ export function includeOutputs(run: OpenRun, include: string, at: Timestamp, pro
  * reader would believe it in a list of steps.
  */
 export function listedSteps(run: OpenRun | FinishedRun): readonly StepRecord[] {
-  return run.steps.filter(({ id, kind, attempts }) => {
+  return shownSteps(run).filter(({ id, kind, attempts }) => {
     const step = kind === "say" && attempts === 0 ? stepAtPath(run, id) : undefined;
     return step === undefined || !("finish" in step);
   });

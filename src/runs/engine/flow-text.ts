@@ -1,13 +1,19 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Remedy } from "../../lib/remedy.ts";
-import { marksOf } from "../../runbook/assembly/marks.ts";
-import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/describe-expression.ts";
+import { marksOf, untilId } from "../../runbook/assembly/marks.ts";
+import {
+  chainOf,
+  type Chain,
+  type Vocabulary,
+  describeCondition,
+} from "../../runbook/expression/describe-expression.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { GateTerms } from "./gate-terms.ts";
+import type { FlowStep } from "./flow-model.ts";
 
 type CallSummary = {
   readonly summary: string;
@@ -24,7 +30,9 @@ export type Summaries = {
 export type NumberedStep = { readonly number: string; readonly step: Step };
 
 export function numbered(steps: readonly Step[], prefix: string): readonly NumberedStep[] {
-  return steps.map((step, index) => ({ number: `${prefix}${index + 1}`, step }));
+  let count = 0;
+  // The marker that ends a round is not shown, and shares the number of the step before it.
+  return steps.map((step) => ({ number: `${prefix}${marksOf(step).repeat ? count : ++count}`, step }));
 }
 
 /** Where an expression stands: in which runbook, and which steps it may read there. */
@@ -157,4 +165,25 @@ export function describeGate({
     ...(typedPhrase ? ["Each types the cluster's name."] : []),
     ...(approvals > 1 && votesExpireMs < expiresMs ? [`An approval lasts ${formatDuration(votesExpireMs)}.`] : []),
   ].join(" ");
+}
+
+/** Moves the steps between the markers of each `repeat` into the first marker, which then describes the loop. */
+export function nestRepeats(
+  described: readonly FlowStep[],
+  steps: readonly NumberedStep[],
+  position: FlowPosition,
+): readonly FlowStep[] {
+  const nested: FlowStep[] = [];
+  for (const [index, each] of described.entries()) {
+    const { repeat } = marksOf(steps[index]?.step);
+    const [first, ...inside] = repeat ? nested.splice(nested.findIndex(({ path }) => untilId(path) === each.path)) : [];
+    if (repeat === undefined || first === undefined) nested.push(each);
+    else {
+      const does = [
+        `Repeats until ${describeCondition(repeat.until, vocabularyAt(position))}. Fails after round ${repeat.max}.`,
+      ];
+      nested.push({ ...first, does, texts: [], repeats: true, steps: inside });
+    }
+  }
+  return nested;
 }

@@ -1,6 +1,7 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Site } from "../../lib/site.ts";
+import { marksOf } from "../../runbook/assembly/marks.ts";
 import { describeCondition, previewTemplate, describeValue } from "../../runbook/expression/describe-expression.ts";
 import {
   stepKind,
@@ -23,6 +24,7 @@ import {
   type NumberedStep,
   type FlowPosition,
   type Summaries,
+  nestRepeats,
 } from "./flow-text.ts";
 import { describeValidAnswers } from "./view.ts";
 import { flatten, type Flow, type FlowStep, type FlowText } from "./flow-model.ts";
@@ -119,7 +121,7 @@ type Context = FlowPosition & {
 
 function describeSteps(steps: readonly NumberedStep[], around: Context): readonly FlowStep[] {
   const context = { ...around, visible: [...steps, ...around.visible] };
-  return steps.map(({ number, step }) => ({
+  const described = steps.map(({ number, step }) => ({
     number,
     path: `${context.path}${step.id}`,
     kind: stepKind(step),
@@ -131,6 +133,7 @@ function describeSteps(steps: readonly NumberedStep[], around: Context): readonl
     steps: [],
     ...withFailure(step, describeKind({ number, step }, context)),
   }));
+  return nestRepeats(described, steps, context);
 }
 
 type StepDescription = Pick<FlowStep, "does"> &
@@ -193,6 +196,8 @@ function describeCheck(step: CheckStep, context: Context): StepDescription {
     ...text(`${ifNot} says`, otherwise?.say, context),
   ];
   const description = { does: [reads, ...describeStop(step, context)], call, texts };
+  if (marksOf(step).stops?.endsBlock)
+    return { ...description, end: { says: `${ifNot} the run goes on after these steps.` } };
   if (otherwise?.finish !== undefined) return { ...description, end: endOf(otherwise.finish, ifNot, context) };
   return {
     ...description,

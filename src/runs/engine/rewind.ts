@@ -2,7 +2,7 @@ import { isGoalPath } from "../../runbook/goal.ts";
 import { parentOf, plainPath } from "../../runbook/steps.ts";
 import { isInside } from "./blocks.ts";
 import { guardOf } from "./guard.ts";
-import { hasBegun, isAnswered, isCurrentRound, recordIdOf } from "./rounds.ts";
+import { hasBegun, isAnswered, isCurrentRound, recordIdOf, withPlainId } from "./rounds.ts";
 import type { OpenRun, StepRecord } from "./run.ts";
 
 /** The latest answered question, unless something was done on it: a call was approved, or a task has ended. */
@@ -11,9 +11,7 @@ export function changeableAnswer(run: OpenRun): StepRecord | undefined {
   const question = run.steps[index];
   if (question === undefined || run.cancelling !== undefined || guardOf(run.phase)?.isConfirmed === true)
     return undefined;
-  return run.steps.slice(index + 1).some((step) => wasActedOn(run, step))
-    ? undefined
-    : { ...question, id: plainPath(question.id) };
+  return run.steps.slice(index + 1).some((step) => wasActedOn(run, step)) ? undefined : withPlainId(question);
 }
 
 /** A task that was skipped, has failed or was retried may be half done. */
@@ -23,7 +21,7 @@ function wasActedOn(run: OpenRun, { id, kind, attempts, status }: StepRecord): b
     return attempts > 0 && (status !== "running" || phase.name === "stuck" || attempts > undoneAttempts(run, id) + 1);
   // A gate that was passed can become void later, also after a first attempt.
   return gates
-    .filter((record) => recordIdOf(record) === id)
+    .filter(({ gate }) => recordIdOf(run, gate) === id)
     .some(({ gate, brokenBy }) => brokenBy !== undefined || gate.votes.length >= gate.approvals);
 }
 

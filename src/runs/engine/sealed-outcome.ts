@@ -45,10 +45,10 @@ export function shownStateText(run: AnyRun): string {
 function sealedAt(run: FinishedRun): Timestamp | undefined {
   const done = run.steps.filter(({ status }) => status === "done");
   const gate = run.gates.find(
-    ({ gate: { step, plan }, outcome }) =>
+    ({ gate: { step, plan }, outcome, recordId = step }) =>
       (outcome === "agreed" || outcome === "broken") &&
       SEALING.has(plan.call.name) &&
-      done.some(({ id }) => id === step),
+      done.some(({ id }) => id === recordId),
   );
   return gate?.closedAt ?? done.find(({ id }) => remedyAt(run, id) === "stop")?.endedAt;
 }

@@ -3,9 +3,10 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
-import { CANCEL, parentOf } from "../../runbook/steps.ts";
+import { CANCEL, parentOf, plainPath } from "../../runbook/steps.ts";
 import { guardOf, requiredPhrase } from "./guard.ts";
 import { promptId } from "./prompt.ts";
+import { withPlainId } from "./rounds.ts";
 import type {
   FinishedRun,
   Gate,
@@ -77,7 +78,8 @@ export type RunView = {
 };
 
 export function viewRun(run: OpenRun | FinishedRun): RunView {
-  const { id, cluster, steps, dryRun, drill } = run;
+  const { id, cluster, dryRun, drill } = run;
+  const steps = run.steps.map(withPlainId);
   const common = { id, title: run.runbook.title, cluster, steps, dryRun, drill, assignee: run.assignee.name };
   if (run.status === "finished") {
     return {
@@ -340,7 +342,7 @@ export function stepPosition(path: string): string | undefined {
   if (parent === undefined) return undefined;
   if (parent.path === CANCEL) return "on abort";
   const outer = stepPosition(parent.path);
-  const own = ownId(parent.path);
+  const own = ownId(plainPath(parent.path));
   const here = parent.round === undefined ? own : `${own}, round ${parent.round + 1}`;
   return outer === undefined ? here : `${outer}, ${here}`;
 }

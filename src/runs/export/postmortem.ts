@@ -4,9 +4,10 @@ import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
-import { remedyAt } from "../../runbook/steps.ts";
+import { remedyAt, plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../charts.ts";
 import type { RunEvent } from "../engine/events.ts";
+import { isHiddenEvent } from "../engine/rounds.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
 import { renderMarkdown, fenced } from "./render-markdown.ts";
@@ -166,8 +167,9 @@ function isMilestone({ type }: RunEvent, { who }: Entry): boolean {
 }
 
 function entries({ run, file, events }: PostmortemFacts, isWanted: (event: RunEvent, entry: Entry) => boolean): string {
+  const shown = events.filter((event) => !isHiddenEvent(run, event));
   const wanted = file.report.timeline.filter(
-    (entry, index) => events[index] !== undefined && isWanted(events[index], entry),
+    (entry, index) => shown[index] !== undefined && isWanted(shown[index], entry),
   );
   return table(
     ["time (UTC)", "who", "what"],
@@ -188,7 +190,11 @@ function peersRecovery(run: PostmortemFacts["run"]): { readonly replaced: Readon
   const tasks = run.steps.filter(({ kind }) => kind === "manual");
   const index = tasks.findIndex(({ id, status }) => status === "done" && remedyAt(run, id) === "peers.json");
   if (index === -1) return undefined;
-  return { replaced: new Set(tasks.slice(0, index).flatMap(({ id }) => (remedyAt(run, id) === undefined ? [] : id))) };
+  return {
+    replaced: new Set(
+      tasks.slice(0, index).flatMap(({ id }) => (remedyAt(run, id) === undefined ? [] : plainPath(id))),
+    ),
+  };
 }
 
 /** A step that the runbook did not need is not undone. One that a person skipped, or that an early end cut off, is. */
@@ -202,7 +208,13 @@ function leftUndone({ steps, gates, state, alert }: Report, run: PostmortemFacts
     ...(shownState(run) === "sealed" ? [`Reopen ${run.cluster}: it was left sealed.`] : []),
     ...(recovery === undefined ? [] : AFTER_PEERS_JSON),
     ...steps
-      .filter(({ id }) => recovery?.replaced.has(id) !== true)
+      // A later round may have made up for it.
+      .filter((step) => steps.findLast(({ id, title }) => id === step.id && title === step.title) === step)
+      .filter(
+        (step, index, all) =>
+          recovery?.replaced.has(step.id) !== true ||
+          all.slice(0, index).some(({ id, status }) => status === "done" && remedyAt(run, id) === "peers.json"),
+      )
       .filter(
         ({ status, by }) => status === "failed" || status === "running" || (status === "skipped" && by !== undefined),
       )

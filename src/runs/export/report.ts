@@ -2,6 +2,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { showValue } from "../engine/program.ts";
+import { isHiddenEvent, shownSteps, withPlainId } from "../engine/rounds.ts";
 import type { FinishedRun, LockHolder, OpenRun } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
 import { recordRun, redactTexts, reportGate, reportStep, type Report } from "./format-1/record.ts";
@@ -10,9 +11,11 @@ import { recordRun, redactTexts, reportGate, reportStep, type Report } from "./f
 export function reportRun(run: OpenRun | FinishedRun, events: readonly RunEvent[]): Report {
   const worded = {
     text: viewRun(run).stateText,
-    steps: run.steps.map(reportStep),
+    steps: shownSteps(run).map(withPlainId).map(reportStep),
     gates: run.gates.map((gate) => reportGate(gate, gate.text)),
-    timeline: events.map((event) => ({ at: event.at, ...describeEvent(event) })),
+    timeline: events
+      .filter((event) => !isHiddenEvent(run, event))
+      .map((event) => ({ at: event.at, ...describeEvent(event) })),
   };
   return { ...recordRun(run, events), ...redactTexts(worded) };
 }
@@ -52,7 +55,7 @@ const EVENT_DESCRIBERS: { readonly [T in RunEvent["type"]]: DescribeEvent<T> } =
   StepSucceeded: ({ step, text, by, unexpected }) =>
     maybe(by, `${step}: ${unexpected === true ? "not as expected" : "done"}: ${text}`),
   StepFailed: ({ step, failure }) => program(`${step}: failed: ${failure.message}`),
-  StepSkipped: ({ step, text, by }) => maybe(by, `${step}: skipped: ${text}`),
+  StepSkipped: ({ step, text, by }) => maybe(by, `${step}: skipped: ${text || "no longer needed"}`),
   StepStuck: ({ step, failure }) => program(`${step}: stuck, needs a decision: ${failure.message}`),
   StepPlanned: ({ step, text }) => program(`${step}: planned: ${text}`),
   LockRequested: ({ step }) => program(`${step}: requests the cluster's lock`),

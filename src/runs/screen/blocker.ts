@@ -1,4 +1,4 @@
-import { allSteps, definitionPath, stepAtPath } from "../../runbook/steps.ts";
+import { allSteps, definitionPath, stepAtPath, isRepeated } from "../../runbook/steps.ts";
 import { isInside } from "../engine/blocks.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
 import type { RunService } from "../runner/ports.ts";
@@ -32,7 +32,8 @@ function mayRequestLock(run: OpenRun): boolean {
   if (run.locked || run.cancelling !== undefined) return false;
   if (run.phase.name === "locking") return true;
   if (run.needsLock !== true) return false;
-  const calls = allSteps(run).filter(({ step }) => "do" in step);
+  // Most rounds of a `repeat` make none of its calls.
+  const calls = allSteps(run).filter(({ path, step }) => "do" in step && !isRepeated(run, path));
   // The calls of a conditionally included runbook count only once it has begun.
   const isConditionalInclude = ({ id, kind }: StepRecord): boolean =>
     kind === "include" && stepAtPath(run, id)?.when !== undefined;

@@ -1,4 +1,6 @@
-import { allSteps, CANCEL, definitionPath, ownSteps } from "../../runbook/steps.ts";
+import { marksOf } from "../../runbook/assembly/marks.ts";
+import { allSteps, CANCEL, definitionPath, ownSteps, stepAtPath } from "../../runbook/steps.ts";
+import { isHidden } from "../engine/rounds.ts";
 import type { StepRecord } from "../engine/run.ts";
 import { sealedOutcome } from "../engine/sealed-outcome.ts";
 import type { AnyRun, Tone } from "./remarks.ts";
@@ -8,7 +10,10 @@ export type ShownPhase = { readonly name: string; readonly tone: Tone };
 /** The named phases in order, without those that were not needed or never reached. */
 export function phasesOf(run: AnyRun): readonly ShownPhase[] {
   const names = phaseNames(run);
-  const steps = run.steps.filter(({ id }) => !Object.hasOwn(run.blocks, id) && names.has(definitionPath(id)));
+  // The first marker of a `repeat` stands for its steps until it begins.
+  const steps = run.steps
+    .filter((step) => !isHidden(run, step) || marksOf(stepAtPath(run, step.id)).remembers)
+    .filter(({ id }) => !Object.hasOwn(run.blocks, id) && names.has(definitionPath(id)));
   const last = steps.findLast(({ attempts }) => attempts > 0);
   return [...Map.groupBy(steps, ({ id }) => names.get(definitionPath(id)) ?? "")].flatMap(([name, inside]) => {
     const tone = phaseTone(run, inside, last !== undefined && inside.includes(last));
@@ -22,7 +27,8 @@ function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean)
   if (run.status === "open" && steps.some(({ status }) => status === "pending")) return "pending";
   if (begun.length === 0) return undefined;
   if (run.dryRun) return "planned";
-  if (begun.some(({ status }) => status === "failed" || status === "skipped")) return "warning";
+  if (begun.some(({ status, withdrawn }) => status === "failed" || (status === "skipped" && !withdrawn)))
+    return "warning";
   if (run.status === "open") return "neutral";
   // That a phase is over says nothing about the cluster until the run is resolved.
   if (run.result === "resolved") return sealedOutcome(run) === undefined ? "good" : "neutral";

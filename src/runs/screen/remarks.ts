@@ -1,9 +1,10 @@
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import type { Step } from "../../runbook/schema.ts";
-import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
+import { remedyAt, stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { enclosingInclude } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
+import { isHidden } from "../engine/rounds.ts";
 import type { FinishedRun, OpenRun, StepRecord } from "../engine/run.ts";
 import { annotationsOf, taskAnnotations } from "../engine/stored-annotations.ts";
 
@@ -34,12 +35,22 @@ export function isWarning(run: AnyRun, record: StepRecord): boolean {
 
 /** Whether a step's result is on the first screen. Every result is in the trace. */
 export function isRemark(run: AnyRun, record: StepRecord): boolean {
-  const { id, status, attempts, endedAt, text = "" } = record;
-  if (attempts === 0 || endedAt === undefined || status === "skipped" || Object.hasOwn(run.blocks, id)) return false;
+  const { id, status, text = "" } = record;
+  if (!hasOwnOutcome(run, record)) return false;
+  if (status === "skipped") return record.withdrawn === true && text !== "";
   if (run.dryRun || record.printed !== undefined) return true;
   const step = stepAtPath(run, id);
   if (step === undefined || text === "" || text === ENDS_HERE) return false;
   return step.fold === undefined || "loud" in step ? isWorthShowing(run, record, step) : !step.fold;
+}
+
+function hasOwnOutcome(run: AnyRun, record: StepRecord): boolean {
+  return (
+    record.attempts > 0 &&
+    record.endedAt !== undefined &&
+    !Object.hasOwn(run.blocks, record.id) &&
+    !isHidden(run, record)
+  );
 }
 
 function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {
@@ -68,12 +79,16 @@ export function latestRemarks(run: AnyRun): readonly StepRecord[] {
   const lastPrompt = run.steps.findLastIndex(
     ({ kind, status, attempts }) => attempts > 0 && status !== "running" && (kind === "manual" || kind === "ask"),
   );
-  return run.steps.slice(run.dryRun ? 0 : Math.max(0, lastPrompt)).filter((step) => isRemark(run, step));
+  const remarks = run.steps.slice(run.dryRun ? 0 : Math.max(0, lastPrompt)).filter((step) => isRemark(run, step));
+  // What a step said in an earlier round is outdated by what it says in a later one.
+  return remarks.filter((step) => remarks.findLast(({ id }) => plainPath(id) === plainPath(step.id)) === step);
 }
 
 /** Such as "8 checks passed"; undefined if none has. */
 export function passedChecks(run: AnyRun): string | undefined {
-  const { length } = run.steps.filter((step) => step.kind === "check" && toneOf(run, step) === "good");
+  const { length } = run.steps.filter(
+    (step) => step.kind === "check" && toneOf(run, step) === "good" && !isHidden(run, step),
+  );
   return length === 0 ? undefined : `${length} ${length === 1 ? "check" : "checks"} passed`;
 }
 

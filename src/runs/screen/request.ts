@@ -3,11 +3,12 @@ import { marksOf } from "../../runbook/assembly/marks.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatWritten, type FormattedText } from "../../runbook/formatting.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
-import { changesSomething, stepAtPath } from "../../runbook/steps.ts";
+import { changesSomething, stepAtPath, isRepeated } from "../../runbook/steps.ts";
 import { runbookAt } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
+import { recordIdOf } from "../engine/rounds.ts";
 import type { Gate, ManualPhase, OpenRun, Phase } from "../engine/run.ts";
 import { isWarningFact, taskAnnotations } from "../engine/stored-annotations.ts";
 import type { AnyRun } from "./remarks.ts";
@@ -81,7 +82,10 @@ export function exitLabels(run: OpenRun): { readonly done: string; readonly skip
 export function skipConsequence(run: OpenRun): string {
   const step = "step" in run.phase ? run.phase.step : "";
   const title = guardOf(run.phase)?.title ?? currentTitle(run);
-  return briefingOf(run, step).ifSkipped || `The run goes on without "${title}", and does not come back to it.`;
+  return (
+    briefingOf(run, step).ifSkipped ||
+    `The run goes on without "${title}"${isRepeated(run, step) ? "" : ", and does not come back to it"}.`
+  );
 }
 
 /** The context that an approver sees beside the call and its cost. */
@@ -93,7 +97,8 @@ export type ApprovalRequest = {
 };
 
 /** The reason is the answer or the input that is called `reason`, or else the runbook's title. */
-export function approvalRequestOf(run: AnyRun, { step, plan }: Gate): ApprovalRequest {
+export function approvalRequestOf(run: AnyRun, gate: Gate): ApprovalRequest {
+  const [step, plan] = [recordIdOf(run, gate), gate.plan];
   const reasonStep = run.steps.findLast(
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );

@@ -1,6 +1,7 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { recordIdAt } from "../../runs/engine/rounds.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
@@ -107,9 +108,10 @@ function closingCalls(
     const isPosting = sender.ledger.posting.has(record.key);
     if (prompt === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
     const { before } = assignRemarks(run, (key) => records.get(key)?.ts !== undefined);
-    const content = withRemarks(run, before.get(prompt.step), {
+    const step = recordIdAt(run, prompt.step, Math.trunc(Number(record.key.split(":").at(-1))));
+    const content = withRemarks(run, before.get(step), {
       key: record.key,
-      ...closedMessage(run, prompt.kind, prompt.step),
+      ...closedMessage(run, prompt.kind, step),
     });
     const isWaiting = isClosedButPartial(record.digest);
     return [

@@ -22,11 +22,15 @@ export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Conten
     return textContent(":no_entry: *Withdrawn:* this instruction is not safe now. See the latest message.");
   const record = run.steps.find(({ id }) => id === step);
   const confirmed = run.notes.findLast(
-    (note) => noteKind(run, note) === "confirmed" && note.at >= (record?.startedAt ?? 0),
+    (note) => noteKind(run, note) === "confirmed" && record !== undefined && isDuring(note.at, record),
   );
   if (kind === "asking" && record?.kind === "manual" && confirmed?.by !== undefined)
     return textContent(`${CONFIRMED}: ${bold(confirmed.by.name)}`);
   return endedMessage(run, kind, record);
+}
+
+function isDuring(at: number, { startedAt = 0, endedAt = Infinity }: StepRecord): boolean {
+  return at >= startedAt && at <= endedAt;
 }
 
 function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefined): Content {
@@ -38,9 +42,10 @@ function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefine
 }
 
 function describeOutcome(run: AnyRun, record: StepRecord | undefined): string {
-  if (record === undefined || record.startedAt === undefined) return "Withdrawn: the answer was changed";
-  const { kind, status, by, text = "", endedAt } = record;
+  if (record?.startedAt === undefined) return "Withdrawn: the answer was changed";
+  const { kind, status, by, text, endedAt } = record;
   if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;
-  if (endedAt !== undefined) return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text, LONGEST)}`;
+  if (endedAt !== undefined)
+    return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text || "No longer needed", LONGEST)}`;
   return run.status === "finished" ? "Closed, the run ended" : "Closed";
 }

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
+import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Gate, GateRecord, Plan, PreconditionValue } from "../../runs/engine/run.ts";
 import { currentShortage } from "../../runs/engine/approver-shortage.ts";
 import { driverNames, viewRun } from "../../runs/engine/view.ts";
@@ -27,7 +28,7 @@ type GateMessage = {
 export function gateMessage(message: GateMessage): Content {
   const { run, record, approvers } = message;
   const { gate } = record;
-  const title = line(stepTitle(run, gate.step));
+  const title = line(stepTitle(run, recordIdOf(run, gate)));
   const isPending = isAwaitingApproval(run, record);
   const head = isPending
     ? `${mentions(approvers.first)} :lock: *Approval needed:* ${title}`.trim()

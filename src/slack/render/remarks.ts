@@ -1,4 +1,6 @@
+import { plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
+import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { isRemark, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
@@ -42,24 +44,32 @@ export function assignRemarks(run: AnyRun, isPosted: (key: string) => boolean): 
   const said = new Set(run.notes.map(({ text }) => text));
   for (const step of run.steps.filter(({ attempts }) => attempts > 0)) {
     if (hasGate(run, step)) before.set(step.id, take(MAX_REMARK_CHARACTERS.gate));
-    else if (hasRequest(run, step, isPosted)) before.set(step.id, take(MAX_REMARK_CHARACTERS.other));
-    if (said.has(step.text ?? "") || !(isRemark(run, step) || chartsOf(run, step.id).length > 0)) continue;
-    const isAlone = needsOwnMessage(run, step) || isPosted(KEYS.step(run.id, step.id, step.attempts));
+    else if (hasRequest(run, step, isPosted)) {
+      before.set(step.id, take(MAX_REMARK_CHARACTERS.other));
+      // The closed request says why it was withdrawn.
+      if (step.withdrawn) continue;
+    }
+    if (said.has(step.text ?? "") || !isShown(run, step)) continue;
+    const isAlone = needsOwnMessage(run, step) || isPosted(KEYS.step(run.id, plainPath(step.id), step.attempts));
     if (isAlone) alone.push(...take(-1), step);
     else waiting.push(step);
   }
   return { before, rest: take(MAX_REMARK_CHARACTERS.other), alone };
 }
 
+function isShown(run: AnyRun, step: StepRecord): boolean {
+  return isRemark(run, step) || chartsOf(run, step.id).length > 0;
+}
+
 function hasGate({ gates }: AnyRun, { id, startedAt = 0 }: StepRecord): boolean {
-  return gates.some(({ gate }) => gate.step === id && gate.openedAt >= startedAt);
+  return gates.some(({ gate }) => recordIdOf({ gates }, gate) === id && gate.openedAt >= startedAt);
 }
 
 function hasRequest(run: AnyRun, { id, attempts }: StepRecord, isPosted: (key: string) => boolean): boolean {
-  const { state, currentStep } = viewRun(run);
-  if (state === "waiting" && currentStep === id) return true;
+  if (run.status === "open" && "step" in run.phase && run.phase.step === id && viewRun(run).state === "waiting")
+    return true;
   return (["manual", "asking", "stuck"] as const).some((kind) =>
-    isPosted(KEYS.open(run.id, kind, id, String(attempts))),
+    isPosted(KEYS.open(run.id, kind, plainPath(id), String(attempts))),
   );
 }
 

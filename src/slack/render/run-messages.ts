@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -65,7 +66,7 @@ function historyMessages(
   const steps = alone.map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
   const gates = run.gates.map((record) => ({
     at: record.gate.openedAt,
-    message: withRemarks(run, before.get(record.gate.step), gateOf(run, record, runContext)),
+    message: withRemarks(run, before.get(recordIdOf(run, record.gate)), gateOf(run, record, runContext)),
   }));
   const notes = run.notes.flatMap((note, index) =>
     noteKind(run, note) === "token-revoked" || noteKind(run, note) === "confirmed"

@@ -1,6 +1,6 @@
 import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
-import { stepAtPath } from "../../runbook/steps.ts";
+import { stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import { TRUNCATED_NOTE, viewProgramOutput } from "../../runs/engine/program-output.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
@@ -27,7 +27,7 @@ export function stepMessage(run: AnyRun, step: StepRecord, page: string): Desire
   const charts = chartsOf(run, step.id);
   const said = shown === "" ? head : `${head}\n${shown}`;
   return {
-    key: KEYS.step(run.id, step.id, step.attempts),
+    key: KEYS.step(run.id, plainPath(step.id), step.attempts),
     mode: "once",
     ...(loud ? { urgent: true, broadcast: true } : {}),
     text: said,
@@ -73,7 +73,7 @@ function cutOutputIn({ results }: AnyRun, text: string): string | undefined {
 
 /** Replaces the brackets and dots of the step's path. */
 function fileName({ id, attempts }: StepRecord): string {
-  return `${id
+  return `${plainPath(id)
     .replaceAll(/[^\w-]+/gu, "-")
     .replace(/-$/u, "")
     .slice(0, 80)}-${attempts}.txt`;

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { showValue } from "../../runs/engine/program.ts";
+import { shownSteps } from "../../runs/engine/rounds.ts";
 import type { GateRecord, StepRecord } from "../../runs/engine/run.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import { lastingText, type AnyRun } from "../../runs/screen/remarks.ts";
@@ -15,7 +16,7 @@ function traceEntries(run: AnyRun): readonly string[] {
   const inputs = Object.entries(run.inputs)
     .filter(([, value]) => value !== "")
     .map(([name, value]) => `${line(run.runbook.inputs[name]?.title ?? name, 60)} ${code(showValue(value), 120)}`);
-  const steps = run.steps.filter(({ id, attempts }) => attempts > 0 && !Object.hasOwn(run.blocks, id));
+  const steps = shownSteps(run).filter(({ id, attempts }) => attempts > 0 && !Object.hasOwn(run.blocks, id));
   const entries: readonly Entry[] = [
     { at: run.startedAt, text: `${bold(run.startedBy.name)} started ${code(run.id)}: ${inputs.join(", ")}` },
     ...steps.map((step) => ({ at: step.startedAt ?? 0, text: stepEntry(run, step) })),

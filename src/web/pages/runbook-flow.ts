@@ -31,8 +31,8 @@ function stepList(steps: readonly FlowStep[]): Html | undefined {
 }
 
 function stepItem(step: FlowStep): Html {
-  const { number, kind, title, onlyIf, does, call, gate, end, includes, steps } = step;
-  const inner = includes === undefined ? steps : steps.map(withoutDetails);
+  const { number, kind, title, onlyIf, does, call, gate, end, includes } = step;
+  const inner = innerSteps(step);
   const tone = gate?.danger === "destructive" ? "bad" : gate?.danger === "disruptive" ? "warn" : "idle";
   const parts = [
     includes !== undefined && html`<a class="soft" href="/runbooks/${encodeURIComponent(includes)}">its own page</a>`,
@@ -47,9 +47,27 @@ function stepItem(step: FlowStep): Html {
   return html`<li><span>${number}</span><div><b>${inline(title)}</b> ${parts}</div></li>`;
 }
 
+/** Of a long `repeat`, only what people do is listed, without the conditions that choose among it. */
+function innerSteps(step: FlowStep): readonly FlowStep[] {
+  if (step.includes !== undefined) return step.steps.map(withoutDetails);
+  if (!isFolded(step)) return step.steps;
+  return flatten(step.steps)
+    .filter(({ kind }) => kind === "manual" || kind === "ask" || kind === "do")
+    .map(({ onlyIf: _onlyIf, ...each }) => ({ ...each, does: [], meanings: [] }));
+}
+
 /** An included runbook has its details on its own page. Here they would make a page too large for a phone. */
 function withoutDetails(step: FlowStep): FlowStep {
   const { call, ...rest } = step;
+  if (step.repeats && isFolded(step)) {
+    const calls = new Set(flatten(step.steps).flatMap(({ gate, title }) => (gate ? `${title} (${gate.danger})` : [])));
+    return {
+      ...rest,
+      meanings: [],
+      steps: [],
+      does: calls.size === 0 ? step.does : [`Repeats, and may ask to approve: ${[...calls].join("; ")}.`],
+    };
+  }
   const brief = { ...rest, texts: [], meanings: [], steps: step.steps.map(withoutDetails) };
   return step.kind === "do" && call !== undefined ? { ...brief, call } : brief;
 }

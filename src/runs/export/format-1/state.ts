@@ -1,4 +1,5 @@
 /* FROZEN, as all of this folder: see record.ts. */
+import { plainPath } from "../../../runbook/steps.ts";
 import { scopeAt, stepOf } from "../../engine/blocks.ts";
 import type { RunEvent } from "../../engine/events.ts";
 import { createReplay, initialRun } from "../../engine/evolve.ts";
@@ -66,8 +67,9 @@ export function stepsOf(run: OpenRun | FinishedRun, events: readonly RunEvent[])
   }
   return run.steps.map((step) => ({
     ...step,
-    title: titles.get(step.id) ?? step.id,
-    ...(step.status === "skipped" && !skipped.has(step.id) && { text: `aborted by ${step.by?.name}` }),
+    id: plainPath(step.id),
+    title: step.id === plainPath(step.id) ? (titles.get(step.id) ?? step.id) : step.title,
+    ...(step.status === "skipped" && !skipped.has(plainPath(step.id)) && { text: `aborted by ${step.by?.name}` }),
   }));
 }
 
