@@ -54,7 +54,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [failing]
       outcome: stopped
-      says: ["Start the runbook sealed-node for vault-1, vault-2."]
+      says: ["Start the runbook recover-cluster."]
 
   - name: on HashiCorp's server the bad device is taken away, by two people and by its exact name
     cluster: { product: vault }

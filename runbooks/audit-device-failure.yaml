@@ -61,13 +61,8 @@ steps:
   - id: leaderless
     title: No leader
     when: "!leader.known"
-    say:
-      - There is no leader, and that comes first.
-      - when: steps.look.nodes.sealed > 0
-        say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
-        offer: sealed-node
-      - else: Start the runbook no-leader.
-        offer: no-leader
+    say: There is no leader, and that comes first. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - id: answer
     title: Are audited reads slow or failing?

@@ -153,7 +153,8 @@ tests:
 
   - name: a sealed cluster makes no root token
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
-    expect: { reaches: [leaderless], neverReaches: [begin], outcome: stopped, says: [Start the runbook sealed-node] }
+    expect:
+      { reaches: [leaderless], neverReaches: [begin], outcome: stopped, says: [Start the runbook recover-cluster] }
 
   - name: OpenBao is not restarted while that would cost the quorum
     cluster: { faults: [{ stop: vault-2 }] }

@@ -43,13 +43,9 @@ steps:
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
-    say:
-      - Only an active node can generate a root token, and a root token cannot unseal.
-      - when: steps.look.nodes.sealed > 0
-        say: "Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}."
-        offer: sealed-node
-      - else: Start the runbook no-leader.
-        offer: no-leader
+    say: >-
+      Only an active node can generate a root token, and a root token cannot unseal. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - id: reason
     title: Why root?

@@ -40,7 +40,7 @@ tests:
         - Do not send SIGHUP if requests to `vault-0` hang
         - Is its process running?
         - has the new certificate, but is sealed.
-        - "Sealed: vault-0. Start the runbook sealed-node."
+        - "Sealed: vault-0. Start the runbook recover-cluster."
 
   - name: no SIGHUP is asked for while an audit device blocks
     cluster: { product: vault, faults: [{ certificate: { vault-0: ends-soon } }, { audit: one blocks }] }

@@ -144,12 +144,12 @@ steps:
         - when: result.due_names.size() > 0
           say: "Still to renew: ${result.due_names}. Start this runbook again."
           offer: self
-        - when: result.sealed_names.size() > 0
-          say: "Sealed: ${result.sealed_names}. Start the runbook sealed-node."
-          offer: sealed-node
+        - { when: result.sealed_names.size() > 0, say: "Sealed: ${result.sealed_names}." }
         - when: result.unseen_names.size() > 0
-          say: "Not seen: ${result.unseen_names}. Check the certificate there by hand, and start the runbook lost-peer."
-          offer: lost-peer
+          say: "Not seen: ${result.unseen_names}. Check the certificate there by hand."
+        - when: result.sealed_names.size() > 0 || result.unseen_names.size() > 0
+          say: Start the runbook recover-cluster.
+          offer: recover-cluster
         - when: result.nodes.exists(each, each.verdict == "good" && each.state == "unknown")
           say: A node with a valid certificate does not answer sealwatch. `sealwatch status` says why.
   - id: done

@@ -22,7 +22,7 @@ tests:
     expect:
       reaches: [leaderless]
       outcome: stopped
-      says: [Start the runbook sealed-node.]
+      says: [Start the runbook recover-cluster.]
 
   - name: a role's TTL reaches past its issuer, and a new issuer ends that
     cluster: { faults: [{ pki: issuer too short }] }

@@ -82,13 +82,8 @@ steps:
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
-    say:
-      - Clients fail because there is no leader.
-      - when: steps.look.nodes.sealed > 0
-        say: Start the runbook sealed-node.
-        offer: sealed-node
-      - else: Start the runbook no-leader.
-        offer: no-leader
+    say: Clients fail because there is no leader. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - { id: clients, title: Which clients fail?, check: cluster.client-problems, with: *wanted }
   - id: waiting

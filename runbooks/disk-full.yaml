@@ -207,7 +207,11 @@ steps:
     wait: vault.answer-time
     until: result.outcome == "answered" && !(node in result.failed) && !(node in result.hung)
     progress:
-      - { when: result.node == "", say: "No leader. If that lasts, start the runbook no-leader.", offer: no-leader }
+      - {
+          when: result.node == "",
+          say: "No leader. If that lasts, start the runbook recover-cluster.",
+          offer: recover-cluster,
+        }
       - elseWhen: result.failed.size() + result.hung.size() > 0
         say: Reads fail or hang on ${result.failed + result.hung}. If that lasts, start the runbook audit-device-failure.
         offer: audit-device-failure

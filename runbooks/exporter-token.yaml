@@ -45,13 +45,8 @@ steps:
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
-    say:
-      - No token works without a leader. Do not replace sealwatch's token.
-      - when: steps.look.nodes.sealed > 0
-        say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
-        offer: sealed-node
-      - else: Start the runbook no-leader.
-        offer: no-leader
+    say: No token works without a leader. Do not replace sealwatch's token. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - { id: own, title: Check the token, check: sealwatch.read-access, fold: false }
   - id: fine

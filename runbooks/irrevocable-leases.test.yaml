@@ -86,4 +86,5 @@ tests:
 
   - name: no node leads
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
-    expect: { reaches: [leaderless], neverReaches: [repair], outcome: stopped, says: [Start the runbook no-leader.] }
+    expect:
+      { reaches: [leaderless], neverReaches: [repair], outcome: stopped, says: [Start the runbook recover-cluster.] }

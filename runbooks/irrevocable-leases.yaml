@@ -51,8 +51,8 @@ steps:
   - id: leaderless
     title: No leader
     when: "!leader.known"
-    say: Only the active node counts and revokes leases, and there is none. Start the runbook no-leader.
-    offer: no-leader
+    say: Only the active node counts and revokes leases, and there is none. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - id: found
     title: Which leases are irrevocable, and why?

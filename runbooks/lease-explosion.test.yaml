@@ -117,7 +117,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [source]
       outcome: stopped
-      says: ["Start the runbook no-leader."]
+      says: ["Start the runbook recover-cluster."]
 
   - name: another critical problem is named, and does not hold up the work on the leases
     cluster: { faults: [{ seal: vault-2 }] }

@@ -58,8 +58,8 @@ steps:
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
-    say: Only the active node counts and revokes leases, and there is none. Start the runbook no-leader.
-    offer: no-leader
+    say: Only the active node counts and revokes leases, and there is none. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - { id: numbers, title: Count the leases, check: vault.leases-count }
   - id: queue

@@ -5,7 +5,7 @@ title: Move the leader to another node
 meaning: The active node is due for maintenance, or its host is slow. It steps down, and a standby takes over.
 impact: Requests fail or wait for a few seconds during the election. You cannot choose which standby wins.
 verify: Another node is active, and stays active for 15 s.
-escalate: If there is no leader after a minute, start the runbook no-leader.
+escalate: If there is no leader after a minute, start the runbook recover-cluster.
 departs: >-
   `operator step-down` reports success even if no standby can take over, or if the same node wins again. This runbook
   first checks that a healthy standby has caught up, and afterwards which node is active.
@@ -24,8 +24,8 @@ goal:
       yes: "`${result.node}` is the active node, not `${inputs.node}`."
       no:
         - when: "!result.known"
-          say: ${inputs.cluster} has no leader. Start the runbook no-leader.
-          offer: no-leader
+          say: ${inputs.cluster} has no leader. Start the runbook recover-cluster.
+          offer: recover-cluster
         - elseWhen: has(steps.step_down)
           say: "`${inputs.node}` stepped down, and won the election again. Start this runbook again."
           offer: self

@@ -135,13 +135,7 @@ tests:
 
   - name: the nodes are only sealed
     cluster: { faults: [{ seal: [vault-0, vault-1] }, { stop: vault-2 }] }
-    expect:
-      {
-        reaches: [lost],
-        neverReaches: [needs],
-        outcome: stopped,
-        says: ["Start the runbook sealed-node for vault-0, vault-1."],
-      }
+    expect: { reaches: [lost], neverReaches: [needs], outcome: stopped, says: ["Start the runbook recover-cluster."] }
 
   - name: one node has its data, and that loses less
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
@@ -150,7 +144,7 @@ tests:
         reaches: [lost],
         neverReaches: [needs],
         outcome: stopped,
-        says: [The data on vault-2 is probably newer, no-leader],
+        says: [The data on vault-2 is probably newer, recover-cluster],
       }
 
   - name: silent nodes are not lost until a person says so

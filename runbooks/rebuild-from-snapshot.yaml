@@ -76,14 +76,11 @@ steps:
             `${steps.look.leader.node}` is active, so the cluster is not lost. To replace a node, start the runbook
             lost-peer. For anything else, start the runbook diagnose.
           offer: [lost-peer, diagnose]
-        - elseWhen: result.recovery in ["none", "unseal"] && result.sealed > 0
-          say: Enough nodes have their data. Start the runbook sealed-node for ${result.sealed_nodes}.
-          offer: sealed-node
         - elseWhen: result.unsealed + result.sealed + result.removed > 0
           say: >
             The data on ${result.unsealed_nodes + result.sealed_nodes + result.removed_nodes} is probably newer than any
-            snapshot, and one such node is enough. Start the runbook no-leader.
-          offer: no-leader
+            snapshot, and one such node is enough. Start the runbook recover-cluster.
+          offer: recover-cluster
         - else: What answers at ${result.unknown_nodes} is another cluster, or not a node. `sealwatch status` says which.
         - when: "!(is_led && result.majority)"
           say: If that data is beyond repair or from an earlier attempt, a rebuild can begin once those nodes are stopped.
@@ -100,16 +97,16 @@ steps:
       - when: nodes.uninitialized > 0
         say: "${nodes.uninitialized_nodes} started empty: check whether the wrong volume is mounted."
       - say: |
-          One old data directory, even a copy, loses almost nothing and is worth hours of trying: start its node, and use the runbook no-leader.
+          One old data directory, even a copy, loses almost nothing and is worth hours of trying: start its node, and use the runbook recover-cluster.
           Go on only if none can be recovered, and no old node can start by itself. Do not delete old disks.
           Then type: the old data is gone
-        offer: no-leader
+        offer: recover-cluster
     answer: { type: string, pattern: "the old data is gone" }
   - id: not_gone
     title: The loss was not confirmed
     when: "!has(steps.lost) || !has(steps.gone)"
-    say: A step was skipped, so the old data may still exist. Nothing was changed. Start the runbook no-leader.
-    offer: no-leader
+    say: A step was skipped, so the old data may still exist. Nothing was changed. Start the runbook recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - { id: known, title: Is the cluster ID known?, check: vault.identity }
   - id: snapshot
@@ -275,8 +272,8 @@ steps:
         - when: not_empty.size() > 0
           say: >-
             *Do not initialize any node.* There is data on ${not_empty}. An old node that has come back loses less than
-            the snapshot: start the runbook no-leader.
-          offer: no-leader
+            the snapshot: start the runbook recover-cluster.
+          offer: recover-cluster
         - say: A rebuild needs `${inputs.node}` running empty, and no other node running. Then start this runbook again.
           offer: self
   - { id: seal, title: Read the seal type, check: vault.seal-status, with: { node: "${inputs.node}" } }

@@ -50,9 +50,9 @@ steps:
     title: No leader
     when: "!steps.look.leader.known"
     say: >-
-      Start the runbook no-leader. If `${inputs.cluster}` is permanently lost, run `replication-dr` on *its DR
+      Start the runbook recover-cluster. If `${inputs.cluster}` is permanently lost, run `replication-dr` on *its DR
       secondary* (Vault Enterprise). A lost cluster that has none needs `rebuild-from-snapshot`.
-    offer: no-leader
+    offer: recover-cluster
     finish: stopped
   - id: status
     title: Does this cluster replicate?

@@ -20,14 +20,15 @@ goal:
     expect: result.known
     shows:
       yes: "`${result.node}` is active."
-      no: [{ say: there is no leader. Start the runbook no-leader., offer: no-leader }]
+      no: [{ say: there is no leader. Start the runbook recover-cluster., offer: recover-cluster }]
 steps:
   - id: nodes
     phase: Check
     title: Is every node unsealed?
     check: vault.cluster-nodes
     expect: result.unsealed == result.expected
-    otherwise: { finish: stopped, say: Do not restart a node yet. Start the runbook diagnose., offer: diagnose }
+    otherwise:
+      { finish: stopped, say: Do not restart a node yet. Start the runbook recover-cluster., offer: recover-cluster }
   - { id: leader, title: Which node is active?, check: vault.leader }
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: each

@@ -47,7 +47,7 @@ tests:
     expect:
       reaches: [unwell]
       outcome: stopped
-      says: ["Sealed: vault-2. Start the runbook sealed-node."]
+      says: ["Sealed: vault-2. Start the runbook recover-cluster."]
 
   - name: a node stops after the first look
     cluster: { nodes: 3 }

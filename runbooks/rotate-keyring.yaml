@@ -29,6 +29,7 @@ inputs:
 names:
   nodes: steps.look.nodes
   leader: steps.look.leader
+  needs_recovery: "!leader.known || nodes.unsealed < nodes.expected"
 goal:
   - check: vault.key-status
     expect: result.term > steps.key.term
@@ -37,15 +38,11 @@ steps:
   - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: unwell
     title: The cluster is not healthy
-    when: "!leader.known || nodes.unsealed < nodes.expected || steps.look.problems.critical > 0"
+    when: needs_recovery || steps.look.problems.critical > 0
     say:
       - Nothing was rotated. The key can wait until the cluster is healthy.
-      - when: nodes.sealed > 0
-        say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
-        offer: sealed-node
-      - elseWhen: "!leader.known"
-        say: Start the runbook no-leader.
-        offer: no-leader
+      - { when: nodes.sealed > 0, say: "Sealed: ${nodes.sealed_nodes}." }
+      - { when: needs_recovery, say: Start the runbook recover-cluster., offer: recover-cluster }
       - else: Start the runbook diagnose.
         offer: diagnose
     finish: stopped

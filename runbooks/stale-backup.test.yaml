@@ -57,7 +57,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [why]
       outcome: stopped
-      says: [Start the runbook sealed-node, Do not delete or overwrite any backup]
+      says: [Start the runbook recover-cluster, Do not delete or overwrite any backup]
 
   - name: the cause is known already, and the backup was made by somebody else
     people:

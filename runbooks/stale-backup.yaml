@@ -41,13 +41,10 @@ steps:
   - id: leaderless
     title: No leader
     when: "!leader.known"
-    say:
-      - "A backup needs an active node. Do not delete or overwrite any backup: you may need it today."
-      - when: steps.look.nodes.sealed > 0
-        say: Start the runbook sealed-node.
-        offer: sealed-node
-      - else: Start the runbook no-leader.
-        offer: no-leader
+    say: >-
+      A backup needs an active node. Do not delete or overwrite any backup: you may need it today. Start the runbook
+      recover-cluster.
+    offer: recover-cluster
     finish: stopped
   - { id: peers, title: Failure tolerance, check: vault.raft-peers, onFailure: continue }
   - id: why

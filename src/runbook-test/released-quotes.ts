@@ -8,6 +8,9 @@ const REWORDED: readonly (readonly [released: string | RegExp, today: string])[]
   ["run with their data", "are running with their data"],
   ["no node leads", "there is no leader"],
 
+  // The runbook that comes next
+  [/(?<=^|runbook )(?:no-leader|sealed-node(?: for [\w-]+(?:, [\w-]+)*)?)(?=\.|$)/gu, "recover-cluster"],
+
   // Gates, keys and peers.json
   ["NOBODY GETS ANY SECRET from", "every client loses"],
   ["NOBODY GETS ANY SECRET", "Full outage"],

@@ -24,7 +24,7 @@ type Outputs = {
 function nodesIn(result: Outputs, call: ResolvedCall, known: Map<string, NodeLocation>): readonly NodeLocation[] {
   const { addresses = [], address, api } = result;
   const { node } = call.with;
-  if (call.name === "cluster.next-step") return addresses;
+  if (call.name === "cluster.next-step") return addresses.map(({ pod, ...rest }) => (pod ? { ...rest, pod } : rest));
   if (call.name === "vault.seal-status" && typeof node === "string" && address) return [{ name: node, address }];
   if (call.name !== "vault.cluster-nodes" || api === undefined) return [];
   // These URLs lack the path of a proxy.

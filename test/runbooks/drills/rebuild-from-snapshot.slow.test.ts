@@ -60,13 +60,15 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
   await waitFor("no leader", async () => ((await healthOf(cluster, "vault-2")).standby ? true : undefined));
   const refused = await runDrill(fixture, { command }, {});
   expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-  expect(await saidIn(fixture, refused)).toMatch(/The data on vault-2 is probably newer.*Start the runbook no-leader/u);
+  expect(await saidIn(fixture, refused)).toMatch(
+    /The data on vault-2 is probably newer.*Start the runbook recover-cluster/u,
+  );
   await endDrill(fixture, refused, {
     name: "rebuild-from-snapshot-a-node-lives",
     fault: "two nodes killed and their data deleted; the third still runs",
     cluster: SHAMIR,
     begun,
-    verified: "the run stops before it asks anything, and names no-leader",
+    verified: "the run stops before it asks anything, and names recover-cluster",
   });
 
   await destroy(cluster.nodes.slice(2));

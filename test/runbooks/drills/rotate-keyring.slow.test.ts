@@ -66,7 +66,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       const lagging = await runDrill(fixture, COMMAND, {});
 
       expect(sealed.ended.run).toMatchObject({
-        text: expect.stringContaining(`Sealed: ${standby.name}. Start the runbook sealed-node.`),
+        text: expect.stringContaining(`Sealed: ${standby.name}. Start the runbook recover-cluster.`),
       });
       expect(lagging.ended.run).toMatchObject({ text: expect.stringMatching(/Nothing was rotated.+diagnose/u) });
       for (const { ended } of [sealed, lagging]) expect(ended.run).toMatchObject({ result: "stopped", gates: [] });
