@@ -8,9 +8,14 @@ inputs:
   version: { type: string, pattern: ".*", default: "", description: The version that is being installed. }
   reopening: { type: bool, default: false, description: A seal on purpose may be lifted during a reopening. }
   kms_works: { type: bool, default: false, description: A person has just tested or restored the KMS. }
+  fixes_election: { type: bool, default: true, description: "If not, it ends at an election that fails." }
+  session: { type: string, pattern: ".*", default: "", description: The last `session` of a recovery to resume. }
 names:
   next: steps.next
   kind: next.kind
+  election_fails: next.subject == "election" && !next.recovering && (kind == "fix" || !attended)
+  hands_back: "!inputs.fixes_election && election_fails"
+  is_over: "!has(next) || next.is_final || hands_back"
   in_pods: steps.k8s.configured
   for_quorum: next.subject == "quorum"
   needs_shares: "!next.auto_unseal"
@@ -38,7 +43,7 @@ steps:
   - { id: k8s, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: recovery
     repeat:
-      until: "!has(next) || next.is_final || !attended"
+      until: is_over || !attended
       max: 80
       remember:
         session: steps.?next.?session.orValue("")
@@ -49,8 +54,8 @@ steps:
         check: cluster.next-step
         fold: true
         with:
-          session: ${steps.recovery.session}
-          outcome: ${steps.recovery.outcome}
+          session: "${steps.recovery.round == 1 ? inputs.session : steps.recovery.session}"
+          outcome: '${steps.recovery.round == 1 ? "withdrawn" : steps.recovery.outcome}'
           goal: ${inputs.goal}
           node: ${inputs.node}
           suspects: ${inputs.suspects}
@@ -59,7 +64,7 @@ steps:
           reopening: ${inputs.reopening}
           kms_works: ${inputs.kms_works}
       - id: current
-        when: attended && has(next) && !next.is_final
+        when: attended && !is_over
         stop:
           title: Does the step still apply?
           check: cluster.next-step
@@ -258,6 +263,13 @@ steps:
             answer: { type: bool }
             labels: { "yes": Go on, "no": Leave it for now }
 
+          - id: volumes
+            title: Its volume claims
+            when: kind == "ask-lost" && !for_quorum && has(steps.old_pod)
+            check: kubernetes.volumes
+            with: *node
+            onFailure: continue
+            fold: false
           - id: gone
             title: Is `${next.node}` gone for good?
             when: kind == "ask-lost" && !for_quorum
@@ -274,6 +286,8 @@ steps:
               - { elseWhen: in_pods, say: A crashing or pending pod is not lost while its volume is intact. }
               - { elseWhen: next.was_started, say: "It did not start. Its log on `${next.node}` says why." }
               - else: "First try to start it: run this on `${next.node}`. The run goes on by itself when it is back."
+              - when: next.auto_unseal && !next.was_started
+                say: "Read its log: a server that cannot reach its KMS exits at startup, and only looks lost."
               - Confirm only if its machine is destroyed, or its data is lost or damaged. The other nodes have all data.
             commands:
               - { when: next.was_started || in_pods, run: "${logCommand(next.node)}" }
@@ -496,7 +510,7 @@ steps:
               - { use: manual-snapshot, when: "!has(steps.new_snapshot)", with: *file }
 
   - id: ending
-    when: has(next)
+    when: has(next) && !hands_back
     steps:
       - id: stays_sealed
         title: Sealed on purpose
