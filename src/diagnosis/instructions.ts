@@ -169,8 +169,9 @@ function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string |
   if (!hasConfirmedLeader(leaderStatus))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
   if (nodes.includes(leaderStatus.node)) return `${leaderStatus.node} is the active node.`;
-  // While the node stops, starts and joins, it has problems of its own.
-  const problems = objectionsForNodes(query.begun ? withoutProblemsOf(evaluation, nodes) : evaluation, "remove", nodes);
+  // While the node stops, starts and joins, it has problems of its own. So has one that raft no longer lists.
+  const excused = nodes.filter((name) => query.begun || evaluation.topology.nonMembers.includes(name));
+  const problems = objectionsForNodes(withoutProblemsOf(evaluation, excused), "remove", nodes);
   const members = nodes.filter((name) => evaluation.topology.members.some((member) => member.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
   const known = nodes.filter((name) => !hasLeft(evaluation, name));

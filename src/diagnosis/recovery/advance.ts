@@ -2,7 +2,7 @@ import { buildContext } from "./context.ts";
 import { refreshHistory, without, type History, type Intent } from "./history.ts";
 import { nextStep } from "./next-step.ts";
 import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts";
-import { namesOf, type RecoveryState } from "./state.ts";
+import { isDown, namesOf, type RecoveryState } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 /** How a step ended. `yes` is also a task that was done, and `skipped` one that timed out or that people gave up. */
@@ -51,8 +51,10 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   "ask-lost": giveUpData,
   "ask-rejoin": () => ({ wantsRejoin: true }),
   "ask-continue": ({ history, step }) => (step.subject === "retry" ? forget(history, step.nodes) : {}),
-  "ask-recovery": ({ history: { peers, attempts } }) => {
-    const wasTried = attempts.some(({ kind }) => kind === "peers-json");
+  "ask-recovery": ({ state, step, history: { peers, attempts } }) => {
+    const wasTried =
+      attempts.some(({ kind }) => kind === "peers-json") ||
+      state.nodes.some((node) => step.nodes.includes(node.name) && !isDown(node));
     return { peers: peers && { ...peers, decision: "confirmed", stage: wasTried ? "started" : peers.stage } };
   },
   remove: ({ history, step }) => ({

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isMissing, namesOf, runsWithData, type RecoveryState } from "./state.ts";
+import { isDown, isMissing, namesOf, runsWithData, type RecoveryState } from "./state.ts";
 import { RecoveryStep } from "./step.ts";
 
 const Names = z.array(z.string()).readonly().default([]);
@@ -122,7 +122,8 @@ function refreshPeers({ leader, nodes }: RecoveryState, { peers }: History): Par
   const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
   if (peers.stage === "copied") {
     const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
-    const isOutdated = leader !== undefined || hasReturned || survivors.some(({ state }) => state === "uninitialized");
+    const isOutdated =
+      leader !== undefined || hasReturned || survivors.some((node) => !runsWithData(node) && !isDown(node));
     return isOutdated ? { peers: undefined } : {};
   }
   return peers.survivors.includes(leader ?? "") ? { peers: undefined, needsSnapshot: true } : {};

@@ -54,10 +54,11 @@ function waitThenFix({ history }: RecoveryContext, { name, isStuck }: RecoveryNo
   return isStuck === true || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
-/** Key holders are not woken for a node that cannot bring the quorum back. With auto-unseal, a restart unseals. */
+/** Key holders are not woken for a node that certainly cannot bring the quorum back. */
 function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
-  const { isQuorumLost, membership, intent, seal, history } = context;
-  if (isQuorumLost && membership !== "assumed" && intent.node !== node.name) return undefined;
+  const { isQuorumLost, membership, intent, seal, history, members } = context;
+  const isCertain = membership !== "assumed" && members.every(({ state }) => state !== "unreachable");
+  if (isQuorumLost && isCertain && intent.node !== node.name) return undefined;
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
 }
 

@@ -32,10 +32,10 @@ export function nextStep(state: RecoveryState, intent: Intent, history: History)
   const step = RULES.values()
     .map((rule) => rule(context))
     .find((each) => each !== undefined);
-  if (step === undefined || isFinal(step)) return step ?? DONE;
+  if (step === undefined) return DONE;
   if (needsKmsTest(context, step)) return { kind: "test-kms", nodes: step.nodes };
   const { failed } = history;
-  return failed === undefined || isQuestion(step) || hasEffect(state, failed)
+  return failed === undefined || isFinal(step) || isQuestion(step) || hasEffect(state, failed)
     ? step
     : { kind: "ask-continue", nodes: failed.nodes };
 }
@@ -47,6 +47,7 @@ export function nextStep(state: RecoveryState, intent: Intent, history: History)
 function needsKmsTest({ seal, history }: RecoveryContext, { kind, nodes }: RecoveryStep): boolean {
   if (seal !== "auto" || history.kms !== undefined) return false;
   if (kind === "restart" || kind === "copy-data") return true;
+  if (kind === "restore") return history.gone.length > 0;
   const starts: readonly StepKind[] = ["start", "restart", "rejoin", "peers-json", "ask-lost"];
   return (
     kind !== "fix-kms" && kind !== "stop" && nodes.some((node) => starts.some((each) => hasFailed(history, each, node)))

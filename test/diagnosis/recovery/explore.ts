@@ -1,0 +1,155 @@
+import { hash } from "node:crypto";
+import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
+import { advanceRecovery, type Outcome } from "../../../src/diagnosis/recovery/advance.ts";
+import { inheritHistory, NO_HISTORY, type History, type Intent } from "../../../src/diagnosis/recovery/history.ts";
+import { progressOf } from "../../../src/diagnosis/recovery/progress.ts";
+import { recoveryStateOf, type RecoveryState } from "../../../src/diagnosis/recovery/state.ts";
+import type { RecoveryStep, StepKind } from "../../../src/diagnosis/recovery/step.ts";
+import { changed, followers, has, healthyModel, isRaft, nameOf, NODE_FAULTS, type Model, type Setup } from "./model.ts";
+import { diagnose, observe } from "./observe.ts";
+import { obey } from "./operator.ts";
+
+export type Search = Setup & {
+  /** How many more faults may happen, at any moments of the recovery. */
+  readonly faults: number;
+  readonly intent?: Intent;
+  /** Sees the model through the real diagnosis, whose guards must allow every step. */
+  readonly diagnosed?: boolean;
+  /** Limits the states at the start. */
+  readonly from?: (model: Model) => boolean;
+  /** Replaces a step, to show that the search finds bad advice. */
+  readonly plant?: (step: RecoveryStep) => readonly RecoveryStep[];
+};
+
+type Position = { readonly model: Model; readonly history: History };
+type Fault = readonly [name: string, change: (model: Model) => void];
+
+const MAX_STEPS = 80;
+
+/**
+ * Follows the steps from every state. Throws, with the way there, at a lost write, a second leader, a loop, or an end
+ * that is not the best possible.
+ */
+export function explore(search: Search): { readonly states: number; readonly kinds: ReadonlySet<StepKind> } {
+  const { intent = {} } = search;
+  const explored = new Map<string, number>();
+  const kinds = new Set<StepKind>();
+  const see = (model: Model): RecoveryState => (search.diagnosed ? recoveryStateOf(diagnose(model)) : observe(model));
+  const path: string[] = [];
+
+  /** The run after the cluster has changed. `otherwise` is how a step ends that is still pending. */
+  const react = ({ model, history }: Position, answer?: Outcome, otherwise?: Outcome): Position => {
+    const state = see(model);
+    const outcome = answer ?? (progressOf(state, intent, history) === "pending" ? otherwise : "withdrawn");
+    return { model, history: outcome ? advanceRecovery(state, intent, history, outcome).history : history };
+  };
+  const visit = (event: string, reach: () => Position, faultsLeft: number): void => {
+    if (path.push(event) > MAX_STEPS) throw new Error("loop");
+    const position = reach();
+    const key = hash("sha1", JSON.stringify(position), "base64");
+    if ((explored.get(key) ?? -1) < faultsLeft) {
+      expand(position, faultsLeft);
+      explored.set(key, faultsLeft);
+    }
+    path.pop();
+  };
+  const expand = ({ model, history }: Position, faultsLeft: number): void => {
+    const step = history.pending;
+    kinds.add(step.kind);
+    if (isEnd(model, step, path.includes("new run"))) return;
+    if (search.diagnosed) checkGuard(model, step);
+    const work = (): Position => {
+      let answer: Outcome | undefined;
+      const after = changed(model, (copy) => {
+        for (const each of search.plant?.(step) ?? [step]) answer = obey(copy, each);
+      });
+      return react({ model: after, history }, answer, "skipped");
+    };
+    visit(`${step.kind} ${step.nodes.join(",")}`, work, faultsLeft);
+    if (faultsLeft === 0) return;
+    for (const [name, fault] of everyFault(model))
+      visit(name, () => react({ model: changed(model, fault), history }), faultsLeft - 1);
+    visit("new run", () => react({ model, history: inheritHistory(history) }), faultsLeft - 1);
+  };
+
+  try {
+    for (const [name, model] of everyState(search).filter(([, each]) => search.from?.(each) ?? true))
+      visit(name, () => react({ model, history: NO_HISTORY }), search.faults);
+  } catch (error) {
+    throw new Error(`${error.message}: ${path.slice(0, 40).join(" → ")}`, { cause: error });
+  }
+  return { states: explored.size, kinds };
+}
+
+function kmsFaults({ seal }: Setup): readonly Fault[] {
+  const states = seal === "auto" ? (["unnoticed", "reported"] as const) : [];
+  return states.map((kms) => [`KMS fails, ${kms}`, (model) => Object.assign(model, { kms })]);
+}
+
+function nodeFaults(index: number): readonly Fault[] {
+  return Object.entries(NODE_FAULTS).map(([name, fault]) => [
+    `${nameOf(index)} ${name}`,
+    (model) => fault(model, index),
+  ]);
+}
+
+/** Of standbys with the same state and data, one stands for all. */
+function everyFault({ setup, nodes, leader, writes }: Model): readonly Fault[] {
+  const keys = nodes.map((node, index) =>
+    JSON.stringify([node, index === leader, [node.members, node.voters, ...writes].map((mask) => has(mask, index))]),
+  );
+  return [...keys.flatMap((key, index) => (keys.indexOf(key) === index ? nodeFaults(index) : [])), ...kmsFaults(setup)];
+}
+
+/**
+ * One fault or none on each node, with writes in between, so the nodes' data differ. Beyond three nodes, only one order
+ * of each combination: the removals first, because they need a leader.
+ */
+function everyState({ voters, nonVoters, seal, storage, platform }: Setup): readonly (readonly [string, Model])[] {
+  const healthy = healthyModel({ voters, nonVoters, seal, storage, platform });
+  let states = [{ name: "", model: healthy, from: 0 }];
+  for (const index of [...healthy.nodes.keys()].toReversed())
+    states = states.flatMap(({ name, model, from }) =>
+      nodeFaults(index)
+        .toReversed()
+        .map(([fault, change], at) => ({ name: `${name}${fault}; `, model: changed(model, change), from: at }))
+        .slice(voters > 3 ? from : 0),
+    );
+  return states.flatMap(({ name, model }) => [
+    [name, model] as const,
+    ...kmsFaults(model.setup).map(([fault, change]) => [name + fault, changed(model, change)] as const),
+  ]);
+}
+
+/** A new run does not know that the last one was still to take a snapshot. */
+function isEnd(model: Model, { kind, subject, nodes }: RecoveryStep, isNewRun: boolean): boolean {
+  const isHidden = model.setup.platform === "balancer";
+  const members = model.nodes.filter((_node, index) => has(model.listed.members, index));
+  if (kind === "done") {
+    if (followers(model).length < (isHidden ? members : model.nodes).length) throw new Error("not at full strength");
+    if (!model.hasSnapshot && !isNewRun) throw new Error("no snapshot");
+  }
+  const isUsable = ({ disk, lineage }): boolean => disk === "intact" && lineage === model.recoveries;
+  if (kind === "restore" && members.some(isUsable)) throw new Error("needless restore");
+  // Only a person can replace a machine that has no raft data, or look behind a load balancer.
+  const isForPeople = isHidden ? subject === "retry" || nodes.length === 0 : subject === "retry" && !isRaft(model);
+  return kind === "done" || kind === "restore" || (kind === "ask-continue" && isForPeople);
+}
+
+/** The remedies that the tasks of recovery-loop.part.yaml declare. */
+const REMEDIES = {
+  start: "unseal",
+  unseal: "unseal",
+  restart: "restart",
+  stop: "stop",
+  rejoin: "wipe",
+  "stop-survivors": "peers.json",
+  "peers-json": "peers.json",
+};
+
+function checkGuard(model: Model, { kind, nodes }: RecoveryStep): void {
+  if (!(kind in REMEDIES)) return;
+  const outage = kind === "stop" || (kind === "restart" && model.leader === -1);
+  const objection = objectToInstruction(diagnose(model), { kind: REMEDIES[kind], nodes, outage, begun: false });
+  if (objection !== undefined) throw new Error(`${kind} ${nodes.join(",")} is withdrawn (${objection})`);
+}

@@ -1,0 +1,175 @@
+/* A cluster as it really is, which knows nothing of sealwatch. Sets of nodes are bit masks. */
+
+export type Setup = {
+  readonly voters: number;
+  readonly nonVoters?: number;
+  readonly seal: "shamir" | "auto";
+  readonly storage?: "raft" | "consul";
+  readonly platform?: "hosts" | "kubernetes" | "balancer";
+};
+
+export type ModelNode = {
+  process: "stopped" | "sealed" | "unsealed" | "frozen";
+  /** `dead`: nobody can start it, but its data is intact, and it may return. */
+  disk: "intact" | "empty" | "dead";
+  isCutOff: boolean;
+  /** The members, and the voters among them, according to its own data. */
+  members: number;
+  voters: number;
+  /** Each `peers.json` begins a new raft cluster, whose nodes do not vote with the others. */
+  lineage: number;
+  /** The nodes in a `peers.json` that it has not read yet. */
+  file: number;
+};
+
+export type Model = {
+  readonly setup: Setup;
+  nodes: ModelNode[];
+  /** `unnoticed`: it fails, and no leader has tested it since. */
+  kms: "works" | "unnoticed" | "reported";
+  /** -1 if there is none. */
+  leader: number;
+  /** For each acknowledged write, the nodes that have it. */
+  writes: number[];
+  /** What the last leader listed, which is all that an observer knows of the members. */
+  listed: { members: number; voters: number };
+  recoveries: number;
+  hasSnapshot: boolean;
+};
+
+export const bit = (index: number): number => 1 << index;
+export const has = (mask: number, index: number): boolean => (mask & bit(index)) !== 0;
+export const maskOf = (indexes: readonly number[]): number => indexes.reduce((mask, index) => mask | bit(index), 0);
+export const nameOf = (index: number): string => `vault-${index}`;
+export const indexOf = (name: string): number => Number(name.at(-1));
+export const isRaft = ({ setup }: Model): boolean => setup.storage !== "consul";
+
+export function where({ nodes }: Model, test: (node: ModelNode, index: number) => boolean): number[] {
+  return nodes.map((_node, index) => index).filter((index) => test(nodes[index], index));
+}
+
+export function healthyModel(setup: Setup): Model {
+  const length = setup.voters + (setup.nonVoters ?? 0);
+  const listed = { members: bit(length) - 1, voters: bit(setup.voters) - 1 };
+  const node = { process: "unsealed", disk: "intact", isCutOff: false, lineage: 0, file: 0, ...listed } as const;
+  const nodes = Array.from({ length }, () => ({ ...node }));
+  return { setup, nodes, kms: "works", leader: 0, writes: [listed.members], listed, recoveries: 0, hasSnapshot: true };
+}
+
+/** Returns the cluster after a change, once it has elected a leader if it can, and that has taken a write. */
+export function changed(before: Model, change: (model: Model) => void): Model {
+  const model = { ...before, nodes: before.nodes.map((node) => ({ ...node })) };
+  change(model);
+  const winners = where(model, (_node, index) => wouldWin(model, index));
+  if (new Set(winners.map((index) => model.nodes[index].lineage)).size > 1) throw new Error("second leader");
+  model.leader = winners.includes(model.leader) ? model.leader : (winners[0] ?? -1);
+  if (model.leader !== -1 && isRaft(model)) replicate(model);
+  return model;
+}
+
+const takesPart = (node: ModelNode): boolean => node.process === "unsealed" && !node.isCutOff;
+
+function wouldWin(model: Model, candidate: number): boolean {
+  const own = model.nodes[candidate];
+  if (!takesPart(own) || !isRaft(model)) return takesPart(own);
+  const isAhead = (index: number): boolean => model.writes.some((mask) => has(mask, index) && !has(mask, candidate));
+  const voters = where(model, (_node, index) => has(own.voters, index));
+  const votes = voters.filter((index) => {
+    const node = model.nodes[index];
+    return takesPart(node) && node.lineage === own.lineage && !isAhead(index);
+  });
+  return voters.includes(candidate) && votes.length > voters.length / 2;
+}
+
+export function followers(model: Model): number[] {
+  const leader = model.nodes[model.leader];
+  return where(
+    model,
+    (node, index) => takesPart(node) && node.lineage === leader?.lineage && has(leader.members, index),
+  );
+}
+
+function replicate(model: Model): void {
+  if (model.writes.some((mask) => !has(mask, model.leader))) throw new Error("lost write");
+  const { members, voters } = model.nodes[model.leader];
+  const following = followers(model);
+  for (const index of following) Object.assign(model.nodes[index], { members, voters });
+  const holders = maskOf(following);
+  model.writes = [...new Set([...model.writes.map((mask) => mask | holders), holders])].toSorted((a, b) => a - b);
+  model.listed = { members, voters };
+}
+
+export function start(model: Model, index: number): void {
+  const node = model.nodes[index];
+  const isAuto = model.setup.seal === "auto";
+  if (node.process !== "stopped" || node.disk === "dead" || (isAuto && model.kms !== "works")) return;
+  if (node.file !== 0) {
+    Object.assign(node, { members: node.file, voters: node.file, file: 0, lineage: model.recoveries });
+    model.hasSnapshot = false;
+  }
+  node.process = isAuto && node.disk === "intact" ? "unsealed" : "sealed";
+}
+
+export function stop(model: Model, index: number): void {
+  model.nodes[index].process = "stopped";
+}
+
+export function unseal(model: Model, index: number): void {
+  const node = model.nodes[index];
+  if (node.process === "sealed" && node.disk === "intact" && model.setup.seal === "shamir") node.process = "unsealed";
+}
+
+export function wipe(model: Model, index: number): void {
+  Object.assign(model.nodes[index], { process: "stopped", disk: "empty", members: 0, voters: 0, lineage: 0, file: 0 });
+  model.writes = model.writes.map((mask) => mask & ~bit(index));
+}
+
+export function join(model: Model, index: number): void {
+  const [node, leader] = [model.nodes[index], model.nodes[model.leader]];
+  if (leader === undefined || node.process !== "sealed" || node.disk !== "empty") return;
+  leader.members |= bit(index);
+  if (index < model.setup.voters) leader.voters |= bit(index);
+  Object.assign(node, { process: "unsealed", disk: "intact", isCutOff: false, lineage: leader.lineage });
+}
+
+export function remove(model: Model, index: number): void {
+  for (const follower of followers(model)) {
+    model.nodes[follower].members &= ~bit(index);
+    model.nodes[follower].voters &= ~bit(index);
+  }
+}
+
+/** Each leaves the model as it is where it cannot happen. */
+export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) => void>> = {
+  crashes: stop,
+  "is sealed": ({ nodes }, index) => {
+    if (nodes[index].process === "unsealed") nodes[index].process = "sealed";
+  },
+  freezes: ({ nodes }, index) => {
+    if (nodes[index].process === "unsealed") nodes[index].process = "frozen";
+  },
+  "is cut off": ({ nodes }, index) => {
+    if (nodes.length > 1 && nodes[index].process === "unsealed") nodes[index].isCutOff = true;
+  },
+  dies: ({ nodes }, index) => {
+    if (nodes[index].disk === "intact") Object.assign(nodes[index], { process: "stopped", disk: "dead" });
+  },
+  "loses its disk": (model, index) => {
+    if (!isRaft(model)) return;
+    wipe(model, index);
+    start(model, index);
+  },
+  "is removed": (model, index) => {
+    // A removal that nobody has seen a leader list cannot be known.
+    if (!isRaft(model) || model.leader === -1 || index === model.leader) return;
+    if (changed(model, (copy) => remove(copy, index)).leader !== -1) remove(model, index);
+  },
+  returns: (model, index) => {
+    const node = model.nodes[index];
+    // No advice is quick enough for a quorum of old nodes that starts and unseals by itself.
+    const hasPeer = model.nodes.some(({ lineage, process }) => lineage === node.lineage && process === "unsealed");
+    if (node.disk !== "dead" || (node.lineage < model.recoveries && hasPeer)) return;
+    node.disk = "intact";
+    start(model, index);
+  },
+};

@@ -1,0 +1,78 @@
+import type { Outcome } from "../../../src/diagnosis/recovery/advance.ts";
+import type { RecoveryStep, StepKind } from "../../../src/diagnosis/recovery/step.ts";
+import { has, indexOf, join, maskOf, remove, start, stop, unseal, where, wipe, type Model } from "./model.ts";
+
+/** Returns the answer, or nothing for a task that is judged by its effect. */
+type Work = (model: Model, nodes: number[], step: RecoveryStep) => Outcome | void;
+
+const onEach =
+  (...acts: ((model: Model, index: number) => void)[]): Work =>
+  (model, nodes) => {
+    for (const index of nodes) for (const act of acts) act(model, index);
+  };
+
+function confirmLoss(model: Model, survivors: number[]): void {
+  model.writes = model.writes.filter((holders) => (holders & maskOf(survivors)) !== 0);
+}
+
+/** The worst case: a machine that a recovery has given up works again by the time somebody is told to start it. */
+function revive({ nodes, recoveries }: Model, index: number): void {
+  const isLeftBehind = nodes.some(({ lineage, disk }) => disk === "intact" && lineage > nodes[index].lineage);
+  if (recoveries > 0 && isLeftBehind && nodes[index].disk === "dead" && nodes[index].file === 0)
+    nodes[index].disk = "intact";
+}
+
+const WORK: Partial<Record<StepKind, Work>> = {
+  start: onEach(revive, start),
+  unseal: onEach(unseal),
+  restart: onEach(stop, start, unseal),
+  stop: onEach(stop),
+  remove: onEach(remove),
+  rejoin: onEach(wipe, start, join),
+  inspect: (model, nodes, step) => {
+    const members = where(model, (_node, index) => has(model.listed.members, index));
+    onEach(start, unseal)(model, nodes.length > 0 ? nodes : members, step);
+  },
+  fix: (model, nodes) => {
+    for (const index of nodes.length > 0 ? nodes : model.nodes.keys()) model.nodes[index].isCutOff = false;
+  },
+  "test-kms": ({ kms }) => (kms === "works" ? "yes" : "no"),
+  "fix-kms": (model) => {
+    model.kms = "works";
+    return "yes";
+  },
+  "ask-lost": (model, nodes, step) => {
+    if (nodes.every((index) => model.nodes[index].disk !== "intact")) return "yes";
+    return step.subject === "quorum" ? "no" : onEach(start)(model, nodes, step);
+  },
+  "ask-rejoin": () => "yes",
+  "ask-continue": () => "yes",
+  "ask-recovery": (model, survivors) => {
+    const hasBegun = survivors.some((index) => model.nodes[index].lineage === model.recoveries);
+    if (hasBegun || survivors.some((index) => model.nodes[index].file !== 0)) {
+      confirmLoss(model, survivors);
+      return "yes";
+    }
+    return "no";
+  },
+  "copy-data": () => "yes",
+  "stop-survivors": (model, nodes, step) => {
+    confirmLoss(model, nodes);
+    model.recoveries += 1;
+    onEach(stop)(model, nodes, step);
+    return "yes";
+  },
+  "peers-json": (model, nodes, step) => {
+    for (const index of nodes) if (model.nodes[index].disk === "intact") model.nodes[index].file = maskOf(nodes);
+    onEach(start)(model, nodes, step);
+  },
+  snapshot: (model) => {
+    model.hasSnapshot = true;
+    return "yes";
+  },
+};
+
+/** Does exactly what a step says, and answers truthfully. */
+export function obey(model: Model, step: RecoveryStep): Outcome | undefined {
+  return WORK[step.kind]?.(model, step.nodes.map(indexOf), step) ?? undefined;
+}
