@@ -7,7 +7,11 @@ import { toReleasedWording, toCurrentWording, inExpectedForm } from "./released-
 import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
-export function evaluateExecution(execution: TestExecution, expected: Expectation): readonly Difference[] {
+export function evaluateExecution(
+  execution: TestExecution,
+  expected: Expectation,
+  isOnPath: (step: string) => boolean = () => true,
+): readonly Difference[] {
   const problems = problemsIn(execution);
   // An execution that stopped early differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
@@ -15,7 +19,7 @@ export function evaluateExecution(execution: TestExecution, expected: Expectatio
   const says = expected.says.filter((quote) => !isQuoteOf(execution.outputs.map(oneLine), quote));
   return [
     ...compareReached(expected, facts.path),
-    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(execution, expected) }),
+    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(execution, expected).filter(isOnPath) }),
   ];
 }
 

@@ -8,7 +8,7 @@ import type { CustomCalls } from "./scripted-response.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkResponses, type Problem } from "./check-responses.ts";
 import { createUsers } from "./users.ts";
-import { isGone } from "./shipped-steps.ts";
+import { isGone, isRemoved } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, type TestCase } from "./test-file.ts";
 import { settingOf, type ClusterSetting } from "./cluster-setting.ts";
 
@@ -164,7 +164,7 @@ function inputProblems(inputs: object, at: DocumentPath, { runbook }: CatalogEnt
 }
 
 function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
-  if (stepAtPath(entry, path) !== undefined) return [];
+  if (stepAtPath(entry, path) !== undefined || isRemoved(entry, path)) return [];
   const known = allSteps(entry).map((each) => each.path);
   const message = `there is no step "${definitionPath(path)}" in ${entry.runbook.id}${suggestion(path, known)}`;
   return [{ path: at, rule: "unknown-step", message }];
@@ -173,7 +173,7 @@ function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): read
 /** No run has a step with a misplaced round, so `neverReaches` would always hold for it. */
 function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
   const unknown = stepProblems(path, at, entry);
-  if (unknown.length > 0) return unknown;
+  if (unknown.length > 0 || isRemoved(entry, path)) return unknown;
   const withoutRounds = path.replaceAll(/\[(?:0|[1-9]\d*)\](?=[.])/gu, (round, index: number) =>
     "forEach" in (stepAtPath(entry, path.slice(0, index)) ?? {}) ? "" : round,
   );

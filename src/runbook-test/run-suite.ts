@@ -1,11 +1,11 @@
 import { formatDuration } from "../lib/duration.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
-import { describeCrash, evaluateCrash, evaluateExecution, oneLine, textsOf, type Difference } from "./evaluate.ts";
+import { describeCrash, evaluateCrash, oneLine, textsOf, type Difference } from "./evaluate.ts";
 import type { TestSuite } from "./load-tests.ts";
 import { executeTest, type TestExecution } from "./execute.ts";
-import { withoutShippedSteps } from "./shipped-steps.ts";
 import { crashPoints, type CrashPoint } from "./environment/test-environment.ts";
+import { evaluateTest } from "./shipped-steps.ts";
 import type { PreparedTest } from "./test-file.ts";
 
 /** A failed execution, with everything needed to see why it failed. */
@@ -68,8 +68,8 @@ async function resultOf(
   execution: TestExecution,
   { crashEverywhere, choosePoints = (all) => all }: SuiteOptions,
 ): Promise<TestResult> {
-  const { name, expect } = prepared.test;
-  const differences = evaluateExecution(execution, withoutShippedSteps(expect, prepared.entry));
+  const { name } = prepared.test;
+  const differences = evaluateTest(execution, prepared);
   if (differences.length > 0) {
     const failure = { crash: undefined, point: undefined, differences, timeline: formatTimeline(execution.events) };
     return { name, flops: [failure], crashes: 0, leftToPeople: 0 };

@@ -1,4 +1,5 @@
 import { isWithdrawn } from "../runs/engine/guard.ts";
+import { latestRecord } from "../runs/engine/rounds.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
 import { getUser } from "./users.ts";
@@ -11,7 +12,7 @@ import {
   describeInteraction,
   unscriptedConfirmation,
 } from "./interactions.ts";
-import { isExcused, isInShipped, isShippedPrompt } from "./shipped-steps.ts";
+import { isExcused, isInShipped, isShippedPrompt, isShippedRecovery, isUnknownRecovery } from "./shipped-steps.ts";
 import type { Instance } from "./environment/instance.ts";
 import type { TestEnvironment } from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";
@@ -33,11 +34,14 @@ export type UserDriver = {
 /** An interaction is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
+/** A stand-in leaves a step of the recovery loop after the cluster has had this long to change. */
+const SETTLE_MS = 60_000;
+
 export function createScriptedUsers({ test, users, entry }: PreparedTest, environment: TestEnvironment): UserDriver {
-  return new ScriptedUsers(test.people, { users, environment, entry });
+  return new ScriptedUsers(test.people, { users, environment, entry, test });
 }
 
-type UserContext = Pick<PreparedTest, "users" | "entry"> & { readonly environment: TestEnvironment };
+type UserContext = Pick<PreparedTest, "users" | "entry" | "test"> & { readonly environment: TestEnvironment };
 
 class ScriptedUsers implements UserDriver {
   readonly #interactions: readonly Interaction[];
@@ -48,6 +52,7 @@ class ScriptedUsers implements UserDriver {
   /** Index of the next person in the current interaction. */
   #actor = 0;
   #due: number | undefined;
+  #changedAt = 0;
   #expiring: string | undefined;
   #idle: { readonly events: number; readonly since: number } | undefined;
 
@@ -67,7 +72,7 @@ class ScriptedUsers implements UserDriver {
         ? this.#letExpire(run)
         : await this.#perform(interaction, run, instance);
     }
-    const standIn = this.#standIn(run);
+    const standIn = this.#leaveRecovery(run) ?? this.#standIn(run);
     if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
     if (!waitsForHuman(run) || this.#context.environment.pendingChanges() > 0) return { did: "nothing" };
     return this.#context.environment.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
@@ -93,6 +98,19 @@ class ScriptedUsers implements UserDriver {
     return interaction;
   }
 
+  /** Declines what a shipped runbook's recovery asks beyond the test's script, once nothing else can happen. */
+  #leaveRecovery(run: OpenRun): Interaction | undefined {
+    const { phase } = run;
+    const { entry, environment } = this.#context;
+    const now = environment.time.clock.now();
+    if (environment.pendingChanges() > 0) this.#changedAt = now;
+    if (phase.name === "between" || this.#current !== undefined || !isShippedRecovery(entry, phase.step))
+      return undefined;
+    const since = Math.max(this.#changedAt, latestRecord(run, phase.step)?.startedAt ?? 0);
+    if (now < since + SETTLE_MS && watchedStops(run).length > 0) return undefined;
+    return declineAt(phase, isUnknownRecovery(this.#context, phase.step));
+  }
+
   /** The default interaction for a shipped runbook's question or task that the test does not script. */
   #standIn(run: OpenRun): Interaction | undefined {
     const { phase } = run;
@@ -102,6 +120,9 @@ class ScriptedUsers implements UserDriver {
       !waitsForHuman(run) ||
       this.#interactions.some((interaction) => canPerform(interaction, run))
     )
+      return undefined;
+    // The same default in every round would never end the loop.
+    if (isShippedRecovery(this.#context.entry, phase.step) && latestRecord(run, phase.step)?.attempts !== 1)
       return undefined;
     const next = this.#unplayed().find(
       ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#context.entry, at),
@@ -220,6 +241,17 @@ class ScriptedUsers implements UserDriver {
     if (this.#current !== undefined) this.#played.add(this.#current);
     return { did: "something" };
   }
+}
+
+/** A gate or a failure at a step that the test knows is the test's to handle. */
+function declineAt(
+  { name, step: at }: Exclude<OpenRun["phase"], { name: "between" }>,
+  isUnknown: boolean,
+): Interaction | undefined {
+  const reason = "the test does not go this far";
+  if (name === "gate") return isUnknown ? { at, by: "admin", reject: reason } : undefined;
+  const maySkip = name === "manual" || name === "asking" || (isUnknown && ["stuck", "held", "locking"].includes(name));
+  return maySkip ? { at, by: "starter", skip: reason } : undefined;
 }
 
 /** Whether the process died during a call, and that same step is now unknown or stuck. */

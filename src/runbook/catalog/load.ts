@@ -107,7 +107,7 @@ function shippedIn(linted: ReturnType<FileLinter>, file: string, files: Files): 
   return shippedIncludes.length === 0 ? {} : { shippedIncludes };
 }
 
-function isShipped(file: string): boolean {
+export function isShipped(file: string): boolean {
   return resolve(dirname(file)) === resolve(builtinRunbooks);
 }
 

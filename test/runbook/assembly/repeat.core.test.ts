@@ -1,5 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { differences, findingsOf, own } from "./folder.ts";
+import { marksOf } from "../../../src/runbook/assembly/marks.ts";
+import { allSteps, isRepeated } from "../../../src/runbook/steps.ts";
+import { differences, findingsOf, inFolder, load, own } from "./folder.ts";
 
 const CRASH = { crashEverywhere: true };
 const answers = (at: string, ...values: readonly string[]) => values.map((answer) => ({ at, answer }));
@@ -137,6 +139,41 @@ steps:
       people: [{ at: "work", confirm: true }],
     };
     expect(await differences(files, { ...test, expect: { outcome: "resolved", says: ["Round 3"] } })).toEqual([]);
+  });
+});
+
+describe("a point in a part", () => {
+  const extended = async (use: string) => {
+    const add = "extends: own\nadd: { inside: [{ id: one, say: x }], later: [{ id: two, manual: x }] }";
+    return await inFolder({ own: add }, async (folder) => await load(using(use), ["own"], [folder]));
+  };
+
+  it("takes a team's steps into the part's loops and under its stop", async () => {
+    const entry = (await extended("{ use: ring }")).runbooks.get("own");
+    if (entry === undefined) throw new Error("not loaded");
+    const added = allSteps(entry).filter(({ step, path }) => marksOf(step).addedAt && isRepeated(entry, path));
+    expect(added.map(({ path, step }) => [path, step.when])).toEqual([
+      ["each.one", undefined],
+      ["two", 'steps.way.answer == "b"'],
+    ]);
+    expect(allSteps(entry).flatMap(({ step }) => marksOf(step).stops?.steps ?? [])).toEqual(["two"]);
+  });
+
+  it("is not there under a prefix", async () => {
+    const { findings } = await extended("{ use: ring, prefix: p_ }");
+    expect(findings.map(({ rule }) => rule)).toEqual(["unknown-point", "unknown-point"]);
+  });
+});
+
+describe("a team's test that does not know the recovery loop", () => {
+  it.each([
+    ["a watched task", { faults: [{ stop: ["vault-1", "vault-2"] }] }, []],
+    ["a gate", { faults: [{ stop: "vault-2" }] }, [{ at: "fix.gone", confirm: true }]],
+  ])("is led out of %s", async (name, cluster, people) => {
+    const expected = { outcome: "stopped", path: ["fix"], reaches: name === "a gate" ? ["fix.remove"] : [] };
+    expect(
+      await differences(own("steps: [{ id: fix, include: recover-cluster }]"), { cluster, people, expect: expected }),
+    ).toEqual([]);
   });
 });
 

@@ -8,7 +8,7 @@ import { recordRun } from "../../../src/runs/export/format-1/record.ts";
 import { reportRun } from "../../../src/runs/export/report.ts";
 import { closedMessage } from "../../../src/slack/render/closed-request.ts";
 import { own } from "../../runbook/assembly/folder.ts";
-import { render } from "../../slack/render/render.ts";
+import { render, WAITS } from "../../slack/render/render.ts";
 import { playBook, type Play } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
 
@@ -65,6 +65,26 @@ describe("the rounds of a repeat", () => {
       expect(steps.map(({ title }) => title)).toEqual(["Way 1", "each", "Work a", "Way 3", "each", "Work b", "Way 5"]);
     expect(report.steps.filter(({ attempts }) => attempts !== 1)).toEqual([]);
     expect(JSON.stringify([report.steps, report.timeline])).not.toMatch(/~|ring|not needed/u);
+  });
+
+  it("say once why a task was withdrawn, without a tick", () => {
+    const play = playSteps(`
+      - id: b
+        stop: { check: test.peers, when: result.known, say: Overtaken., ends: block }
+        steps: [{ id: work, manual: Work. }]`);
+    const read = (type: "record-check" | "record-poll", known: boolean) =>
+      play.send({ type, step: "b_stop", at: T0 + 5, outcome: { ok: true, value: { known } } });
+    play.send(answer("a"));
+    read("record-check", false);
+    const posted = render(play.events()).messages.at(-1)?.key;
+    read("record-poll", true);
+    read("record-check", false);
+    const thread = (postedAt: (key: string) => number | undefined) =>
+      JSON.stringify(render(play.events(), { waits: { ...WAITS, postedAt } }));
+    expect(closedMessage(play.open(), "manual", recordIdAt(play.open(), "work", 1)).text).toContain("Overtaken.");
+    expect(thread((key) => (key === posted ? T0 : undefined))).not.toContain("Overtaken.");
+    expect(thread(() => undefined)).toContain("Overtaken.");
+    expect(JSON.stringify(renderRun(play.open())).match(/Overtaken|✔|still needed|passed/gu)).toEqual(["Overtaken"]);
   });
 
   it("refuse the buttons of earlier ones", () => {
