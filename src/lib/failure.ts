@@ -28,6 +28,8 @@ export type Failure = {
   readonly reason: FailureReason;
   /** `cannot <do> <what> on <where>: <why>; <what to do>`. */
   readonly message: string;
+  /** One sentence for a run's first screen. `message` is then under Details. */
+  readonly summary?: string | undefined;
   readonly retryable: boolean;
   /**
    * Set if a namespace is the cause, and not the node or the policy: it is `sealed` or `locked`, or the path is

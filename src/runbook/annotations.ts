@@ -21,6 +21,10 @@ export type Declared = {
 /** What a rendered text means for the screen. Events store it beside the text. */
 export type Annotations = {
   readonly offers?: readonly string[];
+  /** Replaces the text on the first screen. Details, JSON and runbook tests have the text itself. */
+  readonly summary?: string;
+  /** It reports an approved call that failed, and that a person may make instead. */
+  readonly fallback?: true;
   readonly warning?: true;
   /** The warnings in a task's text. */
   readonly prohibitions?: string;

@@ -14,6 +14,7 @@ export const ACTIONS = {
   /** For a gate that needs a typed phrase. It has its own id for the same reason. */
   confirmGate: "sealwatch.gate.confirm",
   reject: "sealwatch.gate.reject",
+  reportDone: "sealwatch.manual.report-done",
   manualDone: "sealwatch.manual.done",
   retry: "sealwatch.step.retry",
   /** Retries a call with an unknown outcome, after asking for a reason. */

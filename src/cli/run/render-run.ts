@@ -4,15 +4,18 @@ import { formatRunText } from "../../runbook/format-filled.ts";
 import { cleanText, formatUntrusted, formatLine } from "../../runbook/formatting.ts";
 import { plainPath } from "../../runbook/steps.ts";
 import { isInside } from "../../runs/engine/blocks.ts";
+import { briefingOf } from "../../runs/engine/briefing.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { viewProgramOutput } from "../../runs/engine/program-output.ts";
 import { isHidden, recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
-import { stepDepth, stepPosition, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
+import { choiceCommand, stepDepth, stepPosition, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
+import { adviceOf, progressText } from "../../runs/screen/failure.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
-import { isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
+import { isDetailNote, isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { helpOf, approvalRequestOf } from "../../runs/screen/request.ts";
 import { bannersOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
@@ -56,7 +59,7 @@ export function renderRun(
   );
   const notes = run.notes
     .map((note, index) => ({ key: `note:${index}`, note }))
-    .filter(({ key, note }) => !printed.has(key) && (details || noteKind(run, note) !== "token-revoked"))
+    .filter(({ key, note }) => !printed.has(key) && (details || !isDetailNote(run, note)))
     .map(({ key, note }) => ({
       line: { key, lines: noteLines({ ...note, kind: noteKind(run, note) }) },
       before: stepAfter(note, steps),
@@ -75,7 +78,11 @@ export function renderRun(
     ...run.gates.flatMap((record) => renderGate(record, run, render)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
-    ...renderRunStatus(run, render).map((line): RenderedLine => ({ ...line, isState: true })),
+    ...[...renderRunStatus(run, render), ...adviceLines(run, styled)].map((line): RenderedLine => ({
+      ...line,
+      isState: true,
+    })),
+    ...(details ? failureLines(run, render) : []),
     ...offerLines(run, findRunbook),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
@@ -122,6 +129,33 @@ function phaseLines(run: AnyRun): readonly RunLine[] {
       ],
     },
   ];
+}
+
+function adviceLines(run: AnyRun, styled: boolean): readonly RunLine[] {
+  const advice = run.status === "open" ? adviceOf(run) : undefined;
+  if (advice === undefined) return [];
+  const { text, command, help = [] } = advice;
+  const view = viewRun(run);
+  const lines = [
+    `    ${command ? "" : "! "}${cleanText(text)}`,
+    ...(command ? command.split("\n").map((line) => `    $ ${cleanText(line)}`) : []),
+    ...renderTerminalText(help, { indent: "    ", styled }),
+    ...(view.choices.includes("confirm-manual")
+      ? [`    when it is done: ${choiceCommand("confirm-manual", view)}`]
+      : []),
+  ];
+  return [{ key: `advice:${view.prompt}:${text}:${command}`, lines }];
+}
+
+/** The full texts that the first screen shortens to a sentence. */
+function failureLines(run: AnyRun, render: RenderText): readonly RunLine[] {
+  const failures = run.steps.map(({ id }) => briefingOf(run, id).failure).map((each) => each?.summary && each.message);
+  const { progress } = viewRun(run);
+  const current =
+    run.status === "open" ? progress !== progressText(run) && progress : run.annotations?.summary && run.text;
+  return [...failures, current].flatMap((text) =>
+    text ? { key: `error:${text}`, lines: render(`Error: ${text}`, undefined, "  ") } : [],
+  );
 }
 
 function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
@@ -198,7 +232,10 @@ function renderStep(
   const indent = "  ".repeat(details ? stepDepth(step.id) : 0);
   const position = details ? stepPosition(step.id) : undefined;
   const printed = step.printed === undefined || step.status === "running" ? undefined : viewProgramOutput(step.printed);
-  const text = [...printedLines(printed, `      ${indent}`), ...render(step.text ?? "", step.id, `      ${indent}`)];
+  const text = [
+    ...printedLines(printed, `      ${indent}`),
+    ...render(details && step.kind !== "ask" ? (step.text ?? "") : shownText(step), step.id, `      ${indent}`),
+  ];
   const title = renderLine(formatLine(step.title), styled);
   return {
     key: stepKey(step),

@@ -7,8 +7,9 @@ import {
 import type { FinishedRun, LockHolder, ManualPhase, OpenRun } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { choiceCommand, expectedAnswer, viewRun } from "../../runs/engine/view.ts";
+import { progressText } from "../../runs/screen/failure.ts";
 import { answerOptions, exitLabels, skipConsequence, taskOf } from "../../runs/screen/request.ts";
-import { nextOf, outcomeOf } from "../../runs/screen/screen.ts";
+import { nextOf, outcomeOf, stateSentence } from "../../runs/screen/screen.ts";
 
 /** `key` identifies the lines, so that they are printed only once. */
 export type RunLine = { readonly key: string; readonly lines: readonly string[] };
@@ -54,7 +55,7 @@ export function renderRunStatus(run: OpenRun | FinishedRun, render: RenderText):
           key,
           lines: [
             ...titleLines(run, render),
-            `  ${render(`! ${stateText}`, phase.step).join("\n")}`,
+            `  ${render(`! ${stateSentence(run)}`, phase.step).join("\n")}`,
             ...wrote,
             ...nextActionLines(run),
           ],
@@ -70,9 +71,13 @@ export function renderRunStatus(run: OpenRun | FinishedRun, render: RenderText):
   }
 }
 
-function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], render: RenderText): readonly RunLine[] {
+function workLines(
+  run: OpenRun,
+  phase: { step: string; progress?: string | undefined },
+  render: RenderText,
+): readonly RunLine[] {
   if (phase.progress === undefined) return [];
-  return [{ key: `working:${phase.step}`, lines: titleLines(run, render) }, ...progressLines(phase, render)];
+  return [{ key: `working:${phase.step}`, lines: titleLines(run, render) }, ...progressLines(run, phase.step, render)];
 }
 
 function endLine(run: FinishedRun, render: RenderText): RunLine {
@@ -102,13 +107,11 @@ function manualLines(run: OpenRun, phase: ManualPhase, render: RenderText): read
       ? []
       : [`    or: ${choiceCommand("skip", view, skip)}`, ...render(skipConsequence(run), step, "        ")]),
   ];
-  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, render)];
+  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(run, step, render)];
 }
 
-function progressLines(
-  { step, progress }: { step: string; progress?: string | undefined },
-  render: RenderText,
-): readonly RunLine[] {
+function progressLines(run: OpenRun, step: string, render: RenderText): readonly RunLine[] {
+  const progress = progressText(run);
   return progress === undefined
     ? []
     : [{ key: `progress:${step}:${progress}`, lines: render(`… ${progress}`, step, "    ") }];

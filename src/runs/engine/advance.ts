@@ -1,9 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../lib/danger.ts";
-import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { withKeyHolders } from "../../lib/site.ts";
-import type { Annotated } from "../../runbook/annotations.ts";
 import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
@@ -14,6 +12,8 @@ import { followedBy, refusal } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
+import { failOnce, type StepFailure } from "./fail-step.ts";
+import { withSummary } from "./failure-summary.ts";
 import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
@@ -88,32 +88,9 @@ function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program
   return [started, ...failOnce(run, { step: id, failure: begun.failure, at, program })];
 }
 
-type StepFailure = Annotated & {
-  readonly step: string;
-  readonly failure: Failure;
-  readonly at: Timestamp;
-  readonly program: Program;
-};
-
 /** Applies the failed step's `onFailure`. A dry run or a run that is being aborted just continues. */
 export function fail(run: OpenRun, failed: StepFailure): readonly RunEvent[] {
   return followedBy(run, failOnce(run, failed), (state) => advance(state, failed.at, failed.program));
-}
-
-function failOnce(run: OpenRun, { step, failure, annotations, at }: StepFailure): readonly RunEvent[] {
-  const { onFailure } = stepOf(run, step);
-  const failed: RunEvent = { type: "StepFailed", at, step, failure, annotations };
-  if (run.cancelling !== undefined || run.dryRun) return [failed];
-  switch (onFailure) {
-    case "ask":
-      return [{ type: "StepStuck", at, step, failure, annotations }];
-    case "stop":
-      return [failed, { type: "RunFinished", at, result: "failed", text: failure.message, by: undefined }];
-    case "continue":
-      return [failed];
-    default:
-      return exhaustive(onFailure);
-  }
 }
 
 /**
@@ -127,7 +104,8 @@ export function attemptEvaluation<T>(
   try {
     return { ok: true, value: evaluate() };
   } catch (error) {
-    return { ok: false, failure: toFailure(error), isLater: error instanceof NotKnownYet };
+    const summary = "The runbook lacks a usable value for this step.";
+    return { ok: false, failure: { ...toFailure(error), summary }, isLater: error instanceof NotKnownYet };
   }
 }
 
@@ -316,7 +294,8 @@ function assume(step: Step, { path, compiled, scope, at }: StepStart): RunEvent 
   const answer = "ask" in step ? inputDefault(step.answer) : undefined;
   if (answer === undefined) {
     const commands = compiled.commands(scope).map((command) => `\n$ ${command}`);
-    return plannedStep(path, `A human: ${text}${commands.join("")}`, at, annotations);
+    const task = text + commands.join("");
+    return plannedStep(path, `A human: ${task}`, at, withSummary(`Would ask: ${task}`, annotations));
   }
   const assumed = `${text} Assumed for the dry run: ${showValue(answer)}.`;
   return { type: "StepSucceeded", at, step: path, result: { answer }, text: assumed, annotations, by: undefined };

@@ -4,7 +4,7 @@ import type { Site } from "../../lib/site.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { LockHolder, Origin, Plan, PreconditionValue, ProgramOutput, Values } from "./run.ts";
+import type { FallbackInstruction, LockHolder, Origin, Plan, PreconditionValue, ProgramOutput, Values } from "./run.ts";
 
 /** Every command that a run accepts. Commands are never stored; only the events that they lead to are. */
 export type RunCommand = { readonly at: Timestamp } & (StartCommand | (PersonCommand & BreakGlassRule) | RunnerCommand);
@@ -117,19 +117,26 @@ type RunnerCommand =
       readonly credential: string | undefined;
       /** The server has confirmed that the token is gone. */
       readonly isRevoked?: true;
+      /** It got no credential, or timed out before it was sent. */
+      readonly isUnsent?: true;
     }
   | { readonly type: "record-progress"; readonly attempt: string; readonly text: string }
-  | {
-      readonly type: "record-probe";
-      readonly attempt: string;
-      readonly verdict: "done" | "under-way" | "not-done" | "unknown";
-      readonly evidence: string;
-    }
+  | (ProbeReading & { readonly type: "record-probe" })
+  | (ProbeReading & {
+      readonly type: "record-fallback";
+      readonly outcome: Outcome<PreconditionReading & Pick<FallbackInstruction, "command" | "needsConfirmation">>;
+    })
   /** The instance `from` is dead. `driver` takes its run over, unless another instance was faster. */
   | { readonly type: "take-over"; readonly driver: string; readonly from?: string }
   | { readonly type: "note-alert"; readonly status: "firing" | "resolved" }
   /** Time has passed: deadlines and expiry times are compared with `at`. */
   | { readonly type: "tick" };
+
+type ProbeReading = {
+  readonly attempt: string;
+  readonly verdict: "done" | "under-way" | "not-done" | "unknown";
+  readonly evidence: string;
+};
 
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: Failure };
 

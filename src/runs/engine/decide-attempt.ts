@@ -1,11 +1,13 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { FailureReason } from "../../lib/failure.ts";
+import type { Annotations } from "../../runbook/annotations.ts";
 import { definitionPath } from "../../runbook/steps.ts";
 import { advance, fail } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, emit, nothing, type Decision } from "./decision.ts";
+import { followedBy, emit, nothing, refusal, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
+import { withFullStop } from "./failure-summary.ts";
 import { resultMessage, type Program } from "./program.ts";
 import { predatesRestore } from "./restored.ts";
 import type { OpenRun, Phase, Plan, ProbingPhase } from "./run.ts";
@@ -39,19 +41,28 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   if (command.epoch !== run.epoch) return nothing;
   const { outcome, at, credential } = command;
   const { step } = phase;
-  const kind = command.isRevoked && { kind: "token-revoked" as const };
+  const kind = command.isRevoked ? "token-revoked" : "token-unverified";
   const credentialNotes: RunEvent[] =
-    credential === undefined ? [] : [{ type: "Said", ...kind, at, text: credential, by: undefined }];
-  if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason))
+    credential === undefined ? [] : [{ type: "Said", kind, at, text: credential, by: undefined }];
+  if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason)) {
+    const { failure } = outcome;
+    // SAFETY: what the action or the server refuses for good must not be done by hand either.
+    const isOwnProblem = command.isUnsent === true || failure.reason === "denied" || failure.retryable;
+    const annotations = isOwnProblem ? offerFallback(phase.plan, program) : undefined;
     return emit(
-      ...followedBy(run, credentialNotes, (state) => fail(state, { step, failure: outcome.failure, at, program })),
+      ...followedBy(run, credentialNotes, (state) => fail(state, { step, failure, annotations, at, program })),
     );
+  }
   const begun = probeAfter(command, phase, program);
   if (phase.plan.withoutProof !== undefined)
     return emit(...followedBy(run, [...credentialNotes, begun], (state) => withoutProbe(state, command, program)));
   if (!outcome.ok && command.showsFailure === true)
     credentialNotes.push({ type: "Said", at, text: outcome.failure.message, by: undefined });
   return emit(...credentialNotes, begun);
+}
+
+function offerFallback({ call }: Plan, { actions }: Program): Annotations | undefined {
+  return actions.get(call.name)?.manualCommand === undefined ? undefined : { fallback: true };
 }
 
 type AttemptedPhase = Extract<Phase, { name: "attempted" }>;
@@ -158,24 +169,39 @@ function outcomeUnknown(run: OpenRun, phase: ProbingPhase, { at, evidence, progr
 
 function provenNotDone(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
   const { step, cause, plan } = phase;
-  if (cause === "verify" || run.cancelling !== undefined) {
+  const gate = run.gates.findLast((record) => record.gate.step === step)?.gate;
+  const annotations = cause === "interrupted" ? undefined : offerFallback(plan, program);
+  if (cause === "verify" || run.cancelling !== undefined || (annotations && countRepeats(run) >= MAX_REPEATS)) {
     const answered = cause === "verify" ? " was answered well, but its effect is not there" : " took no effect";
     const message = `${plan.call.name}${answered}: ${evidence}`;
-    return fail(run, { step, failure: { reason: "refused", message, retryable: false }, at, program });
+    const summary = withFullStop(`sealwatch's call had no effect: ${evidence}`);
+    return fail(run, { step, failure: { ...refusal(message), summary }, annotations, at, program });
   }
   const text = `After ${describe(cause)}: ${evidence}. The call took no effect`;
-  const gate = run.gates.findLast((record) => record.gate.step === step)?.gate;
   // An idempotent call is repeated while its approval is valid. Any other call needs a new approval.
   if (plan.effect === "idempotent" && gate !== undefined && at < gate.expiresAt && !predatesRestore(run, gate)) {
     return [
-      { type: "Said", at, text: `${text}; it may be repeated, and its approval still stands.`, by: undefined },
+      {
+        type: "Said",
+        kind: "no-effect",
+        at,
+        text: `${text}; it may be repeated, and its approval still stands.`,
+        by: undefined,
+      },
       { type: "RecheckBegun", at, step, gate },
     ];
   }
   return [
-    { type: "Said", at, text: `${text}; making it needs a new approval.`, by: undefined },
+    { type: "Said", at, text: `${text}; making it needs a new approval.`, annotations, by: undefined },
     { type: "PlanRequested", at, step, call: plan.call },
   ];
+}
+
+/** After this many repeats on one approval, a person gets the command. */
+const MAX_REPEATS = 2;
+
+function countRepeats({ notes, gates }: OpenRun): number {
+  return notes.filter(({ kind, at }) => kind === "no-effect" && at >= (gates.at(-1)?.closedAt ?? 0)).length;
 }
 
 function describe(cause: ProbingPhase["cause"]): string {

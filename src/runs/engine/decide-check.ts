@@ -1,3 +1,4 @@
+import { formatDuration } from "../../lib/duration.ts";
 import { mergeAnnotations, type Annotations } from "../../runbook/annotations.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { advance, attemptEvaluation, fail } from "./advance.ts";
@@ -9,10 +10,12 @@ import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import { leftOutChange, plannedStep } from "./dry-run.ts";
 import { endBlock } from "./end-block.ts";
 import type { RunEvent } from "./events.ts";
+import { shownText, summarizeFailure, withFullStop, withSummary } from "./failure-summary.ts";
 import { finishEarly } from "./finish.ts";
 import { guardOf, isWithdrawn } from "./guard.ts";
 import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
 import type { OpenRun, Values, WaitingPhase } from "./run.ts";
+import { currentStall, detectStall } from "./stall.ts";
 
 /** Records a reading: of a step's check, of the goal, or of the diagnosis about a remedy. */
 export function recordCheck(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
@@ -50,7 +53,8 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
   if (!evaluation.ok && evaluation.isLater) return plan(`Would be compared; ${evaluation.failure.message}.`);
   if (!evaluation.ok) return emit(...fail(run, { step, failure: evaluation.failure, at, program }));
   const { holds, text: shown, annotations, otherwise } = evaluation.value;
-  if (!holds && later !== undefined) return plan(`${later}; now: ${shown}`, annotations);
+  if (!holds && later !== undefined)
+    return plan(`${later}; now: ${shown}`, withSummary(`Decided in a real run; now: ${shown}`, annotations));
   const text = leftOutChange(run) ? `As things are now: ${shown}` : shown;
   const ending = { step, result: outcome.value, text, annotations, at };
   return emit(...(holds ? succeed(run, ending, program) : unexpected(run, { ...ending, otherwise }, program)));
@@ -80,10 +84,11 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   }
   if (phase.name === "waiting" && command.at >= phase.deadline)
     return emit(...timeOut({ ...phase, progress: text, annotations }, run, { at, program }));
+  const stall = detectStall(phase, text, at);
   // Progress such as "0 of 3 key shares" would ask for what is withdrawn.
-  return evaluation.text === phase.progress || isWithdrawn(phase)
+  return (text === phase.progress && stall === currentStall(run)) || isWithdrawn(phase)
     ? nothing
-    : emit({ type: "Polled", at, step, progress: text, annotations });
+    : emit({ type: "Polled", at, step, progress: text, annotations, stall });
 }
 
 export function timeOut(
@@ -95,8 +100,16 @@ export function timeOut(
     (phase.deadline - (run.steps.find((step) => step.id === phase.step)?.startedAt ?? at)) / 1000,
   );
   const { step, progress: last, annotations } = phase;
+  const seen = last === undefined ? "" : `: ${shownText({ text: last, annotations })}`;
+  const summary = withFullStop(`Still not done after ${formatDuration(seconds * 1000)}${seen}`);
   const message = `waited ${seconds}s in vain for "${phase.step}" (${phase.call.name}); last seen: ${last ?? "nothing"}`;
-  return fail(run, { step, annotations, failure: { reason: "timeout", message, retryable: true }, at, program });
+  return fail(run, {
+    step,
+    annotations,
+    failure: { reason: "timeout", message, summary, retryable: true },
+    at,
+    program,
+  });
 }
 
 type CheckResult = Message & { readonly step: string; readonly result: Values; readonly at: number };
@@ -123,7 +136,7 @@ function unexpected(
     return fail(run, {
       step,
       annotations: shown,
-      failure: { reason: "refused", message, retryable: true },
+      failure: { reason: "refused", message, summary: withFullStop(`Not as expected: ${text}`), retryable: true },
       at,
       program,
     });
@@ -144,7 +157,13 @@ type PollEvaluation = Message & { readonly done: boolean; readonly result: Value
 
 function evaluatePoll(command: Command<"record-poll">, run: OpenRun, program: Program): PollEvaluation {
   const { outcome } = command;
-  if (!outcome.ok) return { done: false, result: {}, text: outcome.failure.message };
+  if (!outcome.ok)
+    return {
+      done: false,
+      result: {},
+      text: outcome.failure.message,
+      annotations: withSummary(summarizeFailure(outcome.failure)),
+    };
   const compiled = stepProgram(program, command.step);
   const evaluation = attemptEvaluation(() => {
     const scope = { ...valuesAt(run, command.step, command.at), result: outcome.value };

@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import type { Failure } from "../../lib/failure.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { DoStep } from "../../runbook/schema.ts";
 import { advance, fail, requestCall, wantsLock } from "./advance.ts";
@@ -10,6 +11,7 @@ import { approversOf, brokenBy, lapsedApprovals } from "./decide-vote.ts";
 import { followedBy, emit, nothing, personOf, refusal, type Decision } from "./decision.ts";
 import { leftOutChange } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
+import { withFullStop } from "./failure-summary.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
 import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
@@ -45,14 +47,30 @@ function openGate(
   if (run.dryRun) return planned(command, run, { call, program });
   const broken = outcome.value.preconditions.filter(({ ok }) => !ok);
   if (broken.length > 0) {
-    const message = `cannot ${call.name} on ${run.cluster}: ${broken.map(({ text }) => text).join("; ")}`;
-    return fail(run, { step, failure: refusal(message), at, program });
+    return fail(run, {
+      step,
+      failure: refusedByFacts(
+        run,
+        call,
+        broken.map(({ text }) => text),
+      ),
+      at,
+      program,
+    });
   }
   const plan = planOf(run, call, outcome.value, program);
   if (isHeld(run, plan.danger)) return [{ type: "StepHeld", at, step, call }];
   const team = teamOf(outcome.value);
   const gate = gateFor(run, plan, { step, at, differences }, team);
   return [{ type: "GateOpened", at, gate }, ...warnAtGate(gate, run, { team, at })];
+}
+
+function refusedByFacts({ cluster }: OpenRun, { name }: ResolvedCall, broken: readonly string[]): Failure {
+  const more = broken.length > 1 ? ` (+${broken.length - 1} more)` : "";
+  return {
+    ...refusal(`cannot ${name} on ${cluster}: ${broken.join("; ")}`),
+    summary: withFullStop(`Not possible now: ${broken[0]}${more}`),
+  };
 }
 
 /** `rights` come from the file as it is now, also in a terminal that read it earlier. */
@@ -77,14 +95,14 @@ function planned(
   const now = broken.length === 0 ? possible : `Now it would be refused: ${broken.join("; ")}.`;
   const text = `Would call: ${plan.explain.call}. ${people} must approve. ${now}`;
   const event: RunEvent = { type: "StepPlanned", at, step, text, plan };
-  const failure = refusal(`cannot ${call.name} on ${run.cluster}: ${broken.join("; ")}`);
+  const failure = refusedByFacts(run, call, broken);
   // In a real run, an earlier change might have fixed what prevents the call now.
   const stops = broken.length > 0 && !leftOutChange(run);
   if (!stops) return followedBy(run, [event], (state) => advance(state, at, program));
   return followedBy(run, [event], (state) => fail(state, { step, failure, at, program }));
 }
 
-function planOf(run: OpenRun, call: ResolvedCall, reading: PreconditionReading, program: Program): Plan {
+export function planOf(run: OpenRun, call: ResolvedCall, reading: PreconditionReading, program: Program): Plan {
   const facts = program.actions.get(call.name);
   if (facts === undefined) throw new Error(`no facts for action "${call.name}"`);
   return {

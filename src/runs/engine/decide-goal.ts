@@ -4,6 +4,7 @@ import { enclosingInclude, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
 import { followedBy, emit, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
+import { summarizeFailure, withSummary } from "./failure-summary.ts";
 import { finishInclude } from "./finish.ts";
 import { notVerified, requestGoal, withResult } from "./goal.ts";
 import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
@@ -29,7 +30,10 @@ export function recordGoal(
   const isEarly = at < goal.since + (check?.timeout ?? -Infinity);
   if (!outcome.ok) {
     const { retryable, message } = outcome.failure;
-    return retryable && (isEarly || at < goal.since + RETRY_FOR_MS) ? nothing : stop(notVerified(message, at));
+    const summary = summarizeFailure(outcome.failure);
+    return retryable && (isEarly || at < goal.since + RETRY_FOR_MS)
+      ? nothing
+      : stop({ ...notVerified(message, at), annotations: withSummary(summary && `Not verified: ${summary}`) });
   }
   const result = outcome.value;
   const evaluation = attemptEvaluation(() => {

@@ -1,16 +1,22 @@
+import type { Json } from "../../lib/json.ts";
 import { mayBeSame } from "../../people/access/accounts.ts";
 import type { Person } from "../../people/access/person.ts";
+import type { Annotated } from "../../runbook/annotations.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { abortedText, advance, requestCall, startStep } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
+import { briefingOf } from "./briefing.ts";
 import type { Command } from "./commands.ts";
 import { confirmRemedy } from "./decide-guard.ts";
 import { followedBy, emit, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
+import { withSummary } from "./failure-summary.ts";
+import { openFallback } from "./fallback.ts";
 import { isWithdrawn, requiredPhrase } from "./guard.ts";
 import type { Program } from "./program.ts";
-import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
+import type { Cancelling, ManualPhase, OpenRun, Phase, Values } from "./run.ts";
 import { warnAtGate } from "./approver-shortage.ts";
+import { isWatchedFix } from "./stall.ts";
 
 /** The longest time that an abort may take, for probing and for the steps of `onCancel`. */
 const CANCEL_WITHIN_MS = 120_000;
@@ -23,16 +29,28 @@ export function confirmManual(command: Command<"confirm-manual">, run: OpenRun, 
   const denied = lacksRole(command.by, "responder", "confirm steps");
   if (denied !== undefined) return denied;
   const { phase } = run;
+  if (isAt(phase, command.step, ["stuck"]) && openFallback(run)?.instruction?.needsConfirmation) {
+    const text = `made by hand, says ${command.by.name}; sealwatch did not make this call, and cannot verify it`;
+    return emit(...endStep(run, { command, result: {}, text }, program));
+  }
   if (phase.name !== "manual" || phase.step !== command.step)
     return refuse("not-now", "this step no longer waits for anyone");
   if (isWithdrawn(phase)) return refuse("not-now", `this step is withdrawn. ${phase.text}`);
   const step = stepOf(run, command.step);
-  if (!("manual" in step) || step.watch !== undefined)
-    return refuse(
-      "not-now",
-      `this step ends by itself when the effect is seen (${phase.progress ?? "nothing seen yet"})`,
-    );
+  if (!("manual" in step) || step.watch !== undefined) return reportDone(command, run, phase);
   return emit(...endStep(run, { command, result: {}, text: `done, says ${command.by.name}` }, program));
+}
+
+/** A button's report makes the task show its help. A script names no prompt, and is refused with that help. */
+function reportDone({ step, prompt, at }: Command<"confirm-manual">, run: OpenRun, phase: ManualPhase): Decision {
+  const { progress = "nothing seen yet", history } = phase;
+  if (prompt !== undefined && isWatchedFix(phase) && history?.stall !== "reported")
+    return emit({ type: "Polled", at, step, progress, annotations: withSummary(history?.summary), stall: "reported" });
+  const { help = "" } = briefingOf(run, step);
+  return refuse(
+    "not-now",
+    `no effect yet; this step ends by itself when the effect is seen (${progress})\n${help}`.trim(),
+  );
 }
 
 export function answer(command: Command<"answer">, run: OpenRun, program: Program): Decision {
@@ -52,7 +70,15 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
   if (!read.ok) return refuse("answer", `the answer does not fit: ${read.why}`);
   if (phase.guard !== undefined) return confirmRemedy(command, phase.guard);
   const text = `${command.by.name} answered: ${command.value}`;
-  return emit(...endStep(run, { command, result: { answer: read.value }, text }, program));
+  const label = answerLabel(run, command.step, read.value);
+  const annotations = withSummary(label && `${command.by.name} answered: ${label}`);
+  return emit(...endStep(run, { command, result: { answer: read.value }, text, annotations }, program));
+}
+
+function answerLabel(run: OpenRun, path: string, value: Json): string | undefined {
+  const step = stepOf(run, path);
+  const option = typeof value === "boolean" ? (value ? "yes" : "no") : value;
+  return Object.entries(("ask" in step && step.labels) || {}).find(([each]) => each === option)?.[1];
 }
 
 export function retry(command: Command<"retry">, run: OpenRun, program: Program): Decision {
@@ -169,7 +195,7 @@ function retryUnknown(command: Command<"retry">, run: OpenRun, { call, program }
   return emit({ type: "Said", at, text, by: personOf(by) }, requestCall(run, { path: step, call, at, program }));
 }
 
-type StepCompletion = {
+type StepCompletion = Annotated & {
   readonly command: Command<"confirm-manual" | "answer" | "mark-done">;
   readonly result: Values;
   readonly text: string;
@@ -177,10 +203,10 @@ type StepCompletion = {
 
 function endStep(
   run: OpenRun,
-  { command: { step, at, by }, result, text }: StepCompletion,
+  { command: { step, at, by }, ...ending }: StepCompletion,
   program: Program,
 ): readonly RunEvent[] {
-  const succeeded: RunEvent = { type: "StepSucceeded", at, step, result, text, by: personOf(by) };
+  const succeeded: RunEvent = { type: "StepSucceeded", at, step, ...ending, by: personOf(by) };
   return followedBy(run, [succeeded], (state) => advance(state, at, program));
 }
 

@@ -5,6 +5,7 @@ import type { Command, RunCommand } from "./commands.ts";
 import { interrupted, recordPerformed, recordProbe, recordProgress } from "./decide-attempt.ts";
 import { changeAnswer } from "./decide-change-answer.ts";
 import { recordCheck, recordPoll, timeOut } from "./decide-check.ts";
+import { recordFallback } from "./decide-fallback.ts";
 import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
@@ -75,6 +76,8 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return recordProgress(command, run);
     case "record-probe":
       return recordProbe(command, run, program);
+    case "record-fallback":
+      return recordFallback(command, run, program);
     case "take-over":
       return takeOver(command, run, program);
     case "confirm-manual":

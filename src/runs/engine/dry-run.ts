@@ -55,5 +55,12 @@ export function endOfDryRun(run: OpenRun, at: Timestamp): RunEvent {
   const stop = stoppingStep(run);
   return stop === undefined
     ? { type: "RunFinished", at, result: "planned", text: "Dry run: nothing was changed.", by: undefined }
-    : { type: "RunFinished", at, result: "failed", text: `Dry run: ${stopText(stop)}`, by: undefined };
+    : {
+        type: "RunFinished",
+        at,
+        result: "failed",
+        text: `Dry run: ${stopText(stop)}`,
+        annotations: { summary: `Dry run: it would stop at "${stop.title}".` },
+        by: undefined,
+      };
 }

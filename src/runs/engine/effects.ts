@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Person } from "../../people/access/person.ts";
 import { peopleToRecheck } from "./decide-vote.ts";
+import { openFallback } from "./fallback.ts";
 import { guardCall } from "./guard.ts";
 import type { Attempt, OpenRun, Plan, ResolvedCall, StopWatch } from "./run.ts";
 import { watchedStops } from "./stops.ts";
@@ -27,6 +28,7 @@ export type Effect = { readonly key: string; readonly step: string } & (
       readonly stops?: readonly StopWatch[];
     }
   | { readonly type: "perform"; readonly plan: Plan; readonly attempt: Attempt; readonly withinMs: number }
+  | { readonly type: "fallback"; readonly plan: Plan; readonly attempt: Attempt; readonly everyMs: number }
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
 
@@ -106,14 +108,23 @@ function stepEffects(run: OpenRun): readonly Effect[] {
         },
       ];
     case "gate":
+    case "stuck":
+      return fallbackEffects(run);
     case "held":
     case "asking":
     case "unknown":
-    case "stuck":
       return [];
     default:
       return exhaustive(phase);
   }
+}
+
+function fallbackEffects(run: OpenRun): readonly Effect[] {
+  const fallback = openFallback(run);
+  if (fallback === undefined) return [];
+  const { step, plan, attempt, instruction } = fallback;
+  const everyMs = instruction?.isExpired ? 60_000 : GUARD_EVERY_MS;
+  return [{ key: `${attempt.id}/fallback`, type: "fallback", step, plan, attempt, everyMs }];
 }
 
 /** When the run needs a `tick`: at the deadline of an abort or a wait, or when its gate or an approval expires. */

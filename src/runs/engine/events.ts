@@ -10,6 +10,7 @@ import type { Asides } from "./briefing.ts";
 import type {
   Attempt,
   Evidence,
+  FallbackInstruction,
   Gate,
   GoalReading,
   Guard,
@@ -23,6 +24,7 @@ import type {
   ReadOnlyStarter,
   ResolvedCall,
   RunResult,
+  Stall,
   Values,
 } from "./run.ts";
 
@@ -85,7 +87,13 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
       }
     | { readonly type: "LoopBegun"; readonly step: string; readonly items: readonly Json[] }
     | { readonly type: "IncludeBegun"; readonly step: string; readonly inputs: Values }
-    | { readonly type: "Polled"; readonly step: string; readonly progress: string }
+    | {
+        readonly type: "Polled";
+        readonly step: string;
+        readonly progress: string;
+        readonly stall?: Stall | undefined;
+        readonly fallback?: Omit<FallbackInstruction, "text">;
+      }
     | {
         readonly type: "StepSucceeded";
         readonly step: string;

@@ -1,5 +1,6 @@
 import type { RunEvent } from "./events.ts";
-import type { Phase, ProbingPhase, StepRecord, UnknownPhase } from "./run.ts";
+import type { OpenRun, Phase, ProbingPhase, StepRecord, UnknownPhase } from "./run.ts";
+import { afterPoll } from "./stall.ts";
 
 type ProbeBegun = Extract<RunEvent, { type: "ProbeBegun" }>;
 
@@ -18,4 +19,13 @@ export function unknownAfter({ step, plan, attempt, cause, output }: ProbingPhas
 /** Replaces the program output of an earlier call. */
 export function withPrinted({ printed: _earlier, ...step }: StepRecord, printed: StepRecord["printed"]): StepRecord {
   return printed === undefined ? step : { ...step, printed };
+}
+
+export function polled(run: OpenRun, event: Extract<RunEvent, { type: "Polled" }>): OpenRun {
+  const { phase } = run;
+  const { progress, at, annotations } = event;
+  if (phase.name === "probing") return { ...run, phase: { ...phase, progress, progressAt: at } };
+  if (phase.name === "waiting") return { ...run, phase: { ...phase, progress, annotations } };
+  if (phase.name === "manual") return { ...run, phase: afterPoll(phase, event) };
+  return phase.name === "attempted" ? { ...run, phase: { ...phase, progress } } : run;
 }

@@ -5,8 +5,9 @@ import { commandContextIn } from "./command-context.ts";
 import { withBriefing } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
-import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
+import { probingAfter, unknownAfter, withPrinted, polled } from "./evolve-call.ts";
 import { gateClosed, type GateClosing } from "./evolve-gate.ts";
+import { withFallback } from "./fallback.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
@@ -64,7 +65,7 @@ function ownRecord<T>(record: Readonly<Record<string, T>>, own: OwnedObjects): R
 function apply(run: Run, event: RunEvent, own: OwnedObjects): Run {
   if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
   if (run.status !== "open") return run;
-  return applyToOpen(withStops(run, event), event, own);
+  return applyToOpen(withFallback(withStops(run, event), event), event, own);
 }
 
 function begin(event: RunStartedEvent): OpenRun {
@@ -278,14 +279,6 @@ function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun
   const steps = [...left, ...cancelPaths(run).map((path) => pendingStep(path, stepOf(run, path), scopeAt(run, path)))];
   const cancelling = { since: event.at, by, reason, deadline, underWay, caution };
   return { ...run, steps, cancelling, phase: underWay === undefined ? { name: "between" } : run.phase };
-}
-
-function polled(run: OpenRun, { progress, at, annotations }: Extract<RunEvent, { type: "Polled" }>): OpenRun {
-  const { phase } = run;
-  if (phase.name === "probing") return inPhase(run, { ...phase, progress, progressAt: at });
-  if (phase.name === "waiting") return inPhase(run, { ...phase, progress, annotations });
-  const isShown = phase.name === "manual" || phase.name === "attempted";
-  return isShown ? inPhase(run, { ...phase, progress }) : run;
 }
 
 /** Gates from version 0.1 do not store `votesExpireMs`. */

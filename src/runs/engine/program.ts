@@ -57,6 +57,8 @@ export type ActionFacts = {
   readonly verifyWithinMs: number;
   /** The time limit of the call. After it and `verifyWithinMs`, the call can no longer arrive. */
   readonly performWithinMs: number;
+  /** Set if a person can make the call. */
+  readonly manualCommand?: unknown;
 };
 
 /** A compiled runbook: its steps by their path in the text, and its actions by name. */

@@ -103,6 +103,37 @@ export type Attempt = {
   readonly approvedBy: readonly Person[];
 };
 
+/** `command` is empty while it must not be run, and `text` then says why. */
+export type FallbackInstruction = {
+  readonly text: string;
+  readonly command: string;
+  readonly needsConfirmation?: true;
+  readonly isExpired?: true;
+};
+
+/** An approved call that sealwatch could not make, and that a person may make instead. */
+export type Fallback = {
+  readonly step: string;
+  readonly plan: Plan;
+  readonly attempt: Attempt;
+  /** Undefined until the preconditions have been read again. */
+  readonly instruction?: FallbackInstruction;
+};
+
+/** Why a person's fix seems to have had no effect. */
+export type Stall = "reported" | "reverted" | "unchanged" | "overdue";
+
+/** What the watch of the current task has seen. */
+type WatchHistory = {
+  readonly since: Timestamp;
+  readonly changedAt: Timestamp;
+  /** The latest values of its progress, the current one last. */
+  readonly seen: readonly string[];
+  readonly stall?: Stall | undefined;
+  /** Replaces the current one if that is a failed reading. */
+  readonly summary?: string | undefined;
+};
+
 /** What an open run is doing or waiting for. `between` exists only within a decision, never after one. */
 export type Phase =
   | { readonly name: "between" }
@@ -195,6 +226,7 @@ export type ManualPhase = Annotated & {
   readonly text: string;
   readonly commands: readonly string[];
   readonly watch: ManualWatch | undefined;
+  readonly history?: WatchHistory;
   readonly guard?: Guard;
   readonly progress: string | undefined;
 };
@@ -301,6 +333,7 @@ type RunBase = WithBriefings & {
   /** The blocks that have begun, by path. */
   readonly blocks: { readonly [path: string]: Block };
   readonly stops?: readonly StopWatch[];
+  readonly fallback?: Fallback | undefined;
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly needsLock?: true;
@@ -353,7 +386,8 @@ export type Evidence = {
 };
 
 /** The notes of the engine that are shown in a way of their own. */
-export type NoteKind = "break-glass" | "confirmed" | "few-approvers" | "token-revoked";
+export type NoteKind =
+  "break-glass" | "confirmed" | "few-approvers" | "token-revoked" | "token-unverified" | "no-effect";
 
 export type Note = {
   readonly kind?: NoteKind | undefined;

@@ -4,6 +4,7 @@ import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { CANCEL, parentOf, plainPath } from "../../runbook/steps.ts";
+import { failureChoices } from "./fallback.ts";
 import { guardOf, requiredPhrase } from "./guard.ts";
 import { promptId } from "./prompt.ts";
 import { withPlainId } from "./rounds.ts";
@@ -195,7 +196,7 @@ function describePhase(run: OpenRun): PhaseView {
         ["mark-done", "retry"],
       );
     case "stuck":
-      return waiting(phase.failure.message, "a responder, who decides how to go on", ["retry", "skip"]);
+      return waiting(phase.failure.message, "a responder, who decides how to go on", failureChoices(run));
     default:
       return exhaustive(phase);
   }
@@ -342,11 +343,7 @@ export function stepPosition(path: string): string | undefined {
   if (parent === undefined) return undefined;
   if (parent.path === CANCEL) return "on abort";
   const outer = stepPosition(parent.path);
-  const own = ownId(plainPath(parent.path));
+  const own = plainPath(parent.path).replace(/.*\./u, "");
   const here = parent.round === undefined ? own : `${own}, round ${parent.round + 1}`;
   return outer === undefined ? here : `${outer}, ${here}`;
-}
-
-function ownId(path: string): string {
-  return path.slice(path.lastIndexOf(".") + 1);
 }

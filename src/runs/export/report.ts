@@ -52,8 +52,8 @@ const EVENT_DESCRIBERS: { readonly [T in RunEvent["type"]]: DescribeEvent<T> } =
     program(`${step}: starts ${items.length} rounds: ${items.map((item) => showValue(item)).join(", ")}`),
   IncludeBegun: ({ step }) => program(`${step}: starts the included runbook`),
   Polled: ({ step, progress }) => program(`${step}: ${progress}`),
-  StepSucceeded: ({ step, text, by, unexpected }) =>
-    maybe(by, `${step}: ${unexpected === true ? "not as expected" : "done"}: ${text}`),
+  StepSucceeded: ({ step, text, by, unexpected, annotations }) =>
+    maybe(by, `${step}: ${unexpected === true ? "not as expected" : "done"}: ${annotations?.summary ?? text}`),
   StepFailed: ({ step, failure }) => program(`${step}: failed: ${failure.message}`),
   StepSkipped: ({ step, text, by }) => maybe(by, `${step}: skipped: ${text || "no longer needed"}`),
   StepStuck: ({ step, failure }) => program(`${step}: stuck, needs a decision: ${failure.message}`),

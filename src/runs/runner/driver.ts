@@ -1,4 +1,3 @@
-import type { Action, Check } from "../../actions/action.ts";
 import type { ActionServices } from "../../actions/services.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
@@ -9,6 +8,7 @@ import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { createCallProgress } from "./call-progress.ts";
+import { pauseAfter, timeLimit } from "./effect-timing.ts";
 import { executeEffect, type EffectDeps } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import { guardServices, checkBeforeCall } from "./check-before-call.ts";
@@ -341,26 +341,4 @@ class DriverState {
     this.#lastErrors.set(runId, why);
     this.#deps.logger.error("cannot continue a run, retrying", { run: runId, why });
   }
-}
-
-/** The time limit of a read, unless its check or action sets its own. */
-const READ_TIMEOUT_MS = 10_000;
-const RETRY_AFTER_MS = 1000;
-
-type Actions = ReadonlyMap<string, Pick<Action, "probeTimeoutMs" | "probeEveryMs" | "readWithinMs">>;
-type Checks = ReadonlyMap<string, Pick<Check, "readWithinMs">>;
-
-function timeLimit(effect: Effect, checks: Checks, actions: Actions): number {
-  if (effect.type === "perform") return effect.withinMs;
-  if (effect.type === "lock") return READ_TIMEOUT_MS;
-  if (effect.type === "probe") return actions.get(effect.plan.call.name)?.probeTimeoutMs ?? READ_TIMEOUT_MS;
-  if (effect.type !== "preconditions") return checks.get(effect.call.name)?.readWithinMs ?? READ_TIMEOUT_MS;
-  const readers = [actions.get(effect.call.name), ...(effect.stops ?? []).map(({ call }) => checks.get(call.name))];
-  return Math.max(...readers.map((reader) => reader?.readWithinMs ?? READ_TIMEOUT_MS));
-}
-
-/** The pause before an effect that is still wanted is executed again. */
-function pauseAfter(effect: Effect, actions: Actions): number {
-  if (effect.type === "probe") return actions.get(effect.plan.call.name)?.probeEveryMs ?? RETRY_AFTER_MS;
-  return ("everyMs" in effect ? effect.everyMs : undefined) ?? RETRY_AFTER_MS;
 }

@@ -1,12 +1,13 @@
 import { ProgramFailure, type Action, type ActionContext, type Check } from "../../actions/action.ts";
 import { readReplicationPreconditions } from "../../actions/shared/replication.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { FailureError, toFailure } from "../../lib/failure.ts";
+import { FailureError, isTimeout, serverMessageOf, statusCodeOf, toFailure, type Failure } from "../../lib/failure.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
 import type { Command, Outcome, Rights, RunCommand, StopReading } from "../engine/commands.ts";
 import type { Effect } from "../engine/effects.ts";
+import { summarizeFailure, withFullStop } from "../engine/failure-summary.ts";
 import type { OpenRun, ResolvedCall, StopWatch } from "../engine/run.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import type { ClusterLocks } from "./ports.ts";
@@ -70,6 +71,16 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
       const { id: attempt, epoch } = effect.attempt;
       return { type: "record-performed", attempt, epoch, ...performed, at: clock.now() };
     }
+    case "fallback": {
+      // The probe comes last, because the effect itself changes the preconditions.
+      const outcome = await outcomeOf(() => readManualCommand(effect, deps));
+      return {
+        ...(await probe({ ...effect, type: "probe" }, deps)),
+        type: "record-fallback",
+        outcome,
+        at: clock.now(),
+      };
+    }
     case "probe":
       return { ...(await probe(effect, deps)), at: clock.now() };
     default:
@@ -124,9 +135,17 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
   };
 }
 
+async function readManualCommand(effect: Extract<Effect, { type: "fallback" }>, deps: EffectDeps) {
+  const { call, preconditions: approved } = effect.plan;
+  const { manualCommand, needsConfirmation } = actionNamed(deps, call.name);
+  const reading = await readPreconditions({ ...effect, type: "preconditions", call }, deps);
+  const command = await outcomeOf(async () => await manualCommand?.({ ...deps.context, approved }, call.with));
+  return { ...reading, command: (command.ok && command.value) || "", ...(needsConfirmation && { needsConfirmation }) };
+}
+
 type PerformResult = Pick<
   Command<"record-performed">,
-  "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked"
+  "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked" | "isUnsent"
 >;
 
 /** The credential is obtained for this one call, after its approval, and released right after it. */
@@ -137,17 +156,26 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   const { minting } = action;
   const scope = minting && { action: minting.nameFor(call.with), isSingleUse: minting.isSingleUse };
   const credentialRequest = { action: call.name, run: run.id, step: effect.step, ttlMs: effect.withinMs, ...scope };
-  const session = await outcomeOf(async () => {
-    // Check before a token is minted, and also for actions that change something other than Vault.
-    await authorizeCall();
-    if (action.grants.length === 0) return withoutCredential(context);
-    return await context.cluster.operator.open(credentialRequest, { signal: context.signal });
-  });
+  // Check before a token is minted, and also for actions that change something other than Vault.
+  const allowed = await outcomeOf(authorizeCall);
+  if (!allowed.ok)
+    return { outcome: { ok: false, failure: { ...allowed.failure, reason: "refused" } }, credential: undefined };
+  const session = await outcomeOf(async () =>
+    action.grants.length === 0
+      ? withoutCredential(context)
+      : await context.cluster.operator.open(credentialRequest, { signal: context.signal }),
+  );
   // Without a credential no call was made, whatever the failure was.
-  if (!session.ok)
-    return { outcome: { ok: false, failure: { ...session.failure, reason: "refused" } }, credential: undefined };
-  const cluster = guardCluster(session.value.cluster, authorizeCall);
-  const result = await performAction(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
+  if (!session.ok) return { ...unsent(session.failure), credential: undefined };
+  // Only the changes of a built-in Vault action are all known to pass this guard.
+  let mayBeSent = action.grants.length === 0 || action.manualCommand === undefined;
+  const cluster = guardCluster(session.value.cluster, async () => {
+    mayBeSent = true;
+    await authorizeCall();
+  });
+  const made = await performAction(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
+  const result =
+    !made.outcome.ok && !mayBeSent && isTimeout(made.outcome.failure) ? unsent(made.outcome.failure) : made;
   // A failure to revoke the token must not lose the call's result.
   const revocation = await outcomeOf(async () => await session.value.end());
   if (!revocation.ok)
@@ -158,6 +186,11 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
     credential: revoked === "not-needed" ? undefined : text,
     ...(revoked === "verified" && { isRevoked: true }),
   };
+}
+
+function unsent(failure: Failure): Omit<PerformResult, "credential"> {
+  const summary = `sealwatch did not make the call, because ${isTimeout(failure) ? "the cluster responded too slowly" : "it could not get access"}.`;
+  return { outcome: { ok: false, failure: { ...failure, reason: "refused", summary } }, isUnsent: true };
 }
 
 async function performAction(
@@ -172,7 +205,7 @@ async function performAction(
   } catch (error) {
     const printed = error instanceof ProgramFailure ? error.printed : undefined;
     return {
-      outcome: { ok: false, failure: toFailure(error) },
+      outcome: { ok: false, failure: failureOf(error) },
       printed,
       ...(action.describeResponse && { showsFailure: true }),
     };
@@ -228,6 +261,14 @@ async function outcomeOf<T>(task: () => Promise<T>): Promise<Outcome<T>> {
   try {
     return { ok: true, value: await task() };
   } catch (error) {
-    return { ok: false, failure: toFailure(error) };
+    return { ok: false, failure: failureOf(error) };
   }
+}
+
+/** The message of an error response has its path and status code, so the first screen gets only the server's reason. */
+function failureOf(error: unknown): Failure {
+  const failure = toFailure(error);
+  if (statusCodeOf(error) === undefined || summarizeFailure(failure) !== undefined) return failure;
+  const why = serverMessageOf(error) || (failure.reason === "not-found" ? "not found" : "it gave no reason");
+  return { ...failure, summary: withFullStop(`The server returned an error: ${why}`) };
 }

@@ -80,15 +80,22 @@ const END_EVENTS: ReadonlySet<RunEvent["type"]> = new Set([
   "RunFinished",
 ]);
 
-/** The engine fails a call without probing for its effect only if the server has refused it. */
+/** The engine fails a call without probing for its effect only if the server has refused it. A person may then make it. */
 function callOf(
-  { plan: { call }, attempt, at }: Extract<RunEvent, { type: "StepAttempted" }>,
+  { plan: { call }, attempt, at, step }: Extract<RunEvent, { type: "StepAttempted" }>,
   later: readonly RunEvent[],
 ): readonly RecordedCall[] {
   const next = later.find(({ type }) => type === "ProbeBegun" || END_EVENTS.has(type));
-  if (next !== undefined && FAILED.has(next.type)) return [];
+  const madeAt = madeByHandAt(later, step);
+  if (next !== undefined && FAILED.has(next.type) && madeAt === undefined) return [];
   const deadline = next?.type === "ProbeBegun" ? next.deadline : attempt.deadline;
   const { node } = call.with;
-  const until = later.find(({ type }) => END_EVENTS.has(type))?.at ?? deadline;
+  const until = madeAt ?? later.find(({ type }) => END_EVENTS.has(type))?.at ?? deadline;
   return [{ action: call.name, node: typeof node === "string" ? node : undefined, at, until }];
+}
+
+function madeByHandAt(later: readonly RunEvent[], step: string): number | undefined {
+  const index = later.findIndex(({ type }) => ["StepSucceeded", "StepStarted", "StepAttempted"].includes(type));
+  const [end, wasOffered] = [later[index], later.slice(0, index).some(({ annotations }) => annotations?.fallback)];
+  return wasOffered && end?.type === "StepSucceeded" && end.step === step ? end.at : undefined;
 }

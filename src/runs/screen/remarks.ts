@@ -5,8 +5,8 @@ import { enclosingInclude } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
 import { isHidden } from "../engine/rounds.ts";
-import type { FinishedRun, OpenRun, StepRecord } from "../engine/run.ts";
-import { annotationsOf, taskAnnotations } from "../engine/stored-annotations.ts";
+import type { FinishedRun, Note, OpenRun, StepRecord } from "../engine/run.ts";
+import { annotationsOf, noteKind, taskAnnotations } from "../engine/stored-annotations.ts";
 
 export type AnyRun = OpenRun | FinishedRun;
 
@@ -35,12 +35,12 @@ export function isWarning(run: AnyRun, record: StepRecord): boolean {
 
 /** Whether a step's result is on the first screen. Every result is in the trace. */
 export function isRemark(run: AnyRun, record: StepRecord): boolean {
-  const { id, status, text = "" } = record;
+  const { id, status } = record;
   if (!hasOwnOutcome(run, record)) return false;
-  if (status === "skipped") return record.withdrawn === true && text !== "";
+  if (status === "skipped") return record.withdrawn === true && addsText(run, record);
   if (run.dryRun || record.printed !== undefined) return true;
   const step = stepAtPath(run, id);
-  if (step === undefined || text === "" || text === ENDS_HERE) return false;
+  if (step === undefined || !addsText(run, record)) return false;
   return step.fold === undefined || "loud" in step ? isWorthShowing(run, record, step) : !step.fold;
 }
 
@@ -51,6 +51,16 @@ function hasOwnOutcome(run: AnyRun, record: StepRecord): boolean {
     !Object.hasOwn(run.blocks, record.id) &&
     !isHidden(run, record)
   );
+}
+
+/** The last message has the text of a step that ended the run. */
+function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
+  return text !== "" && text !== ENDS_HERE && !(status === "failed" && run.status === "finished" && run.text === text);
+}
+
+/** What became of a call's token, and that a call is repeated, is only under Details. */
+export function isDetailNote(run: AnyRun, note: Note): boolean {
+  return ["token-revoked", "token-unverified", "no-effect"].includes(noteKind(run, note) ?? "");
 }
 
 function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {

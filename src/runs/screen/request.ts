@@ -10,6 +10,7 @@ import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
 import { recordIdOf } from "../engine/rounds.ts";
 import type { Gate, ManualPhase, OpenRun, Phase } from "../engine/run.ts";
+import { currentStall, isWatchedFix } from "../engine/stall.ts";
 import { isWarningFact, taskAnnotations } from "../engine/stored-annotations.ts";
 import type { AnyRun } from "./remarks.ts";
 
@@ -76,6 +77,11 @@ export function exitLabels(run: OpenRun): { readonly done: string; readonly skip
   const step = run.phase.name === "manual" ? stepAtPath(run, run.phase.step) : undefined;
   const labels = step !== undefined && "manual" in step ? step.labels : undefined;
   return { done: labels?.done ?? "Done", skip: labels?.skip };
+}
+
+/** Whether the task has a Done button although only its watch ends it. */
+export function mayReportDone(run: OpenRun): boolean {
+  return isWatchedFix(run.phase) && currentStall(run) === undefined;
 }
 
 /** The text shown before a person confirms skipping the current step. */

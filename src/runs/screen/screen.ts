@@ -1,11 +1,13 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
+import { shownText } from "../engine/failure-summary.ts";
 import { changeableAnswer } from "../engine/rewind.ts";
 import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
-import { sealedOutcome, type RunOutcome } from "../engine/sealed-outcome.ts";
+import { sealedOutcome, shownStateText, type RunOutcome } from "../engine/sealed-outcome.ts";
 import { viewRun } from "../engine/view.ts";
 import type { Blocker } from "./blocker.ts";
+import { failureText } from "./failure.ts";
 import { offersIn, type RunbookOffer, type OfferContext } from "./offers.ts";
 import { phasesOf, type ShownPhase } from "./phases.ts";
 import { latestRemarks, passedChecks, type AnyRun } from "./remarks.ts";
@@ -71,11 +73,16 @@ export function nextOf(run: OpenRun): NonNullable<Screen["next"]> {
   return { action: `${PREFIXES[run.phase.name] ?? ""}${currentTitle(run)}`, who };
 }
 
+/** Like `shownStateText`, with a failure in one sentence. */
+export function stateSentence(run: AnyRun): string {
+  return (run.status === "open" ? failureText(run) : run.annotations?.summary) ?? shownStateText(run);
+}
+
 /** The heading for how a run ended, and the rest. A stopped run may bring its own, such as "Not fixed". */
 export function outcomeOf(run: FinishedRun): RunOutcome {
   const sealed = sealedOutcome(run);
   if (sealed !== undefined) return sealed;
-  const { result, text } = run;
+  const [result, text] = [run.result, shownText(run)];
   const own = result === "stopped" ? /^(?<bold>\*?)(?<heading>Not fixed|Not verified|Stopped): /u.exec(text) : null;
   const { heading = result.charAt(0).toUpperCase() + result.slice(1), bold = "" } = own?.groups ?? {};
   return { heading, text: bold + text.slice(own?.[0].length ?? 0) };

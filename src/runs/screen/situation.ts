@@ -4,7 +4,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
-import { isRemark, type AnyRun } from "./remarks.ts";
+import { isRemark, isWarning, latestRemarks, type AnyRun } from "./remarks.ts";
 
 /** The cluster as it is now: its state, what is wrong, and what that forbids. */
 export type Situation = { readonly condition: Condition; readonly sentences: readonly string[] };
@@ -37,8 +37,15 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =
     worst === undefined ? (firing ?? maintenanceLine(view) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
-  const prohibition = worst?.hasProhibition === true ? undefined : doNot[0];
+  const prohibition =
+    worst?.hasProhibition === true || (condition === "Degraded" && hasOwnWarning(run)) ? undefined : doNot[0];
   return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
+}
+
+/** A screen has one warning at most. "Not working?" lists all of the cluster's. */
+function hasOwnWarning(run: AnyRun): boolean {
+  if (run.status !== "open" || run.phase.name !== "manual") return false;
+  return Boolean(run.phase.annotations?.prohibitions) || latestRemarks(run).some((step) => isWarning(run, step));
 }
 
 /** The most severe problem, and among those the run's own. An overdue backup must not read as the cause of an incident. */

@@ -35,6 +35,7 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.approve]: approveGate,
   [ACTIONS.confirmGate]: confirmGate,
   [ACTIONS.reject]: rejectGate,
+  [ACTIONS.reportDone]: confirmManual,
   [ACTIONS.manualDone]: confirmManual,
   [ACTIONS.retry]: retryStep,
   [ACTIONS.retryUnknown]: retryUnknown,

@@ -1,4 +1,5 @@
 import { briefingOf } from "../../runs/engine/briefing.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
@@ -35,17 +36,22 @@ function isDuring(at: number, { startedAt = 0, endedAt = Infinity }: StepRecord)
 
 function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefined): Content {
   const step = record?.id ?? "";
-  const text = `${describeOutcome(run, record)} · ${line(record?.title ?? "an earlier step")}`;
-  const failure = kind === "stuck" ? briefingOf(run, step).failure?.message : undefined;
-  const body = kind === "manual" && record !== undefined ? lastingText(run, record) : (failure ?? "");
+  const text = `${kind === "stuck" && record?.status === "done" ? "Done" : describeOutcome(run, record)} · ${line(record?.title ?? "an earlier step")}`;
+  const body = record === undefined ? "" : remainingText(run, kind, record);
   return { text, blocks: [section(text), ...(body === "" ? [] : [context(runText(run, body, step))])] };
+}
+
+function remainingText(run: AnyRun, kind: OpenKind, record: StepRecord): string {
+  const { failure } = briefingOf(run, record.id);
+  if (kind === "stuck" && failure !== undefined) return `Earlier: ${failure.summary ?? failure.message}`;
+  return kind === "manual" ? lastingText(run, record) : "";
 }
 
 function describeOutcome(run: AnyRun, record: StepRecord | undefined): string {
   if (record?.startedAt === undefined) return "Withdrawn: the answer was changed";
-  const { kind, status, by, text, endedAt } = record;
+  const { kind, status, by, endedAt } = record;
   if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;
   if (endedAt !== undefined)
-    return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text || "No longer needed", LONGEST)}`;
+    return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(shownText(record) || "No longer needed", LONGEST)}`;
   return run.status === "finished" ? "Closed, the run ended" : "Closed";
 }

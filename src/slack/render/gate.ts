@@ -7,6 +7,7 @@ import { currentShortage } from "../../runs/engine/approver-shortage.ts";
 import { driverNames, viewRun } from "../../runs/engine/view.ts";
 import { approvalRequestOf } from "../../runs/screen/request.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
+import { adviceBlocks } from "./advice.ts";
 import { buttons, context, section, type Block, type Button, type Content } from "./content.ts";
 import { bold, code, line, mentions, time } from "./mrkdwn.ts";
 import { changeButtons, detailsButton } from "./run-buttons.ts";
@@ -50,6 +51,7 @@ export function gateMessage(message: GateMessage): Content {
     section(`${call}\n*Cost* ${line(gate.plan.explain.cost, LONGEST)}`),
     ...differenceBlocks(gate),
     ...question(message),
+    ...(run.status === "open" ? adviceBlocks(run) : []),
     ...aside,
   ];
   return { text, blocks };

@@ -1,20 +1,21 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
-import type { Failure } from "../../lib/failure.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { currentProgramOutput } from "../../runs/engine/program-output.ts";
 import type { AskingPhase, LockHolder, ManualPhase, OpenRun, Phase, UnknownPhase } from "../../runs/engine/run.ts";
 import { taskAnnotations } from "../../runs/engine/stored-annotations.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
-import { currentTitle, taskOf } from "../../runs/screen/request.ts";
+import { failureText, progressText } from "../../runs/screen/failure.ts";
+import { currentTitle, mayReportDone, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
+import { adviceBlocks } from "./advice.ts";
 import { buttons, context, section, type Block, type Content, type DesiredMessage } from "./content.ts";
 import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { programOutputBlocks } from "./program-output.ts";
 import type { Question } from "./reminders.ts";
-import { blockerBlocks, changeButtons, choiceButtons, offerButtons } from "./run-buttons.ts";
+import { blockerBlocks, changeButtons, choiceButtons, detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
 import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
@@ -39,7 +40,7 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
       return { message: { ...message, urgent: isWithdrawn(phase) }, question };
     }
     case "stuck":
-      return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, phase.failure, mention));
+      return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, mention));
     case "unknown":
       return toPrompt("unknown", phase.attempt.id, unknownMessage(run, phase, mention));
     case "asking":
@@ -77,7 +78,7 @@ export function requestBlocks(run: OpenRun): readonly Block[] {
   if (phase.name === "manual") return manualMessage(run, phase, "").blocks;
   if (phase.name === "asking") return askMessage(run, phase, "").blocks;
   if (phase.name === "unknown") return unknownMessage(run, phase, "").blocks;
-  return phase.name === "stuck" ? stuckMessage(run, phase.step, phase.failure, "").blocks : [];
+  return phase.name === "stuck" ? stuckMessage(run, phase.step, "").blocks : [];
 }
 
 export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readonly Question[] {
@@ -158,20 +159,22 @@ function manualMessage(run: OpenRun, phase: ManualPhase, mention: Mention): Cont
     ...(task.textLeads ? [text, ...commands] : [...commands, text]),
     ...(phase.progress === undefined
       ? []
-      : [section(`:hourglass_flowing_sand: ${runText(run, phase.progress, phase.step)}`)]),
+      : [section(`:hourglass_flowing_sand: ${runText(run, progressText(run) ?? "", phase.step)}`)]),
+    ...adviceBlocks(run),
     ...(small.length === 0 ? [] : [context(small.join(" "))]),
   ];
   return { text: title, blocks };
 }
 
-function stuckMessage(run: OpenRun, step: string, failure: Failure, mention: Mention): Content {
+function stuckMessage(run: OpenRun, step: string, mention: Mention): Content {
+  const text = failureText(run) ?? "";
   const title = head(mention, `:raised_hand: *Failed:* ${line(stepTitle(run, step))}`);
   const blocks: Block[] = [
-    section(`${title}\n${escape(failure.message)}`),
+    section(`${title}\n${escape(text)}`),
     ...programOutputBlocks(currentProgramOutput(run)),
-    context(failure.retryable ? "trying again may help" : "trying again is unlikely to help until something changes"),
+    ...adviceBlocks(run),
   ];
-  return { text: `${title}: ${line(failure.message)}`, blocks };
+  return { text: `${title}: ${line(text)}`, blocks };
 }
 
 /** A call whose outcome is unknown. sealwatch never repeats it by itself. */
@@ -234,6 +237,8 @@ function choices(run: OpenRun, runContext: RunContext): Block {
   const hasHelp = name === "manual" || name === "stuck" || (help ?? rollback) !== undefined;
   return buttons(
     ...offered.filter((choice) => !isExit(choice)).flatMap((choice) => choiceButtons(run, choice)),
+    ...(mayReportDone(run) ? choiceButtons(run, "confirm-manual") : []),
+    ...(name === "stuck" ? [detailsButton(run)] : []),
     ...(hasHelp ? [{ action: ACTIONS.help, text: "Not working?", value: writeValue(run.id, "") }] : []),
     ...offered.filter(isExit).flatMap((choice) => choiceButtons(run, choice)),
     ...changeButtons(run),

@@ -1,5 +1,6 @@
 import { plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -78,7 +79,7 @@ export function remarkBlocks(run: AnyRun, remarks: readonly StepRecord[] = []): 
     .filter((step) => isRemark(run, step))
     .map((step) => {
       const sign = toneOf(run, step) === "neutral" ? "" : `${stepSign(run, step)} `;
-      return section(`${sign}*${line(step.title)}*\n${runText(run, step.text ?? "", step.id)}`);
+      return section(`${sign}*${line(step.title)}*\n${runText(run, shownText(step), step.id)}`);
     });
 }
 

@@ -6,7 +6,7 @@ import { REOPEN_RUNBOOK, sealedOutcome } from "../../runs/engine/sealed-outcome.
 import type { RunChoice } from "../../runs/engine/view.ts";
 import { offerLabel, type RunbookOffer } from "../../runs/screen/offers.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import { answerOptions, exitLabels, skipConsequence } from "../../runs/screen/request.ts";
+import { answerOptions, exitLabels, mayReportDone, skipConsequence } from "../../runs/screen/request.ts";
 import { ACTIONS, numbered, writeTarget, writeValue } from "../ids.ts";
 import { buttons, section, type Block, type Button } from "./content.ts";
 import { cut, line, link } from "./mrkdwn.ts";
@@ -30,7 +30,10 @@ export function choiceButtons(run: OpenRun, choice: RunChoice): readonly Button[
 
 function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | undefined {
   const { done, skip } = exitLabels(run);
-  if (choice === "confirm-manual") return { action: ACTIONS.manualDone, text: done, style: "primary" };
+  if (choice === "confirm-manual")
+    return mayReportDone(run)
+      ? { action: ACTIONS.reportDone, text: done }
+      : { action: ACTIONS.manualDone, text: done, style: "primary" };
   if (choice === "skip" && skip !== undefined)
     return {
       action: ACTIONS.leave,
@@ -46,7 +49,7 @@ function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | unde
 
 const BUTTONS: Readonly<Partial<Record<RunChoice, Omit<Button, "value">>>> = {
   answer: { action: ACTIONS.answer, text: "Answer…", style: "primary" },
-  retry: { action: ACTIONS.retry, text: "Try again", style: "primary" },
+  retry: { action: ACTIONS.retry, text: "Try again" },
   reopen: {
     action: ACTIONS.reopen,
     text: "Re-open",

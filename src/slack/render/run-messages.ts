@@ -4,6 +4,7 @@ import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { isDetailNote } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
 import { assignRemarks, remarkBlocks, withRemarks, type RemarkAssignment } from "./remarks.ts";
 import { textContent, type RenderedMessages, type DesiredMessage } from "./content.ts";
@@ -69,7 +70,7 @@ function historyMessages(
     message: withRemarks(run, before.get(recordIdOf(run, record.gate)), gateOf(run, record, runContext)),
   }));
   const notes = run.notes.flatMap((note, index) =>
-    noteKind(run, note) === "token-revoked" || noteKind(run, note) === "confirmed"
+    isDetailNote(run, note) || noteKind(run, note) === "confirmed"
       ? []
       : [{ at: note.at, message: noteMessage(run, note, index) }],
   );

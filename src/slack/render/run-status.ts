@@ -3,6 +3,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import type { FinishedRun, Phase, RunResult, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
+import { progressText } from "../../runs/screen/failure.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { nextOf, outcomeOf } from "../../runs/screen/screen.ts";
 import { line, time } from "./mrkdwn.ts";
@@ -60,7 +61,7 @@ const LONGEST = 800;
 export function describeRunStatus(run: AnyRun): string {
   if (run.status === "finished") return `${outcomeSign(run)} ${runLine(run, outcomeOf(run).text, LONGEST)}`;
   const { action, who } = nextOf(run);
-  const { progress, currentStep } = viewRun(run);
+  const [progress, { currentStep }] = [progressText(run), viewRun(run)];
   const sign = run.cancelling === undefined ? PHASE_SIGNS[run.phase.name] : ":octagonal_sign:";
   if (who !== undefined) return `${sign} ${line(action)}\n*Waiting for* ${line(who)}`;
   const seen = progress === undefined ? "" : ` · ${runLine(run, progress, LONGEST, currentStep)}`;

@@ -2,6 +2,7 @@ import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
 import { stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { TRUNCATED_NOTE, viewProgramOutput } from "../../runs/engine/program-output.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
@@ -18,7 +19,7 @@ const FIRST_LINES = 12;
 
 /** The result of a step. If it is too long, the message has its first lines and a link, and a file has all of it. */
 export function stepMessage(run: AnyRun, step: StepRecord, page: string): DesiredMessage {
-  const text = step.text ?? "";
+  const text = shownText(step);
   const rendered = runText(run, text, step.id);
   const shown = text.length > MAX_STEP_TEXT ? firstLines(rendered, text, run) : rendered;
   const whole = fileText(step);

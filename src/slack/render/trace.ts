@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import { shownSteps } from "../../runs/engine/rounds.ts";
 import type { GateRecord, StepRecord } from "../../runs/engine/run.ts";
@@ -29,7 +30,9 @@ function traceEntries(run: AnyRun): readonly string[] {
       at,
       text: `${bold(by.name)} attached ${code(name, 200)}, ${code(`sha256:${sha256}`)}`,
     })),
-    ...(run.status === "finished" ? [{ at: run.finishedAt, text: describeRunStatus(run) }] : []),
+    ...(run.status === "finished"
+      ? [{ at: run.finishedAt, text: describeRunStatus({ ...run, annotations: undefined }) }]
+      : []),
   ];
   return entries.toSorted((left, right) => left.at - right.at).map(({ at, text }) => `${time(at, "{time}")} ${text}`);
 }
@@ -38,7 +41,13 @@ type Entry = { readonly at: Timestamp; readonly text: string };
 
 function stepEntry(run: AnyRun, step: StepRecord): string {
   const { failure } = briefingOf(run, step.id);
-  const texts = [lastingText(run, step), failure && `Failed: ${failure.message}`, step.text];
+  const progress = run.status === "open" && "progress" in run.phase && run.phase.step === step.id && run.phase.progress;
+  const texts = [
+    lastingText(run, step),
+    failure && `Failed: ${failure.message}`,
+    step.kind === "ask" ? shownText(step) : step.text,
+    progress,
+  ];
   const head = `${stepSign(run, step)} *${line(step.title)}*${step.attempts > 1 ? ` (attempt ${step.attempts})` : ""}`;
   return [head, ...texts.flatMap((text) => (text ? runText(run, text, step.id) : []))].join("\n");
 }

@@ -3,12 +3,13 @@ import { html, type Html, type HtmlValue } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
-import { answerOptions, exitLabels, skipConsequence } from "../../runs/screen/request.ts";
+import { answerOptions, exitLabels, mayReportDone, skipConsequence } from "../../runs/screen/request.ts";
 import { LONGEST_TEXT } from "../requests.ts";
 import { valueField } from "./fields.ts";
 import { inline } from "./text.ts";
@@ -80,7 +81,7 @@ export function optionsForm(run: OpenRun, formContext: FormContext): Html | unde
 export function changeForm(run: OpenRun, formContext: FormContext): Html | undefined {
   const question = changeableAnswer(run);
   if (!mayAnswer(formContext) || question === undefined) return undefined;
-  const body = html`<span class="soft">${question.text}</span> <button id="change-${question.id}">Change last answer</button>`;
+  const body = html`<span class="soft">${shownText(question)}</span> <button id="change-${question.id}">Change last answer</button>`;
   return form(run.id, { type: "change-answer", ...stepTarget(run, question.id) }, body);
 }
 
@@ -89,7 +90,7 @@ export function exitForms(run: OpenRun, formContext: FormContext): Html | undefi
   if (!mayAnswer(formContext)) return undefined;
   const { id, choices, currentStep: step = "", prompt = "" } = viewRun(run);
   const { done, skip } = exitLabels(run);
-  return html`${choices.includes("confirm-manual") && form(id, { type: "confirm-manual", step, prompt }, html`<button class="go" id="confirm-${step}">${done}</button>`)}
+  return html`${(choices.includes("confirm-manual") || mayReportDone(run)) && form(id, { type: "confirm-manual", step, prompt }, html`<button class="${!mayReportDone(run) && "go"}" id="confirm-${step}">${done}</button>`)}
     ${skip !== undefined && collapsedForm({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, prompt, reason: skip } }, formContext, html`<p>${inline(skipConsequence(run))}</p>`)}`;
 }
 
@@ -122,7 +123,7 @@ export function otherForms(run: OpenRun, formContext: FormContext): Html | undef
     // An abort is about the whole run, so its form stays as it is while the run moves on.
     const key = type === "abort" ? type : `${type}-${gate?.id ?? step}`;
     const hidden = type === "abort" ? { type } : { type, step, prompt, gateId: gate?.id ?? "" };
-    if (question === undefined) return form(id, hidden, html`<button class="go" id="${key}">${button}</button>`);
+    if (question === undefined) return form(id, hidden, html`<button id="${key}">${button}</button>`);
     return collapsedForm(
       { runId: id, key, button, hidden },
       formContext,

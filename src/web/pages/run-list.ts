@@ -2,9 +2,10 @@ import { html, type Html } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
-import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { stateSentence } from "../../runs/screen/screen.ts";
 import { formatRelativeTime, inline, type StoreReadResult, type Reader } from "./text.ts";
 
 export function runSection(title: string, read: StoreReadResult<readonly LoadedRun[]>, reader: Reader): Html {
@@ -19,7 +20,7 @@ export function runList(runs: readonly LoadedRun[], reader: Reader): Html {
 
 function runRow({ run }: LoadedRun, { now, mayRead }: Reader): Html {
   const view = viewRun(run);
-  const standing = html`<div class="soft">${inline(formatRunText(run, shownStateText(run), view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
+  const standing = html`<div class="soft">${inline(formatRunText(run, stateSentence(run), view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
   return html`<li>
     <div class="row">${runChip(shownState(run))}${run.dryRun && html`<span class="chip idle">dry run</span>`}${run.drill && html`<span class="chip idle">drill</span>`}<a class="grow" href="/runs/${encodeURIComponent(run.id)}">${view.title}</a>
       <span class="soft">${mayRead ? runTarget(run) : run.cluster} · ${run.id} · started ${formatRelativeTime(run.startedAt, now)}${mayRead && ` by ${run.startedBy.name}`}</span></div>

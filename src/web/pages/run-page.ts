@@ -4,6 +4,8 @@ import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { FormattedText } from "../../runbook/formatting.ts";
+import { briefingOf } from "../../runs/engine/briefing.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
 import { viewProgramOutput, type ProgramOutputView } from "../../runs/engine/program-output.ts";
 import { showValue } from "../../runs/engine/program.ts";
@@ -128,9 +130,14 @@ function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: FormatStepT
   const position = stepPosition(step.id);
   return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
     <div class="row"><b class="grow">${inline(step.title)}</b>${position !== undefined && html`<span class="soft">${position}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
-    ${prose(said(lastingText(run, step), step.id))}
+    ${prose(said(lastingText(run, step), step.id))}${earlierFailure(run, step, shown)}
     ${step.printed !== undefined && printedBlock(viewProgramOutput(step.printed))}
-    ${shown !== undefined && prose(said(shown, step.id))}</li>`;
+    ${shown !== undefined && prose(said((step.kind === "ask" && shownText(step)) || shown, step.id))}</li>`;
+}
+
+function earlierFailure(run: AnyRun, { id }: StepRecord, shown: string | undefined): Html | false {
+  const { failure } = briefingOf(run, id);
+  return failure !== undefined && failure.message !== shown && prose(`Failed: ${failure.message}`);
 }
 
 function printedBlock({ caption, text }: ProgramOutputView): Html {

@@ -2,12 +2,14 @@ import type { Condition } from "../../diagnosis/condition.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
+import { shownText } from "../../runs/engine/failure-summary.ts";
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
-import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
+import { progressText } from "../../runs/screen/failure.ts";
 import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
-import type { Screen } from "../../runs/screen/screen.ts";
+import { stateSentence, type Screen } from "../../runs/screen/screen.ts";
 import { runChip } from "./run-list.ts";
 import { INPUT_FIELD } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
@@ -32,7 +34,8 @@ const CONDITIONS: Readonly<Record<Condition, string>> = {
 
 /** The cluster's state, the phases, and what comes next or how the run ended. */
 export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
-  const { progress, currentStep } = viewRun(run);
+  const { currentStep } = viewRun(run);
+  const progress = run.status === "open" ? progressText(run) : undefined;
   const working =
     next !== undefined &&
     html`${runChip("running")} ${inline(next.action)} ${inline(formatRunText(run, progress ?? "", currentStep))}`;
@@ -42,13 +45,13 @@ export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Sc
 }
 
 function outcome(run: FinishedRun): Html {
-  return html`<p>${runChip(shownState(run))}</p>${prose(formatRunText(run, shownStateText(run)))}`;
+  return html`<p>${runChip(shownState(run))}</p>${prose(formatRunText(run, stateSentence(run)))}`;
 }
 
 export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {
   return html`${remarks.map((step) => {
     const tone = toneOf(run, step);
-    return html`<p><b>${tone !== "neutral" && `${TONE_MARKS[tone]} `}${inline(step.title)}</b></p>${prose(formatRunText(run, step.text ?? "", step.id))}`;
+    return html`<p><b>${tone !== "neutral" && `${TONE_MARKS[tone]} `}${inline(step.title)}</b></p>${prose(formatRunText(run, shownText(step), step.id))}`;
   })}`;
 }
 

@@ -14,8 +14,9 @@ import {
   type RunView,
 } from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
+import { adviceOf, progressText } from "../../runs/screen/failure.ts";
 import { currentTitle, helpOf, approvalRequestOf, taskOf } from "../../runs/screen/request.ts";
-import { nextOf, type ScreenContext } from "../../runs/screen/screen.ts";
+import { nextOf, stateSentence, type ScreenContext } from "../../runs/screen/screen.ts";
 import {
   answerForm,
   approveForm,
@@ -41,10 +42,18 @@ export function waitPanels(run: OpenRun, offer: FormContext & ScreenContext, for
     ${phase?.name === "gate" && gatePanel(run, phase.gate, offer)}
     ${phase?.name === "asking" && questionPanel(run, phase, formatStepText, offer)}
     ${phase?.name === "manual" && manualPanel(run, phase, formatStepText, offer)}
-    ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(formatStepText(view.stateText))}</section>`}
+    ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(formatStepText(stateSentence(run)))}${adviceBlock(run)}${exitForms(run, offer)}</section>`}
     ${changeForm(run, offer)}
     <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
     ${choicePanel(run, offer)}`;
+}
+
+function adviceBlock(run: OpenRun): Html | undefined {
+  const advice = adviceOf(run);
+  if (advice === undefined) return undefined;
+  const { text, command, help } = advice;
+  if (command) return html`<p>${inline(text)}</p><pre>${command}</pre>`;
+  return html`<p class="banner warn">${inline(text)}</p>${help !== undefined && prose(help)}`;
 }
 
 function blockerPanel(blocker: Blocker, offer: FormContext): Html {
@@ -72,7 +81,7 @@ function gatePanel(run: OpenRun, open: Gate, offer: FormContext): Html {
     ${gate.differences.length > 0 && html`<p><b>Changed since the earlier approval, which no longer counts:</b></p>${list(gate.differences)}`}
     <p><b>Call</b> ${inline(gate.call)}</p>
     <p><b>Cost</b> ${inline(gate.cost)}</p>
-    ${approveForm(run, open, offer)}
+    ${approveForm(run, open, offer)}${adviceBlock(run)}
     ${meanwhile !== undefined && html`<p><b>Meanwhile</b></p>${prose(formatRunText(run, meanwhile, gate.step))}`}
     <dl><dt>Action</dt><dd>${inline(gate.ask)} <span class="soft">${gate.danger}</span></dd>
       <dt>Preconditions</dt><dd>${list(gate.facts)}</dd>
@@ -114,7 +123,7 @@ function manualPanel(run: OpenRun, phase: ManualPhase, formatStepText: FormatSte
   const commands = task.commands.map((command) => html`<pre>${command}</pre>`);
   return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>
     ${task.textLeads ? [text, ...commands] : [...commands, text]}
-    ${phase.progress !== undefined && progressOf(phase.progress, formatStepText)}
+    ${phase.progress !== undefined && progressOf(progressText(run) ?? "", formatStepText)}${adviceBlock(run)}
     <p class="soft">${task.secretWarning} ${task.ending}</p>
     ${exitForms(run, offer)}
   </section>`;

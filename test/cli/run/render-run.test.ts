@@ -55,7 +55,7 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
       "  ▸ Check  · Act  · Verify",
       HINT,
       "  ▸ Failed: a step",
-      "  ! no rights",
+      "  ! sealwatch was denied permission.",
       "      sealwatch retry R1 --prompt c39288ea",
       "      sealwatch skip R1 --reason 'WHY' --prompt c39288ea",
       "      sealwatch abort R1 --reason 'WHY'",
@@ -137,7 +137,7 @@ describe("renderRun", () => {
     const printed = new Set(linesOf(first).map(({ key }) => key));
     expect(fresh(linesOf(again), printed)).toEqual([]);
     for (const { key } of linesOf(again)) printed.add(key);
-    expect(fresh(linesOf([...again, denied(T0 + 3)]), printed)[1]).toBe("  ! no rights");
+    expect(fresh(linesOf([...again, denied(T0 + 3)]), printed)[1]).toBe("  ! sealwatch was denied permission.");
   });
 
   it("says who has the cluster, and since when, while the run waits for it", () => {

@@ -2,7 +2,12 @@ import { expect, it } from "@jest/globals";
 import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import { createRecordedRuns } from "../../../src/runs/runner/recorded-runs.ts";
 
-const STARTED = { type: "RunStarted", at: 1, runbook: { id: "acme", steps: [{ id: "shipped", include: "upgrade" }] } };
+const STARTED = {
+  type: "RunStarted",
+  at: 1,
+  inputs: {},
+  runbook: { id: "acme", steps: [{ id: "shipped", include: "upgrade" }] },
+};
 const ATTEMPT = {
   type: "StepAttempted",
   at: 2,
@@ -21,6 +26,14 @@ async function recorded(...events: readonly object[]) {
 
 it.each([
   ["has no answer yet", [], 50],
+  [
+    "a person has made instead",
+    [
+      { type: "StepStuck", at: 3, annotations: { fallback: true } },
+      { type: "StepSucceeded", at: 70 },
+    ],
+    70,
+  ],
   ["is being verified", [PROBE], 30],
   ["has an unclear outcome", [PROBE, { type: "OutcomeUnknown", at: 9 }], 9],
   ["may have had a part of its effect", [PROBE, { type: "StepStuck", at: 9 }], 9],

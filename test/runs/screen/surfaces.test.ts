@@ -11,24 +11,11 @@ import { detailsOf } from "../../slack/render/details.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { visibleText } from "../../acceptance/threads/count-words.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
+import { firstScreens } from "./first-screens.ts";
 
 const CHECK = { id: "look", check: "test.peers", expect: "result.known" };
 const TASK = { id: "work", title: "Work", manual: "Explanation.", commands: ["the-command"] };
 const alice = { by: actor("alice"), at: T0 + 5 };
-
-/** What Slack, the web page and the terminal show without a click. */
-function firstScreens(events: readonly RunEvent[]): readonly string[] {
-  const now = loaded(events);
-  return [
-    render(events).messages.map(visibleText).join("\n"),
-    String(pageOfRun(now, T0).body)
-      .replace(/<details id="trace"[^]*/u, "")
-      .replaceAll(/<details[^]*?<\/details>/gu, ""),
-    renderRun(now.run)
-      .flatMap(({ lines }) => lines)
-      .join("\n"),
-  ];
-}
 
 describe("a result before a task", () => {
   const reading = { ...CHECK, expect: undefined, shows: "Xyzzy." };

@@ -147,6 +147,7 @@ describe("a run in slack", () => {
     const key = "run:R1/stuck:step_down:1";
     expect(buttonsOf(fixture.slack.messages().find(byKey(key)))).toEqual([
       ACTIONS.retry,
+      ACTIONS.details,
       ACTIONS.help,
       ACTIONS.skip,
       ACTIONS.abort,
@@ -163,11 +164,12 @@ describe("a run in slack", () => {
     expect(textOf(offer)).toContain("alice skipped it: done by hand");
   });
 
-  it("offers no button for work that a check watches, except to leave it out", async () => {
+  it("lets people report or skip work that a check watches, but not confirm it", async () => {
     await using fixture = await openPublisherFixture();
     fixture.runs.append("R1", started("R1"), ...manualBegun("1 of 3 key shares"));
     await fixture.idle();
     expect(buttonsOf(fixture.slack.messages().find(byKey("run:R1/manual:unseal:1")))).toEqual([
+      ACTIONS.reportDone,
       ACTIONS.help,
       ACTIONS.skip,
     ]);

@@ -35,18 +35,18 @@ describe("what a run asks of people", () => {
       offers: [ids.action.manualDone, ids.action.help, ids.action.skip],
     },
     {
-      name: "work by hand that is watched: no button, the run sees it itself",
+      name: "work by hand that is watched: only the run can end it",
       events: manualBegun("1 of 3 shares"),
       key: "run:R1/manual:unseal:1",
       says: "Continues by itself.",
-      offers: [ids.action.help, ids.action.skip],
+      offers: [ACTIONS.reportDone, ids.action.help, ids.action.skip],
     },
     {
       name: "a step that failed: again, without it, or not at all",
       events: stuck(),
       key: "run:R1/stuck:step_down:1",
-      says: "trying again may help",
-      offers: [ids.action.retry, ids.action.help, ids.action.skip, ids.action.abort],
+      says: "cannot read sys/leader",
+      offers: [ids.action.retry, ACTIONS.details, ids.action.help, ids.action.skip, ids.action.abort],
     },
     {
       name: "a call of which nobody knows what it did: again only through a form",
