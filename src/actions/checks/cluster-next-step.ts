@@ -141,7 +141,7 @@ function sessionOf(input: z.infer<typeof Input>, evaluation: Evaluation): Sessio
         version: version || evaluation.operations?.upgrade?.version,
         isReopening: reopening,
       },
-      history: { ...initialHistory(evaluation), ...(input.kms_works && { kms: "works" }) },
+      history: { ...initialHistory(evaluation), ...(input.kms_works && { kms: "restored" }) },
     };
   const session = parseSession(input.session);
   if (session !== undefined) return session;

@@ -47,7 +47,7 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   stop: ({ history: { peers } }) => ({ peers: peers && { ...peers, decision: undefined } }),
   "test-kms": () => ({ kms: "works" }),
   // What failed without the KMS deserves another try.
-  "fix-kms": ({ state }) => ({ kms: "works", attempts: [], gone: [], starting: namesOf(state.nodes) }),
+  "fix-kms": ({ state }) => ({ kms: "restored", attempts: [], gone: [], starting: namesOf(state.nodes) }),
   "ask-lost": giveUpData,
   "ask-rejoin": () => ({ wantsRejoin: true }),
   "ask-continue": ({ history, step }) => (step.subject === "retry" ? forget(history, step.nodes) : {}),

@@ -36,8 +36,8 @@ const History = z.object({
     .array(z.object({ kind: RecoveryStep.shape.kind, node: z.string(), hasFailed: z.boolean() }))
     .readonly()
     .default([]),
-  /** The result of a person's own test. */
-  kms: z.enum(["works", "fails"]).optional(),
+  /** The result of a person's own test. `restored` outranks a leader's report, which is up to a minute old. */
+  kms: z.enum(["works", "fails", "restored"]).optional(),
   /** Nodes that should unseal or join by themselves in a moment. */
   starting: Names,
   /** Nodes that the quorum needs, and that a person wants to bring back. */
@@ -105,6 +105,7 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   const hasLeader = state.leader !== undefined && history.peers === undefined;
   const healthy = hasLeader ? ["", ...namesOf(state.nodes.filter(({ isHealthy }) => isHealthy))] : [];
   const listed = state.nodes.filter(({ role }) => hasLeader && state.membership === "current" && role !== "non-member");
+  const isKmsFailing = state.problems.some(({ order }) => order === "kms");
   const running = namesOf(state.nodes.filter(runsWithData));
   return {
     ...history,
@@ -113,6 +114,7 @@ export function refreshHistory(state: RecoveryState, before: History): History {
     returning: hasLeader ? [] : without(history.returning, running),
     gone: without(history.gone, running),
     excluded: without(history.excluded, namesOf(listed)),
+    kms: history.kms === "restored" && hasLeader && !isKmsFailing ? "works" : history.kms,
     left: without(history.left, healthy),
   };
 }
@@ -122,8 +124,14 @@ function refreshPeers({ leader, nodes }: RecoveryState, { peers }: History): Par
   const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
   if (peers.stage === "copied") {
     const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
+    // A node that is merely unreachable may still vote, so a sealed survivor is unsealed first.
+    const maySuffice =
+      survivors.some(({ state }) => state === "sealed") && nodes.some(({ state }) => state === "unreachable");
     const isOutdated =
-      leader !== undefined || hasReturned || survivors.some((node) => !runsWithData(node) && !isDown(node));
+      maySuffice ||
+      leader !== undefined ||
+      hasReturned ||
+      survivors.some((node) => !runsWithData(node) && !isDown(node));
     return isOutdated ? { peers: undefined } : {};
   }
   return peers.survivors.includes(leader ?? "") ? { peers: undefined, needsSnapshot: true } : {};

@@ -56,8 +56,8 @@ function waitThenFix({ history }: RecoveryContext, { name, isStuck }: RecoveryNo
 
 /** Key holders are not woken for a node that certainly cannot bring the quorum back. */
 function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
-  const { isQuorumLost, membership, intent, seal, history, members } = context;
-  const isCertain = membership !== "assumed" && members.every(({ state }) => state !== "unreachable");
+  const { isQuorumLost, membership, intent, seal, history, nodes } = context;
+  const isCertain = membership !== "assumed" && nodes.every(({ state }) => state !== "unreachable");
   if (isQuorumLost && isCertain && intent.node !== node.name) return undefined;
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
 }

@@ -89,10 +89,9 @@ function nonMembers({ nodes, untouchable }: RecoveryContext): readonly RecoveryN
   return nodes.filter(({ name, role }) => role === "non-member" && !untouchable.includes(name));
 }
 
-/** A person's test outranks the leader's, which is up to a minute old. */
 function fixKms({ problems, history }: RecoveryContext): RecoveryStep | undefined {
   const problem = problems.find(({ order }) => order === "kms")?.name;
-  const fails = history.kms === undefined ? problem !== undefined : history.kms === "fails";
+  const fails = history.kms === "fails" || (problem !== undefined && history.kms !== "restored");
   return fails ? { kind: "fix-kms", nodes: [], problem } : undefined;
 }
 
