@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lost-peer
 aliases: [node down, dead node, lost node, node crashed, node unreachable, remove peer, replace node]
-title: A node is lost for good
+title: A node is down
 alerts: [VaultQuorumAtRisk, VaultNodeUnreachable]
 meaning: A voter is down. Raft still counts it, so the cluster needs the same quorum from fewer nodes.
 impact: Nothing fails yet. If quorum is lost, all requests fail, and no node can be removed any more.

@@ -11,6 +11,7 @@ import { cachedRead } from "../lib/cache.ts";
 import { abortable } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
+import { siteOf } from "../lib/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
@@ -32,7 +33,7 @@ export type DiagnosisOptions = {
 export type Diagnoses = {
   /** Uses what the watches saw last, and hardly waits for the store. */
   readonly forScrapes: Diagnosis;
-  /** Adds the firing alerts. */
+  /** Adds the firing alerts, and the settings for commands. */
   readonly forStatus: Diagnosis;
   /** Queries the KMS at every poll, because a restart may follow. */
   readonly forRuns: Diagnosis;
@@ -62,7 +63,9 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
   const poll: Diagnosis["poll"] = async (reads) => {
     const [evaluation, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
-    return { ...evaluation, alerts };
+    const settings = config().clusters.find(({ name }) => name === reads.cluster.name);
+    const placement = { nodes: evaluation.nodes, entry: evaluation.topology.entry, kubernetes: settings?.kubernetes };
+    return { ...evaluation, alerts, site: siteOf(settings, placement) };
   };
   return {
     forScrapes: create(SCRAPE_STORE_MS, () => false),

@@ -13,7 +13,7 @@ export const Name = z.string().max(200);
 const clusters = defineTool({
   name: "clusters",
   description:
-    "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems with the fix and the runbook for each, what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
+    "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems, the ONE action to take first (`next`, with its command and its runbook or open run), what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
   input: z.strictObject({ cluster: Name.optional().describe("Default: all clusters.") }),
   handle: async (context, { cluster: name }) => {
     const all = context.clusters();

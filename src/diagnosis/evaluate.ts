@@ -88,12 +88,11 @@ export function evaluateCluster(
 
 /** During a seal migration, the advice for both seals applies. */
 function setupOf({ nodes, pods, last }: ClusterState): ClusterSetup {
-  const seals = nodes.flatMap(({ membership, status }) => (membership === "stranger" ? [] : (status?.seal ?? [])));
-  const types = seals.map(({ type }) => type);
-  const [seal, other] = new Set(types.map((type) => (type === "shamir" ? type : "auto-unseal")));
+  const { seal } = sealAndVersion(nodes, last.layout?.value);
+  const isOpen = seal === undefined || nodes.some(({ status }) => status?.seal?.migration === true);
   const product = last.product?.value;
   return {
-    seal: other !== undefined || seals.some(({ migration }) => migration) ? undefined : seal,
+    seal: isOpen ? undefined : seal.isAuto ? "auto-unseal" : "shamir",
     platform: pods === undefined ? "hosts" : "kubernetes",
     product: product === "unknown" ? undefined : product,
   };

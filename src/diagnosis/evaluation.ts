@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
+import type { Site } from "../lib/site.ts";
 import type { ClientDependencyStatus } from "./clients/expiring.ts";
 import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
@@ -60,6 +61,7 @@ export type Evaluation = {
   readonly operations?: Facts["operations"] | undefined;
   /** Only in polls that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
+  readonly site?: Site | undefined;
   readonly clients?: ClientDependencyStatus;
   readonly auditing?: ClusterState["facts"]["auditing"];
   readonly namespaces?: ClusterState["facts"]["namespaces"];

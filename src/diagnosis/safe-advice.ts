@@ -7,6 +7,7 @@ import { objectionsTo } from "./objections.ts";
 import { objectToOldData } from "./old-data.ts";
 import { fill, followsFrom, type RemedyAdvice, type Problem, type Remedy } from "./problem.ts";
 import { describeRemedy } from "./prohibitions.ts";
+import { initialHistory } from "./recovery/current-step.ts";
 import type { TopologyMember } from "./topology.ts";
 
 /** A remedy as one current problem advises it. */
@@ -84,7 +85,10 @@ function swap(text: string, order: string, { instead = "", why }: Decision): str
     .trim();
 }
 
+const MID_RECOVERY = "Do not start or unseal a node unless the `peers.json` recovery asks for it.";
+
 function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
+  if (keepsData(order) && isMidRecovery(evaluation)) return { allowed: [], why: MID_RECOVERY, instead: MID_RECOVERY };
   const targets = targetsOf(evaluation, order);
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
     const stale = node !== undefined && keepsData(order) ? objectToOldData(evaluation, node) : undefined;
@@ -105,6 +109,11 @@ function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
     return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
+}
+
+/** From the stop for `peers.json` to the first leader, only the recovery knows which nodes may run. */
+export function isMidRecovery(evaluation: Evaluation): boolean {
+  return !hasConfirmedLeader(evaluation.leaderStatus) && initialHistory(evaluation).peers !== undefined;
 }
 
 function keepsData({ orders }: RemedyAdvice): boolean {

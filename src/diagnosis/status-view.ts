@@ -7,6 +7,7 @@ import { alertsWithoutProblem, isAlertOfProblem, type FiringAlertSummary } from 
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluate.ts";
 import { hasConfirmedLeader } from "./leader-status.ts";
+import { adviceAction, buildNextAction, coversProblem, withoutStepBan, type NextAction } from "./next-action.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { SEALED_ON_PURPOSE, upgradeSentence } from "./intentional-seal.ts";
@@ -14,6 +15,8 @@ import type { NodeView, ConnectionFailure, NodeStatus } from "./observation.ts";
 import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
+import { currentStep } from "./recovery/current-step.ts";
+import { isMidRecovery } from "./safe-advice.ts";
 
 /** An evaluation, formatted for the terminal, Slack and the web UI. */
 export type ClusterStatusView = {
@@ -29,6 +32,8 @@ export type ClusterStatusView = {
   readonly serves: boolean;
   /** The worst first. */
   readonly problems: readonly ProblemView[];
+  /** Undefined if nothing is wrong. */
+  readonly next?: NextAction | undefined;
   /** The current prohibitions with their reasons: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
   /** The same as data. */
@@ -56,9 +61,14 @@ export type AlertView = FiringAlertSummary & {
   readonly isOver: boolean;
 };
 
-export type ProblemView = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
+export type ProblemView = Pick<
+  FoundProblem,
+  "name" | "mount" | "severity" | "node" | "says" | "detail" | "helps" | "runbook"
+> & {
   /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
   readonly general?: Pick<FoundProblem, "says" | "helps">;
+  /** The next action stands for its advice. */
+  readonly isCovered?: true;
   readonly isMaintenance?: true;
   /** `says` includes what must not be done. */
   readonly hasProhibition?: true;
@@ -98,7 +108,6 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
       : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
-  const present = onThisStorage(evaluation, [...problems, ...consequences]);
   const isAlerting = firing.some(isWarning);
   const condition = conditionOf(evaluation, { serves: isServing, isAlerting, hasGaps: notKnown.length > 0 });
   return {
@@ -108,10 +117,7 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
     condition,
     state: isServing ? formatServingState(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
-    problems: problems.map((problem) => buildProblemView(problem, at)),
-    doNot: prohibitions(present),
-    prohibitions: listProhibitions(present),
-    hasOldData: nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
+    ...buildAdvice(evaluation),
     gaps: gapsLine(evaluation, notKnown),
     unknown: notKnown.map(formatGap),
     notChecked: notCheckedLine(evaluation),
@@ -121,6 +127,47 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
     upgrade: upgrade && upgradeSentence(upgrade, at),
     nodes,
   };
+}
+
+function buildAdvice(
+  evaluation: Evaluation,
+): Pick<ClusterStatusView, "problems" | "next" | "doNot" | "prohibitions" | "hasOldData"> {
+  const { problems, consequences, nodes, at } = evaluation;
+  const step = currentStep(evaluation);
+  const present = onThisStorage(evaluation, [...problems, ...consequences]).map((each) =>
+    withoutStepBan(each, step.kind),
+  );
+  const next = buildNextAction(evaluation, step, listProhibitions(present));
+  return {
+    problems: problems.map((problem) => deferTo(next, buildProblemView(problem, at))),
+    next,
+    doNot: prohibitions(present),
+    prohibitions: listProhibitions(present),
+    hasOldData: isMidRecovery(evaluation) || nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
+  };
+}
+
+/** JSON and the assistant show each problem's advice too, so it must not offer another step. */
+function deferTo(next: NextAction | undefined, problem: ProblemView): ProblemView {
+  if (next === undefined || !coversProblem(next, problem)) return problem;
+  const helps = problem.name === next.problem ? problem.helps : `Next: ${next.title || next.advice}`;
+  return {
+    ...problem,
+    isCovered: true,
+    helps,
+    advice: problemAdvice({ helps, ...(next.runbook && { runbook: next.runbook.id }) }),
+  };
+}
+
+/** The problem that is shown above the next action. */
+export function leadProblem({ problems, next }: ClusterStatusView): ProblemView | undefined {
+  const covered = problems.filter(({ isCovered }) => isCovered);
+  return covered.find(({ name }) => name === next?.problem) ?? covered[0];
+}
+
+/** For the card or page of one problem: the next action, unless the cluster is up and that is about something else. */
+export function actionFor(view: ClusterStatusView, problem: ProblemView): NextAction | undefined {
+  return problem.isCovered === true || view.condition === "Down" ? view.next : adviceAction(view, problem);
 }
 
 /** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */
@@ -205,8 +252,17 @@ function shortenNames(names: readonly string[]): string {
 }
 
 function buildProblemView(problem: FoundProblem, at: Timestamp): ProblemView {
-  const { severity, node, says, detail, helps, runbook } = problem;
-  const view = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
+  const { name, mount, severity, node, says, detail, helps, runbook } = problem;
+  const view = {
+    name,
+    ...(mount && { mount }),
+    severity,
+    node,
+    says,
+    detail,
+    helps,
+    ...(runbook === undefined ? {} : { runbook }),
+  };
   const { impact } = problem.traits ?? {};
   const marked = {
     ...(problem.general && { general: problem.general }),
@@ -233,7 +289,8 @@ function buildNodeView({ name, address, membership, ...view }: NodeView): NodeSt
       contact,
       word: CONTACT_LABELS[contact],
       version: "",
-      detail: view.why.message,
+      // The error ends with advice, but only the next action says whether the node may be started.
+      detail: contact === "closed" ? view.why.message.replaceAll(/^cannot .*?: |; [^;]*$/gu, "") : view.why.message,
     };
   const { status } = view;
   const { state } = status;

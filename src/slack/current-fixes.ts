@@ -16,6 +16,14 @@ export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, probl
   return { id: runbook.id, title: runbook.title, inputs: inputsFor(runbook.inputs, { cluster, node: problem.node }) };
 }
 
+/** None while a run is open. A team's own set of runbooks may lack the action's, and then the problem's serves. */
+export function nextFix(bot: Pick<Bot, "catalog">, { cluster, next, problems }: ClusterStatusView): Fix | undefined {
+  if (next?.run !== null) return undefined;
+  const isKnown = bot.catalog().has(next.runbook?.id ?? "");
+  const problem = problems.find(({ isCovered }) => isCovered) ?? {};
+  return fixFor(bot, cluster, isKnown ? { runbook: next.runbook?.id, node: next.nodes[0] } : problem);
+}
+
 type CurrentFixes = {
   /** Those for critical problems first. */
   readonly fixes: readonly (Fix & { readonly problem: ProblemView })[];

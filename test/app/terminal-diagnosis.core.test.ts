@@ -30,7 +30,7 @@ describe("what a terminal takes from the server's store", () => {
     const { out } = await call(["status", "--config", files.config]);
     expect(readdirSync(files.directory)).toEqual(before);
     if (isRunning) await server.close();
-    expect(out).toMatch(/prod has no leader: all requests fail\.\n +for 10m/u);
+    expect(out).toMatch(/prod has no leader: all requests fail\..* for 10m/u);
   });
 
   it("is the voters, for a run as for status, even if another version stored them", async () => {

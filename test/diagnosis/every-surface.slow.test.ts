@@ -132,7 +132,7 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
     });
     await fixture.stopApp();
     for (const node of fixture.cluster.nodes) await node.kill().then(async () => await node.start());
-    expect(await fixture.terminal("status")).toContain("Unseal them");
+    expect(await fixture.terminal("status")).toContain("operator unseal");
   }, 300_000);
 });
 

@@ -5,6 +5,7 @@ import type { Problem } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { tailor } from "../../src/lib/cluster-setup.ts";
+import { siteOf } from "../../src/lib/site.ts";
 import { buildClusterState, member, type NodeSketch } from "./cluster-state.ts";
 
 /** What a cluster with this trait must never be told. */
@@ -32,13 +33,18 @@ function foreignAdvice(setup: Setup, sketches: readonly NodeSketch[], problems: 
     ]),
   );
   const members = Object.keys(nodes).map((name) => member(name));
-  const state = buildClusterState({ nodes, facts: { product: setup.product, members } });
+  const layout = { storage: "raft", seal: { type: setup.seal, isAuto: setup.seal !== "shamir" } };
+  const state = buildClusterState({ nodes, facts: { product: setup.product, members, layout } });
   const pods = setup.platform === "kubernetes" ? { existing: undefined } : undefined;
   const { evaluation } = evaluateCluster(problems, { ...state, pods }, undefined);
-  const view = buildStatusView(evaluation);
+  const kubernetes = pods && { namespace: "secrets", statefulSet: "server", dataVolume: "data" };
+  const view = buildStatusView({ ...evaluation, site: siteOf({}, { nodes: state.nodes, kubernetes }) });
   const texts = [
     ...[...evaluation.problems, ...evaluation.consequences].flatMap(({ says, helps }) => [says, helps]),
     ...view.doNot,
+    ...[view.next ?? []]
+      .flat()
+      .flatMap(({ title, advice, where, command, warning }) => [title, advice, where, command, warning]),
     ...view.nodes.map(({ detail }) => detail),
   ];
   const patterns = [/<\//u, ...Object.values(setup).map((trait) => FOREIGN[trait])];
@@ -60,7 +66,6 @@ it("no state of the nodes brings advice for another setup", () => {
   const node = fc.constantFrom<NodeSketch>({}, {}, "closed", "silent", "unreached", ...states);
   fc.assert(
     fc.property(fc.constantFrom(...SETUPS), fc.tuple(node, node, node), (setup, nodes) => {
-      fc.pre(nodes.some((each) => typeof each !== "string"));
       expect(foreignAdvice(setup, nodes, PROBLEMS)).toEqual([]);
     }),
     { seed: 1, numRuns: 600 },

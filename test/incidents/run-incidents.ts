@@ -38,7 +38,7 @@ export function runIncidents(product: ServerProduct, incidents: readonly Inciden
           { scrapeMs, readInterval: `${scrapeMs}ms` },
         );
         fixture.hold(await startApplication(fixture.cluster));
-        await play(fixture, incident);
+        await play(fixture, incident, product);
       },
       LONGEST_MS + problemOf(incident.problem).settlesMs,
     );
@@ -65,12 +65,13 @@ function testCaseOf(incident: Incident, { name, alert = name }: Problem): AlertT
   };
 }
 
-async function play(fixture: IncidentFixture, incident: Incident): Promise<void> {
+async function play(fixture: IncidentFixture, incident: Incident, product: ServerProduct): Promise<void> {
   const { harmful = [], beside = [] } = incident;
   const problem = problemOf(incident.problem);
   const { node, heal } = await make(fixture, incident);
-  const sentence = fill(problem.says, { cluster: "prod", node });
-  const sought: ExpectedProblem = { problem, sentence };
+  const setup = { seal: "shamir", platform: "hosts", product } as const;
+  const sentence = fill(problem.says, { cluster: "prod", node, setup });
+  const sought: ExpectedProblem = { problem, sentence: fill(problem.says, { cluster: "prod", node }) };
   const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
 
   await waitForSeries(fixture.prometheus, series);
@@ -79,7 +80,7 @@ async function play(fixture: IncidentFixture, incident: Incident): Promise<void>
 
   const opened = await openFromCard(fixture, sought, node);
   expect(oneLine(opened.said)).toContain(incident.finding ?? sentence);
-  expect(oneLine(opened.said)).toContain(incident.advice ?? fill(problem.helps, { cluster: "prod", node }));
+  expect(oneLine(opened.said)).toContain(incident.advice ?? fill(problem.helps, { cluster: "prod", node, setup }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);
 
   for (const command of ["status", "doctor"])

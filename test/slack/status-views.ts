@@ -10,7 +10,13 @@ export function nodeView(
 }
 
 export function problemView(says: string, changes: Partial<ProblemView> = {}): ProblemView {
-  const common = { severity: "critical", node: "vault-2", detail: undefined, age: "for 5m" } as const;
+  const common = {
+    name: "sealed-node",
+    severity: "critical",
+    node: "vault-2",
+    detail: undefined,
+    age: "for 5m",
+  } as const;
   const helps = {
     helps: "Start the runbook.",
     runbook: "sealed-node",
@@ -41,7 +47,19 @@ export const SEALED: ClusterStatusView = {
   condition: "Degraded",
   state: "Degraded",
   serves: false,
-  problems: [problemView(IS_SEALED, { detail: "1 of 3 key shares entered" })],
+  problems: [problemView(IS_SEALED, { detail: "1 of 3 key shares entered", isCovered: true })],
+  next: {
+    step: "unseal",
+    nodes: ["vault-2"],
+    problem: null,
+    title: "Unseal vault-2.",
+    advice: "",
+    where: "Each key holder runs:",
+    command: "vault operator unseal",
+    warning: "Do not restart vault-2: it would come back sealed.",
+    run: null,
+    runbook: { id: "recover-cluster", inputs: { cluster: "prod" } },
+  },
   doNot: ["Do not restart vault-2: it would come back sealed."],
   prohibitions: [{ remedies: ["restart"], acts: "restart vault-2", why: "it would come back sealed" }],
   nodes: [...WELL.nodes.slice(0, 2), nodeView("vault-2", "sealed", "seal shamir: 1 of 3 key shares entered")],

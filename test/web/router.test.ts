@@ -68,7 +68,9 @@ describe("the overview", () => {
     const { status, html } = await get("/");
     const text = visibleText(html);
     expect(status).toBe(200);
-    expect(text).toContain(`Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
+    expect(text).toContain(
+      `Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Next: Unseal vault-2.`,
+    );
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
     expect(text).toContain("Do not restart vault-2: it would come back sealed");
     expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");

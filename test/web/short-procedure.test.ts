@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { declarations } from "../../src/app/core.ts";
+import { adviceAction } from "../../src/diagnosis/next-action.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
@@ -90,4 +91,32 @@ it("gives a lint note at each plain line", () => {
   expect(wordingHints("own.yaml", JSON.stringify(runbook))).toMatchObject([
     { rule: "inferred-from-wording", level: "note" },
   ]);
+});
+
+it.each([
+  [{ seal: "shamir", platform: "hosts", product: "openbao" }, /KMS|auto-unseal|\bpods?\b|<code>vault /iu],
+  [{ seal: "auto-unseal" }, /key share|shamir|operator unseal/iu],
+] as const)("leaves out of the shipped procedures what does not fit %j", (setup, foreign) => {
+  const render = (known: object): string =>
+    shipped
+      .filter(({ runbook }) => runbook.byHand !== undefined)
+      .map(
+        (entry) =>
+          shortProcedure({ entry, prepared: { inputs: {} } } as Start, flowOf(entry, declarations, {}), [], known).text,
+      )
+      .join("\n");
+
+  expect(render({})).toMatch(foreign);
+  expect(render(setup)).not.toMatch(foreign);
+});
+
+it("starts each problem's runbook with exactly the targets that it takes", () => {
+  for (const { runbook } of shipped.filter((each) => PROBLEMS.some((problem) => problem.runbook === each.runbook.id))) {
+    const problem = { name: "-", helps: "-", node: "vault-1", mount: "kv/", runbook: runbook.id };
+    const { inputs = {} } = adviceAction({ cluster: "prod", prohibitions: [] }, problem).runbook ?? {};
+    const targets = ["cluster", "node", "mount"].filter(
+      (name) => runbook.inputs[name] && runbook.inputs[name].label !== "mount_accessor",
+    );
+    expect([runbook.id, Object.keys(inputs)]).toEqual([runbook.id, targets]);
+  }
 });

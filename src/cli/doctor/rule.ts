@@ -1,9 +1,10 @@
 import type { FoundProblem } from "../../diagnosis/evaluate.ts";
 import { SEALED_ON_PURPOSE } from "../../diagnosis/intentional-seal.ts";
+import { withoutStepBan } from "../../diagnosis/next-action.ts";
 import type { DoctorRule } from "../../diagnosis/problem-traits.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { prohibitions } from "../../diagnosis/prohibitions.ts";
-import { problemAdvice, problemSentence } from "../../diagnosis/status-view.ts";
+import { buildStatusView, problemAdvice, problemSentence } from "../../diagnosis/status-view.ts";
 import { problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 import { failureOf, type ClusterExam } from "./examine.ts";
 
@@ -31,17 +32,20 @@ export function notTried(what: string, { active, evaluation }: Pick<ClusterExam,
  * every affected node has a line.
  */
 export function reportProblems(
-  { evaluation: { problems, consequences } }: Pick<ClusterExam, "evaluation">,
+  { evaluation }: Pick<ClusterExam, "evaluation">,
   rule: DoctorRule | "problems",
 ): readonly Verdict[] {
+  const { problems, consequences } = evaluation;
+  const { problems: views, next } = buildStatusView(evaluation);
   const isWanted = ({ traits }: FoundProblem): boolean => (traits?.doctorRule ?? "problems") === rule;
   const make = ({ severity, traits }: FoundProblem) =>
     severity === "critical" || traits?.failsDoctor === true ? problem : warning;
   return [
-    ...problems.filter(isWanted).map((found) => ({
-      ...make(found)(problemSentence(found), problemAdvice(found), found.node),
-      ...(found.forbids.length === 0 ? {} : { notNow: prohibitions([found]).join(" ") }),
-    })),
+    ...problems.filter(isWanted).map((found) => {
+      const notNow = prohibitions([withoutStepBan(found, next?.step)]).join(" ");
+      const advice = views[problems.indexOf(found)]?.advice ?? problemAdvice(found);
+      return { ...make(found)(problemSentence(found), advice, found.node), ...(notNow && { notNow }) };
+    }),
     ...consequences
       .filter(isWanted)
       .map((found) => make(found)(problemSentence(found), adviceOn(found, problems), found.node)),

@@ -7,6 +7,7 @@ import { systemClock, systemTimers } from "../../app/system.ts";
 import { createWorkloads } from "../../app/workloads.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
+import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import type { KeyReport } from "../../kms/report.ts";
@@ -22,6 +23,7 @@ import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
 import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
 import { EXIT, type Io } from "../io.ts";
+import { nextActionLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
 import { usedActions } from "./policy.ts";
@@ -67,23 +69,32 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
       testAlert: signal && { signal, report: io.err },
     });
     await clusters.discover();
-    const check = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {
+    const check = async (config: ClusterConfig): Promise<ClusterReport | []> => {
       const opened = clusters.byName.get(config.name);
       return opened === undefined
         ? []
         : await checkCluster(io, settings, { config, cluster: opened, diagnose: poll, keys: keysOf(config.name) }, env);
     };
+    const reports = (await Promise.all(wanted.map(check))).flat();
     const rows = [
-      ...(await Promise.all(wanted.map(check))).flat(),
+      ...reports.flatMap((report) => report.rows),
       ...(await checkSealwatch(settings, env)),
       ...(await chain).map((verdict) => toRow(null, verdict.rule, verdict)),
     ];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
-    else for (const line of renderRows(rows)) io.out(line);
+    else for (const line of [...reports.flatMap(({ view }) => summaryLines(view)), ...renderRows(rows)]) io.out(line);
     return rows.some(({ level }) => level === "problem") ? EXIT.failed : EXIT.fine;
   } finally {
     await clusters.close();
   }
+}
+
+type ClusterReport = { readonly rows: readonly ReportRow[]; readonly view: ClusterStatusView };
+
+export function summaryLines(view: ClusterStatusView): readonly string[] {
+  const { cluster, state, next } = view;
+  const { says = "" } = leadProblem(view) ?? {};
+  return next === undefined ? [] : [`${cluster}: ${state}. ${says}`.trim(), ...nextActionLines(next), ""];
 }
 
 async function checkCluster(
@@ -94,7 +105,7 @@ async function checkCluster(
     ...examined
   }: Pick<ExaminationOptions, "config" | "cluster" | "diagnose"> & { readonly keys: Promise<readonly KeyReport[]> },
   env: Env,
-): Promise<readonly ReportRow[]> {
+): Promise<ClusterReport> {
   const { name: cluster } = examined.config;
   const backups = examineBackups(examined, settings.config.store, env);
   const names = examined.cluster.nodes.map(({ name }) => name);
@@ -110,12 +121,13 @@ async function checkCluster(
   });
   const exam = { ...nodes, backups: await backups, isImplicit: settings.config.isImplicit };
   const logins = await checkSnapshotLogins(exam, examined.cluster, env);
-  return [
+  const rows = [
     ...rules.flatMap(({ name, evaluate }) => evaluate(exam).map((verdict) => toRow(cluster, name, verdict))),
     ...logins.map((verdict) => toRow(cluster, "snapshots", verdict)),
     ...evaluateKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
     ...(await kubernetes).map((verdict) => toRow(cluster, "kubernetes", verdict)),
   ];
+  return { rows, view: buildStatusView(exam.evaluation) };
 }
 
 function wantsStandbyMetrics({ passthrough, modules }: Settings["config"]["exporter"]): boolean {

@@ -4,10 +4,12 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
+import { runCommand, type NextAction } from "../../diagnosis/next-action.ts";
 import type { ConnectionFailure } from "../../diagnosis/observation.ts";
 import {
   problemSentence,
   buildStatusView,
+  leadProblem,
   type ClusterStatusView,
   type NodeStatusView,
   type ProblemView,
@@ -16,6 +18,7 @@ import { wait } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
+import { nextActionLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 
 /** With `watchUntil`, it polls until that signal, and the exit code is that of the last poll. */
@@ -98,6 +101,8 @@ async function watch(
       "mount",
       "state",
       "contact",
+      "next",
+      "step",
     ]);
     const head = `as of ${new Date(systemClock.now()).toISOString().slice(0, 19).replace("T", " ")} UTC`;
     if (io.styled === true && !json)
@@ -131,6 +136,8 @@ export type StatusReport = {
   readonly serves: boolean;
   /** The most severe first. */
   readonly problems: readonly ProblemReport[];
+  /** Null if nothing is wrong. */
+  readonly next: (NextAction & { readonly runCommand: string }) | null;
   /** Problems that could not be checked. */
   readonly unknown: readonly { readonly problem: string; readonly why: string }[];
   /** Problems that were not checked, because their collector is off. */
@@ -177,7 +184,7 @@ export function toReport(evaluation: Evaluation, view: ClusterStatusView): Statu
     cluster,
     condition: view.condition,
     serves: view.serves,
-    problems: problems.map(({ name, severity, node, mount, says, detail, since, helps, forbids, runbook }) => ({
+    problems: problems.map(({ name, severity, node, mount, says, detail, since, helps, forbids, runbook }, index) => ({
       problem: name,
       severity,
       node: node ?? null,
@@ -185,10 +192,11 @@ export function toReport(evaluation: Evaluation, view: ClusterStatusView): Statu
       says,
       detail: detail ?? null,
       since,
-      helps,
+      helps: view.problems[index]?.helps ?? helps,
       forbids,
       runbook: runbook ?? null,
     })),
+    next: view.next ? { ...view.next, runCommand: runCommand(view.next) } : null,
     unknown: unknown.map(({ name, why }) => ({ problem: name, why })),
     unchecked: (evaluation.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
     firing: alertReports(evaluation, view),
@@ -228,22 +236,24 @@ function withRaftId(view: ClusterStatusView, { members, topology: { entry } }: E
 }
 
 export function renderStatus(view: ClusterStatusView): readonly string[] {
-  const { cluster, state, problems, doNot, gaps, nodes, upgrade, firing = [] } = view;
+  const { cluster, state, problems, next, gaps, nodes, upgrade, firing = [] } = view;
+  const lead = leadProblem(view);
   return [
     `${cluster}: ${state}`,
     ...(upgrade === undefined ? [] : [`  ${upgrade}`]),
-    ...problems.flatMap(problemLines),
-    ...doNot.map((line) => `  ${line}`),
-    ...firing.map(({ says, runbook }) => `  FIRING   ${says}${runbook === undefined ? "" : ` (runbook ${runbook})`}`),
+    ...(lead === undefined ? [] : problemLines(lead)),
+    ...nextActionLines(next),
+    ...problems.filter((problem) => problem !== lead).flatMap(problemLines),
+    ...firing.map(
+      ({ says, runbook, isOver }) =>
+        `  FIRING   ${says}${runbook === undefined || isOver ? "" : ` (runbook ${runbook})`}`,
+    ),
     ...table(nodes.map(({ name, word, version, detail }) => [`  ${name}`, word, version, detail])),
     ...(gaps === undefined ? [] : [`  ${gaps}`]),
   ];
 }
 
 function problemLines(problem: ProblemView): readonly string[] {
-  return [
-    `  ${MARKS[problem.severity]}  ${problemSentence(problem)}`,
-    `           ${problem.age}`,
-    `           → ${problem.advice}`,
-  ];
+  const advice = problem.isCovered ? [] : [`           → ${problem.advice}`];
+  return [`  ${MARKS[problem.severity]}  ${problemSentence(problem)} · ${problem.age}`, ...advice];
 }

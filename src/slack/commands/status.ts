@@ -1,9 +1,21 @@
-import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/status-view.ts";
+import {
+  leadProblem,
+  type ClusterStatusView,
+  type NodeStatusView,
+  type ProblemView,
+} from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
-import { fixFor, type Fix } from "../current-fixes.ts";
-import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../render/cluster-status.ts";
+import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
+import {
+  clusterState,
+  firingLines,
+  isServing,
+  nextActionText,
+  problemLine,
+  upgradeLines,
+} from "../render/cluster-status.ts";
 import { type Block, context, type Content } from "../render/content.ts";
 import { bold, code, line } from "../render/mrkdwn.ts";
 import { startRow } from "../render/start-button.ts";
@@ -11,7 +23,7 @@ import { refusalLines } from "../refused-channels.ts";
 import { within } from "../timing.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
-/** With more clusters than this, advice and healthy nodes are left out. */
+/** With more clusters than this, healthy nodes and all advice but the next action are left out. */
 const MAX_DETAILED_CLUSTERS = 3;
 const MAX_ALERTS = 5;
 const BUDGET = 8000;
@@ -20,7 +32,7 @@ const STORE_WITHIN_MS = 500;
 
 export const status: Subcommand = {
   usage: "status [cluster]",
-  summary: "each cluster's problems, what to do about them, and the state of every node",
+  summary: "each cluster's problems, the next action, and the state of every node",
   open: false,
   handle: async (bot, { words }) => {
     const { clusters, insight, clock, externalUrl } = bot;
@@ -31,10 +43,20 @@ export const status: Subcommand = {
       named.clusters.map(async ({ name }) => ({ name, view: await insight.cluster(name) })),
     );
     const inFull = named.clusters.length <= MAX_DETAILED_CLUSTERS;
-    const lines = found.flatMap(({ name, view }) => clusterLines(bot, name, view, inFull));
+    const isCrowded = found.filter(({ view }) => view?.next).length > MAX_DETAILED_CLUSTERS;
+    const lines = found.flatMap(({ name, view }) =>
+      clusterLines(bot, name, view && isCrowded ? shorten(view) : view, inFull),
+    );
     return render([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
 };
+
+/** Only an outage keeps more than the title of its action. */
+function shorten(view: ClusterStatusView): ClusterStatusView {
+  const { next, condition } = view;
+  if (next === undefined || condition === "Down") return view;
+  return { ...view, next: { ...next, title: next.title || "Open the runbook.", advice: "", command: "", warning: "" } };
+}
 
 /** `/vault status` must work while the store is down. */
 async function readRefusals({ messages, clock }: Bot): Promise<readonly string[]> {
@@ -87,19 +109,21 @@ function clusterLines(
   inFull: boolean,
 ): readonly (string | Row)[] {
   if (view === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
-  const { problems, doNot, gaps, nodes, firing = [] } = view;
+  const { problems, next, gaps, nodes, firing = [] } = view;
+  const lead = leadProblem(view);
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(view)}`,
     ...upgradeLines(view),
-    ...problems.map((problem) => ({
-      fix: fixFor(bot, name, problem),
-      lines: [
-        `${problemLine(problem, true)} _${line(problem.age)}_`,
-        ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
-      ],
-    })),
-    ...doNot.map((text) => `:no_entry: ${line(text, LONGEST)}`),
+    ...(lead === undefined ? [] : [datedLine(lead)]),
+    ...(next === undefined ? [] : [{ lines: [nextActionText(next, bot.externalUrl)], fix: nextFix(bot, view) }]),
+    ...problems
+      .filter(({ isCovered }) => !isCovered)
+      .map((problem) => ({
+        fix: fixFor(bot, name, problem),
+        lines: [datedLine(problem), ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : [])],
+      })),
+    ...problems.filter((each) => each.isCovered && each !== lead).map((each) => problemLine(each, true)),
     ...(inFull && firing.length <= MAX_ALERTS
       ? firing.map((alert) => ({
           lines: [`:bell: *Firing:* ${line(alert.says, LONGEST)}`],
@@ -109,6 +133,10 @@ function clusterLines(
     ...shown.map(nodeLine),
     ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),
   ];
+}
+
+function datedLine(problem: ProblemView): string {
+  return `${problemLine(problem, true)} _${line(problem.age)}_`;
 }
 
 const SIGNS: Readonly<Partial<Record<NodeStatusView["state"], string>>> = {

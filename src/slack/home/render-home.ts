@@ -1,4 +1,5 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
+import { leadProblem } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
@@ -8,8 +9,9 @@ import type { Runbook } from "../../runbook/schema.ts";
 import type { Gate } from "../../runs/engine/run.ts";
 import { viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import type { Catalog } from "../bot.ts";
+import { nextFix } from "../current-fixes.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
-import { clusterState, firingLines, problemLine, upgradeLines } from "../render/cluster-status.ts";
+import { clusterState, firingLines, nextActionText, problemLine, upgradeLines } from "../render/cluster-status.ts";
 import { buttons, context, header, section, type Block } from "../render/content.ts";
 import { bold, code, line, link, mentions, time } from "../render/mrkdwn.ts";
 import { formatModePrefix, stepTitle } from "../render/run-status.ts";
@@ -29,7 +31,16 @@ type HomePage = {
 };
 
 /** Limits for each list; together they keep Home below Slack's 100 blocks. */
-const LIMITS = { refusals: 3, gates: 6, waiting: 10, open: 20, clusters: 20, backups: 12, drills: 8 } as const;
+const LIMITS = {
+  refusals: 3,
+  gates: 6,
+  waiting: 10,
+  open: 20,
+  clusters: 20,
+  actions: 3,
+  backups: 12,
+  drills: 8,
+} as const;
 
 /** First what waits for this person, then the state of runs and clusters, then what they may start. */
 export function renderHome(page: HomePage): readonly Block[] {
@@ -42,7 +53,7 @@ export function renderHome(page: HomePage): readonly Block[] {
     ...mine,
     ...titled("Your turn", waiting, LIMITS.waiting),
     ...titled("Open runs", openLines(state, { catalog, externalUrl }), LIMITS.open),
-    ...titled("Clusters", clusterLines(state.clusters), LIMITS.clusters),
+    ...clusterBlocks(page),
     ...titled("Backups", backupLines(state.backups), LIMITS.backups),
     ...titled("Drills due", drillLines(state.drills, now), LIMITS.drills),
     ...(covers(actor.role, "responder") ? runbookBlocks(catalog) : []),
@@ -162,23 +173,38 @@ function describePhase(phase: string): string {
   return PHASES[phase] ?? "running";
 }
 
-/** Clusters with problems come first, each with its worst problem. */
-function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
-  const isHealthy = ({ view }: HomeState["clusters"][number]): boolean =>
-    view?.serves === true && view.problems.length === 0 && view.isAlerting !== true;
-  return [...clusters.filter((each) => !isHealthy(each)), ...clusters.filter(isHealthy)].map(({ name, view }) => {
-    if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
-    const [worst, ...others] = view.problems;
-    const leader = view.nodes.find(({ state }) => state === "active");
-    return [
-      `${bold(name)} ${clusterState(view)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,
-      ...(worst === undefined
-        ? []
-        : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),
-      ...firingLines(view),
-      ...upgradeLines(view),
-    ].join("\n");
+/** Clusters with problems come first, each with its worst problem. The first few have their next action. */
+function clusterBlocks({ state: { clusters }, actor, catalog, externalUrl }: HomePage): readonly Block[] {
+  const sorted = clusters.toSorted((left, right) => urgencyOf(right) - urgencyOf(left));
+  const first = sorted.slice(0, LIMITS.actions).flatMap((cluster) => {
+    const { view } = cluster;
+    const summary = section(clusterText(cluster));
+    if (view?.next === undefined) return [summary];
+    const [text, fix] = [nextActionText(view.next, externalUrl), nextFix({ catalog }, view)];
+    return [summary, fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text)];
   });
+  const rest = limited(sorted.slice(LIMITS.actions).map(clusterText), LIMITS.clusters - LIMITS.actions);
+  return first.length === 0
+    ? []
+    : [{ type: "divider" }, section("*Clusters*"), ...first, ...paragraphs(rest).map(section)];
+}
+
+function urgencyOf({ view }: HomeState["clusters"][number]): number {
+  if (view?.serves !== true) return view?.condition === "Down" ? 3 : 2;
+  return Number(view.problems.length > 0 || view.isAlerting === true);
+}
+
+function clusterText({ name, view }: HomeState["clusters"][number]): string {
+  if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
+  const [first, ...others] = view.problems;
+  const worst = view.next?.problem ? (leadProblem(view) ?? first) : first;
+  const leader = view.nodes.find(({ state }) => state === "active");
+  return [
+    `${bold(name)} ${clusterState(view)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,
+    ...(worst === undefined ? [] : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),
+    ...firingLines(view),
+    ...upgradeLines(view),
+  ].join("\n");
 }
 
 const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
@@ -260,9 +286,11 @@ const LONGEST = 2700;
 /** A title and at most `most` lines, in as few sections as possible. Empty if there are no lines. */
 function titled(title: string, lines: readonly string[], most: number): readonly Block[] {
   if (lines.length === 0) return [];
-  const rest = lines.length - most;
-  const shown = [`*${title}*`, ...lines.slice(0, most), ...(rest > 0 ? [`_and ${rest} more_`] : [])];
-  return [{ type: "divider" }, ...paragraphs(shown).map(section)];
+  return [{ type: "divider" }, ...paragraphs([`*${title}*`, ...limited(lines, most)]).map(section)];
+}
+
+function limited(lines: readonly string[], most: number): readonly string[] {
+  return [...lines.slice(0, most), ...(lines.length > most ? [`_and ${lines.length - most} more_`] : [])];
 }
 
 function paragraphs(lines: readonly string[]): readonly string[] {

@@ -16,6 +16,7 @@ import { type DesiredMessage } from "../render/content.ts";
 import { earlierCard, firingAgain } from "../render/repeated-alert.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
+import type { AlertActionReader } from "./alert-actions.ts";
 import type { Rank } from "./lanes.ts";
 import { isInsteadOf, type Records } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
@@ -28,6 +29,7 @@ export type AlertPlanner = {
   readonly records: RecordStore;
   readonly runs: Pick<RunService, "get">;
   readonly insight?: Pick<Insight, "notices" | "isOfSeal">;
+  readonly readAction?: AlertActionReader;
   readonly groups: RunGroups;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
@@ -54,7 +56,8 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const input = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const [notices, reopens] = await Promise.all([readNotices(planner, group), offersReopening(planner, group)]);
-  const current = currentMessages(planner, input, { notices, reopens });
+  const { againAt, ...action } = (await planner.readAction?.(group)) ?? {};
+  const current = currentMessages(planner, input, { notices, reopens, ...action });
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
@@ -66,7 +69,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   });
   const own = records.get(KEYS.alertCard(id, (findIncident(group, at ?? Infinity) ?? group).incidentAt));
   const posted = [own, card].find((record) => record?.ts !== undefined);
-  return { calls, againAt: undefined, root: posted ?? (current.length === 0 ? undefined : "missing") };
+  return { calls, againAt, root: posted ?? (current.length === 0 ? undefined : "missing") };
 }
 
 async function readNotices({ insight }: AlertPlanner, group: AlertGroup): Promise<readonly string[]> {
@@ -95,7 +98,7 @@ type AlertRenderInput = {
 function currentMessages(
   { offered, externalUrl }: AlertPlanner,
   input: AlertRenderInput,
-  intent: Pick<AlertCard, "notices" | "reopens">,
+  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovers">,
 ): readonly DesiredMessage[] {
   const { group, id, records, silences } = input;
   // "Resolved" from before the alert came back must not stand beside "Firing".

@@ -15,6 +15,7 @@ import type { AlertCard } from "../render/alert-card.ts";
 import type { Insight } from "../insight.ts";
 import type { OutgoingClient } from "../outgoing.ts";
 import type { Delay } from "../timing.ts";
+import { createAlertActionReader } from "./alert-actions.ts";
 import type { Attachments } from "./attachments.ts";
 import { createDispatcher, type Dispatcher } from "./dispatcher.ts";
 import { createLanes, HOME_LANE } from "./lanes.ts";
@@ -162,7 +163,8 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
       const ledger = createLedger(options.messages, recent, options.clock);
       const outgoing = watchRefusals(options);
       const sender = { ...options, outgoing, attachments: options.attachments, recent, ledger, isOurs };
-      const planOf = createPlanner({ ...options, rendering, sender, groups });
+      const readAction = createAlertActionReader(facts, options.match, options.clock);
+      const planOf = createPlanner({ ...options, rendering, sender, groups, readAction });
       dispatcher = createDispatcher({ ...options, clock, planOf, lanes, probe, onIdle, signal });
       await dispatcher.run();
       dispatcher = undefined;

@@ -1,9 +1,11 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { silenceStatusOf, type GroupSilences, type SilenceStatus } from "../../alerting/records/silences.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS, type NextAction } from "../../diagnosis/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
+import { nextActionText } from "./cluster-status.ts";
 import {
   buttons,
   context,
@@ -52,6 +54,9 @@ export type AlertCard = {
   readonly notices?: readonly string[];
   /** An intentional seal explains every firing alert, so the reopening replaces their runbooks. */
   readonly reopens?: boolean;
+  readonly next?: NextAction | undefined;
+  /** The alert's runbook does not lead to `next`, so the recovery replaces it. */
+  readonly recovers?: boolean;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   /** Undefined if silences cannot be made from Slack. */
@@ -82,7 +87,7 @@ export function alertCard(card: AlertCard): Content {
     ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
     section(`${describeState(group, state, muting)}\n${describeLocation(group)}`),
     ...nodeBlocks(group, muting),
-    ...descriptions(card).map(section),
+    ...adviceTexts(card).map(section),
     ...silenceStatusBlocks(muting),
     ...doubts(group).map(section),
     ...card.runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, card.externalUrl)),
@@ -106,8 +111,8 @@ function describeSource({ alerts }: Incident): string | undefined {
   return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
 
-function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: SilenceStatus): boolean {
-  if (notices.length > 0) return false;
+function isUnattended({ group, runbook, runs, next, notices = [] }: AlertCard, muting: SilenceStatus): boolean {
+  if (notices.length > 0 || next?.run) return false;
   const isPressing = group.status === "firing" && !isInfo(group) && stateOf(group, muting) !== "Silenced";
   return isPressing && runbook !== undefined && !runs.some(({ status }) => status === "open");
 }
@@ -179,6 +184,11 @@ export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly 
   const value = `alert:${card.id}`;
   if (card.reopens === true)
     return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
+  if (isLedElsewhere(card) && RECOVERY_RUNBOOKS.has(runbook.id)) return [];
+  if (card.recovers === true) {
+    const recover = { text: "Recover step by step", value: `${value}:${RECOVERY_RUNBOOK}` };
+    return [buttons({ ...recover, action: ACTIONS.openRunbook, style: "primary" })];
+  }
   const needsInputs = runbook.needsInputs === true;
   const action = needsInputs ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
   const text = `Open runbook: ${runbook.title}${needsInputs ? "…" : ""}`;
@@ -245,6 +255,18 @@ function nodeText(node: string | undefined, alerts: readonly SignedAlert[], name
   const more = alerts.length - lines.length;
   const title = named ? [node === undefined ? "*not specific to a node*" : bold(node)] : [];
   return [...title, ...lines, ...(more > 0 ? [`_and ${more} more_`] : [])].join("\n");
+}
+
+/** A run in the card's own thread already shows the step. */
+function adviceTexts(card: AlertCard): readonly string[] {
+  const { next, runs, externalUrl } = card;
+  if (next === undefined) return descriptions(card);
+  return runs.some(({ id }) => id === next.run) ? [] : [nextActionText(next, externalUrl)];
+}
+
+/** A run outside the card's thread, such as an upgrade, leads the recovery. */
+function isLedElsewhere({ next, runs }: AlertCard): boolean {
+  return typeof next?.run === "string" && runs.every(({ id }) => id !== next.run);
 }
 
 /** One description for each name of a firing alert; that of the first node stands for the others. */

@@ -1,5 +1,7 @@
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
-import { bold, line } from "./mrkdwn.ts";
+import { bold, code, codeBlock, line, link } from "./mrkdwn.ts";
+import { pageOf } from "./run-status.ts";
 
 const SHOWN_PROBLEMS = 3;
 const SHOWN_NODES = 7;
@@ -25,6 +27,23 @@ export function clusterState({
 export function problemLine({ severity, says, detail }: ProblemView, withDetail = false): string {
   const sign = severity === "critical" ? ":rotating_light:" : ":warning:";
   return `${sign} ${line(withDetail && detail !== undefined ? `${says} (${detail})` : says, LONGEST)}`;
+}
+
+const LONGEST_ADVICE = 700;
+/** A section has room for this. A command is never cut: a longer one is left to the runbook. */
+const LONGEST_COMMAND = 1200;
+
+export function nextActionText(
+  { title, advice, where, command, warning, run }: NextAction,
+  externalUrl: string,
+): string {
+  const block = codeBlock(command);
+  return [
+    `:arrow_right: *${line(`Next: ${title}`, 200)}* ${line(advice, LONGEST_ADVICE)}`.trim(),
+    ...(command === "" || block.length > LONGEST_COMMAND ? [] : [line(where, 200), block]),
+    ...(warning === "" ? [] : [`:no_entry: ${line(warning, LONGEST)}`]),
+    ...(run === null ? [] : [`Continue in ${link(pageOf({ id: run }, externalUrl), "the open run") ?? code(run)}.`]),
+  ].join("\n");
 }
 
 /** Names only: the numbers in a summary change all the time. */

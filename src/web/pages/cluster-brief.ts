@@ -1,34 +1,38 @@
-import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
+import { RECOVERY_RUNBOOKS, type NextAction } from "../../diagnosis/next-action.ts";
+import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Remedy } from "../../lib/remedy.ts";
-import { runbookLink, stateChip, summaryOf, type ClusterPanelData } from "./cluster-panel.ts";
+import { actionButton, actionText, stateChip, summaryOf, type ClusterPanelData } from "./cluster-panel.ts";
 import { inline, type Reader } from "./text.ts";
 
-type Brief = { readonly state: Html; readonly advice: Html | false; readonly forbidden: readonly Remedy[] };
+type Brief = { readonly state: Html; readonly next: NextAction | undefined; readonly forbidden: readonly Remedy[] };
 
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
 const WORST_FIRST: readonly ClusterStatusView["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
 const MAX_CLUSTERS = 3;
 
-/** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with its advice. */
+/** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with the next action. */
 export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }: Reader, subject: Subject): Brief {
   const all = clusters
     .map(({ view }) => (mayRead ? view : summaryOf(view)))
     .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
   const [worst] = all;
-  if (worst === undefined) return { state: html``, advice: false, forbidden: [] };
-  const problem = mainProblem(worst, subject);
-  const { cluster, doNot, prohibitions, problems, upgrade } = worst;
+  if (worst === undefined) return { state: html``, next: undefined, forbidden: [] };
+  const own = mainProblem(worst, subject);
+  const { problems, upgrade } = worst;
+  const next = own && actionFor(worst, own);
+  const problem = next === worst.next && next?.problem ? leadProblem(worst) : own;
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
-    ${problem && html`<p><b>${inline(problem.says)}</b>${problem.runbook !== subject.runbook && runbookLink(problem, cluster)}${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
-    ${upgrade !== undefined && html`<p>${upgrade}</p>`}`;
-  // With several prohibitions, their reasons would fill the screen. The list of all problems has them.
-  const warnings = prohibitions.length > 1 ? prohibitions.map(({ acts }) => `Do not ${acts}.`) : doNot;
-  const advice =
-    problem !== undefined &&
-    html`<p>${inline(problem.helps)}</p>${warnings.length > 0 && html`<p><b>${inline(warnings.join(" "))}</b></p>`}`;
-  return { state, advice, forbidden: all.flatMap(forbiddenRemedies) };
+    ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
+    ${upgrade !== undefined && html`<p>${upgrade}</p>`}
+    ${next && html`${actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
+  return { state, next, forbidden: all.flatMap(forbiddenRemedies) };
+}
+
+function startsHere(next: NextAction, { runbook }: Subject): boolean {
+  const id = next.runbook?.id;
+  return id === runbook || (RECOVERY_RUNBOOKS.has(id) && RECOVERY_RUNBOOKS.has(runbook));
 }
 
 /** These bring a node back with the data that it has. */

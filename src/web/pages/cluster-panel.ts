@@ -1,4 +1,10 @@
-import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
+import { adviceAction, type NextAction } from "../../diagnosis/next-action.ts";
+import {
+  leadProblem,
+  type ClusterStatusView,
+  type NodeStatusView,
+  type ProblemView,
+} from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Measures } from "../sources.ts";
 import { measuresPanel } from "./measures.ts";
@@ -9,12 +15,15 @@ export type ClusterPanelData = { readonly view: ClusterStatusView; readonly meas
 /** `marked` is the node to highlight. */
 export function clusterPanel({ view, measures }: ClusterPanelData, reader: Reader, marked?: string): Html {
   const shown = reader.mayRead ? view : summaryOf(view);
-  const { cluster, problems, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
+  const { cluster, problems, next, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
+  const lead = leadProblem(shown);
   const alerts = shown.firingNames ?? [];
   return html`<p>${stateChip(view)}</p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
-    ${problems.map((problem) => problemText(problem, cluster))}
-    ${doNot.map((line) => html`<p>${inline(line)}</p>`)}
+    ${lead && problemText(lead, cluster)}
+    ${next && html`${actionText(next)}${actionButton(next)}`}
+    ${problems.map((problem) => problem !== lead && problemText(problem, cluster))}
+    ${doNot.some((line) => line !== next?.warning) && html`<details class="soft"><summary>What not to do, and why</summary>${doNot.map((line) => html`<p>${inline(line)}</p>`)}</details>`}
     ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}
     <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
     ${gaps !== undefined && html`<details class="soft"><summary>${inline(gaps)}</summary>${[...unknown, notChecked].map((line) => html`<p>${inline(line)}</p>`)}</details>`}
@@ -33,11 +42,13 @@ export function stateChip({ condition, state }: ClusterStatusView): Html {
  * vulnerability.
  */
 export function summaryOf(view: ClusterStatusView): ClusterStatusView {
+  const problems = view.problems
+    .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
+    .map((problem) => ({ ...problem, ...problem.general, detail: undefined }));
   return {
     ...view,
-    problems: view.problems
-      .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
-      .map((problem) => ({ ...problem, ...problem.general, detail: undefined })),
+    problems,
+    next: publicAction({ ...view, problems }),
     upgrade: view.upgrade && "Upgrade in progress.",
     firingNames: [],
     notChecked: "",
@@ -47,15 +58,41 @@ export function summaryOf(view: ClusterStatusView): ClusterStatusView {
   };
 }
 
-export function runbookLink({ node, runbook }: ProblemView, cluster: string): Html | false {
+/** Without commands, people and the progress of a run, and only for a problem that is shown. */
+function publicAction(view: ClusterStatusView): NextAction | undefined {
+  const { next, problems } = view;
+  const first = leadProblem(view);
+  if (next === undefined || first === undefined) return undefined;
+  const { step, run, runbook } = next;
+  const title = run === null ? next.title : "Follow the open run.";
+  const advice = problems.find(({ name }) => name === next.problem)?.helps ?? (title ? "" : "Sign in to see it.");
+  return { ...adviceAction(view, first), step, title, advice, run, runbook };
+}
+
+export function actionText({ title, advice, where, command, warning }: NextAction): Html {
+  return html`<p><b>Next: ${title}</b> ${inline(advice)}</p>${command !== "" && html`<p>${where}</p><pre>${command}</pre>`}
+    ${warning !== "" && html`<p>${inline(warning)}</p>`}`;
+}
+
+export function actionButton({ run, runbook }: NextAction): Html | false {
+  if (run !== null)
+    return html`<p><a class="button go" href="/runs/${encodeURIComponent(run)}">Go to the open run</a></p>`;
+  const query = new URLSearchParams(runbook?.inputs).toString();
+  return (
+    runbook !== null &&
+    html`<p><a class="button go" href="/runbooks/${encodeURIComponent(runbook.id)}?${query}">Open the runbook</a></p>`
+  );
+}
+
+function runbookLink({ node, runbook }: ProblemView, cluster: string): Html | false {
   const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
   return runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
 }
 
 function problemText(problem: ProblemView, cluster: string): Html {
   const { says, detail, age, helps } = problem;
-  const link = runbookLink(problem, cluster);
-  return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span><br />${inline(helps)}${link}</p>`;
+  const advice = problem.isCovered !== true && html`<br />${inline(helps)}${runbookLink(problem, cluster)}`;
+  return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span>${advice}</p>`;
 }
 
 function nodeRow({ name, address, state, word, detail, version }: NodeStatusView, marked: boolean): Html {

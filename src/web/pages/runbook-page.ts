@@ -29,13 +29,16 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   const node = Object.keys(runbook.inputs).find((name) => runbook.inputs[name]?.type === "node");
   const marked = node === undefined ? undefined : prepared.inputs[node];
   const brief = clusterBrief(clusters, reader, { runbook: runbook.id, node: marked });
+  const byHand =
+    reader.mayRead &&
+    shortProcedure(start, flow, brief.forbidden, clusters.length === 1 ? clusters[0]?.view.setup : undefined);
   const body = html`<h1>${runbook.title}</h1>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was started: ${refusal}.</p>`}
     ${brief.state}
     ${open.ok && openLine(open.value, start, reader)}
     ${startSection(start)}
-    ${brief.advice === false ? gist(runbook.meaning) : brief.advice}
-    ${reader.mayRead && shortProcedure(start, flow, brief.forbidden, clusters.length === 1 ? clusters[0]?.view.setup : undefined)}
+    ${brief.next === undefined && gist(runbook.meaning)}
+    ${byHand && brief.next && brief.next.step !== "advice" ? fold("The usual procedure", byHand) : byHand}
     ${fold("Meaning, impact and escalation", about(runbook))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}

@@ -1,3 +1,4 @@
+import { adviceAction } from "../../diagnosis/next-action.ts";
 import type { Response } from "express";
 import { toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
@@ -29,9 +30,15 @@ export type Web = WebOptions & { readonly logger: Logger };
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
 
-export async function readCluster({ poll, measure }: Web, cluster: VaultCluster): Promise<ClusterPanelData> {
+/** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */
+export async function readCluster({ poll, measure, catalog }: Web, cluster: VaultCluster): Promise<ClusterPanelData> {
   const view = await poll(cluster);
-  return { view, measures: await measure?.(cluster, view) };
+  const problem = view.problems.find(({ isCovered }) => isCovered);
+  const next =
+    problem && view.next?.runbook && !catalog().has(view.next.runbook.id)
+      ? { ...view.next, runbook: adviceAction(view, problem).runbook }
+      : view.next;
+  return { view: { ...view, next }, measures: await measure?.(cluster, view) };
 }
 
 /** If the store fails, a page must still show the clusters. */

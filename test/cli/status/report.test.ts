@@ -22,10 +22,10 @@ describe("what `sealwatch status` says of a cluster", () => {
   it("is first what is wrong, since when, what helps and what must not be done now, and then the nodes", () => {
     expect(renderStatus(buildStatusView(evaluateSketch({}, { problem: burns })))).toEqual([
       "prod: Degraded",
-      "  PROBLEM  vault-1 of prod rusts. (3 spots)",
-      "           for 1m 30s",
-      "           → Oil vault-1. (runbook oil)",
-      "  Do not restart vault-1: vault-1 would not start again.",
+      "  PROBLEM  vault-1 of prod rusts. (3 spots) · for 1m 30s",
+      "  NEXT     Oil vault-1.",
+      "           Do not restart vault-1: vault-1 would not start again.",
+      "           Step by step: sealwatch run oil cluster=prod",
       "  vault-0  active   2.2.2  seal shamir",
       "  vault-1  standby  2.2.2  seal shamir",
       "  vault-2  standby  2.2.2  seal shamir",

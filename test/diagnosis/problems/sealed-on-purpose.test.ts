@@ -110,7 +110,7 @@ describe("an intentional seal", () => {
   it("of one node does not cover another", async () => {
     const text = await status(TWO, [calling("vault.seal-node", "vault-2")]);
     expect(text).toContain("vault-2 was sealed on purpose by alice");
-    expect(text).toContain("Bring back vault-0. Do not unseal vault-2.");
+    expect(text).toMatch(/NEXT +Unseal vault-0\..*Do not unseal vault-2/su);
   });
 });
 

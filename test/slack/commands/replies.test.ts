@@ -84,7 +84,7 @@ const ROWS: readonly Row[] = [
   },
   {
     text: "Status Prod",
-    says: ["*prod*", "*Degraded*", "→ Start the runbook.", "Do not restart"],
+    says: ["*prod*", "*Degraded*", "vault operator unseal", "Do not restart"],
     never: ["*staging*"],
   },
   { text: "status <#C0PROD|prod>", says: ["*prod*"], never: ["*staging*"] },

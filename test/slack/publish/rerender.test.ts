@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
 import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import { textOf as rendered } from "../render/render.ts";
-import { attempted, manualBegun, started, T0 } from "../timeline.ts";
-import { SEALED } from "../status-views.ts";
+import { alertGroup, attempted, manualBegun, started, T0 } from "../timeline.ts";
+import { SEALED, WELL } from "../status-views.ts";
 import { textOf } from "../fixture.ts";
 import { openPublisherFixture } from "./publisher-fixture.ts";
 
@@ -21,6 +21,22 @@ it("re-renders the card when the cluster changes without an event of the run, an
   await fixture.time.pass(12_000);
   await fixture.idle();
   expect(textOf(fixture.slack.messages()[0])).toContain("*Down*");
+});
+
+it("takes the command off an alert's card once it no longer applies, without a notification", async () => {
+  await using fixture = await openPublisherFixture({ still: true });
+  let view = SEALED;
+  fixture.publisher = fixture.another({
+    insight: { cluster: async () => ({ ...view, at: fixture.time.clock.now() }) },
+  });
+  fixture.publisher.start();
+  await fixture.alerts.put(alertGroup());
+  await fixture.idle();
+  expect(textOf(fixture.slack.messages()[0])).toContain("operator unseal");
+  view = WELL;
+  await fixture.time.pass(12_000);
+  await fixture.idle();
+  expect(textOf(fixture.slack.messages()[0])).not.toContain("operator unseal");
 });
 
 it.each([
