@@ -139,5 +139,7 @@ function rejoin(target: Target, version: string): string | readonly string[] {
  * is never moved, even on the wrong host. In an empty directory, `mkdir` and `flock` create what `mv` needs.
  */
 function moveDataAside(directory: string): string {
-  return `(cd ${directory} && mkdir -p raft && flock --verbose -w 30 vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")`;
+  // A wrong path must not pass for an empty directory.
+  const isRaftPath = `{ test -z "$(ls -I lost+found -I node-id -I raft -I 'old-*')" || ls vault.db >/dev/null; }`;
+  return `(cd ${directory} && ${isRaftPath} && mkdir -p raft && flock --verbose -w 30 vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")`;
 }

@@ -83,6 +83,7 @@ describe("the commands for raft's data, in a shell", () => {
 
   it.each([
     ["RAFT_PATH was not replaced", "true", { raftPath: undefined }],
+    ["the path is the directory above", "true", { raftPath: "." }],
     ["the data cannot be moved", "mktemp() { false; }", {}],
     ["a server still has the data open", `exec 9< ${DATA}/vault.db; flock 9`, {}],
   ])("rejoin starts nothing if %s", (_name, prepare, site) => {

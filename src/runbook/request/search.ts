@@ -64,7 +64,7 @@ export function joinHalves(words: readonly string[], runbooks: readonly Searchab
   const whole = (text: string): string | undefined => {
     const [, first = "", second = ""] = /^(\p{L}+)[ -](\p{L}+)$/u.exec(text.toLowerCase()) ?? [];
     const isHalf = termsOf(first).length > 0 && !(vocabulary.has(first) && vocabulary.has(second));
-    return isHalf && !(vocabulary.has(first) && stem(first) === stem(first + second)) && stems.has(stem(first + second))
+    return isHalf && runbooks.every(({ id }) => id !== `${first}-${second}`) && stems.has(stem(first + second))
       ? first + second
       : undefined;
   };
