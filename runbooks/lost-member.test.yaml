@@ -16,15 +16,18 @@ tests:
         - "Failure tolerance: 1, with 3 voters."
       cluster: { members: [vault-0, vault-1, vault-2] }
 
-  - name: of two lost members it removes one, and names the other
+  - name: two lost members are removed in one run
     cluster: { nodes: 5, unconfigured: [vault-3, vault-4], faults: [{ stop: vault-3 }, { stop: vault-4 }] }
-    people: *removing
+    people:
+      - { at: gone, confirm: true }
+      - { at: gone, confirm: true }
+      - { at: remove, by: [approver, second], approve: prod }
+      - { at: remove, by: [approver, second], approve: prod }
     expect:
-      reaches: [next]
-      calls: [vault.raft-remove-peer on vault-0]
-      gates: [{ step: remove, outcome: agreed }]
+      calls: [vault.raft-remove-peer on vault-0, vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }, { step: remove, outcome: agreed }]
       outcome: resolved
-      says: ["Still lost: vault-4."]
+      cluster: { members: [vault-0, vault-1, vault-2] }
 
   - name: a gate that is rejected or expires removes nothing
     people:
@@ -41,16 +44,11 @@ tests:
 
   - name: a member that comes back while people decide stays
     changes: [{ when: remove, is: agreed, do: [{ start: vault-3 }, { unseal: vault-3 }] }]
-    people:
-      - { at: gone, skip: no time }
-      - { at: remove, by: [approver, second], approve: prod }
-      - { at: remove, retry: true }
-      - { at: remove, abort: it is back }
+    people: *removing
     expect:
       gates: [{ step: remove, outcome: voided }]
-      failures: [{ step: remove, reason: refused }, { step: remove, reason: refused }]
-      outcome: aborted
-      says: [the leader heard of vault-3 in the last 10 s]
+      outcome: resolved
+      cluster: { members: [vault-0, vault-1, vault-2, vault-3] }
 
   - name: a member that lives is not offered
     cluster: { faults: [] }
@@ -60,9 +58,11 @@ tests:
       outcome: stopped
       says: ["Every member is a configured node, or was heard"]
 
-  - name: a configured node is left to lost-peer
+  - name: a configured node is started
     cluster: { unconfigured: [] }
-    expect: *none
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-3 }, { unseal: vault-3 }] }
+    expect: { neverReaches: [gone], outcome: resolved }
 
   - name: a server without raft has no members
     cluster: { storage: file, nodes: 1, unconfigured: [], faults: [] }
@@ -70,16 +70,20 @@ tests:
 
   - name: a member that may be a configured node under another id is not offered
     cluster: { unconfigured: [], unmatched: [vault-3] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-3 }, { unseal: vault-3 }] }
     expect:
       reaches: [members]
       neverReaches: [gone]
       outcome: stopped
       says: [It is not known which member of raft vault-3 is]
 
-  - name: without a leader nothing can be removed
+  - name: without a leader, the quorum comes first
     cluster: { faults: [{ stop: vault-3 }, { stop: vault-0 }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+    people: *removing
     expect:
-      reaches: [leaderless]
-      neverReaches: [gone]
-      outcome: stopped
-      says: [Start the runbook no-leader.]
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved

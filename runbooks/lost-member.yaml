@@ -22,53 +22,37 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  lost: steps.members.lost_members[0]
-  still_lost: steps.whole.lost_members.map(member, member.id)
 goal:
-  - check: vault.raft-configuration
-    expect: "!(lost.id in result.ids)"
+  - check: vault.raft-peers
+    expect: result.lost_members.size() == 0
     shows:
-      yes: "`${lost.id}` is removed."
-      no: "`${lost.id}` is still a member of raft."
+      yes: No replaced machine is a member.
+      no: raft still lists ${result.lost_members.map(member, member.id)}.
 steps:
   - { id: look, phase: Check, title: Check the cluster, include: first-look }
-  - id: leaderless
-    title: No leader
-    when: "!steps.look.leader.known"
-    say: Only a leader can remove a member, and there is none. Start the runbook no-leader.
-    offer: no-leader
-    finish: stopped
+  - { use: recovery-loop, phase: Recover, ids: { next: next_step } }
   - id: members
-    title: Is there a lost member that is not configured?
+    phase: Verify
+    title: Is every node matched to a member?
     check: vault.raft-peers
-    expect: result.lost_members.size() > 0
+    expect: result.unmatched_names.size() == 0
     otherwise:
       finish: stopped
-      say:
-        - Nothing was removed.
-        - when: result.unmatched_names.size() > 0
-          say: "It is not known which member of raft ${result.unmatched_names} is: set clusters[].nodes[].raftNodeId first."
-        - else: Every member is a configured node, or was heard in the last 10 s. For a lost node, start the runbook lost-peer.
-          offer: lost-peer
-  - id: gone
-    phase: Remove
-    title: Is `${lost.id}` gone for good?
-    manual: |-
-      Check the machine at ${lost.address}. sealwatch cannot ask it, and it may only be sealed or disconnected.
-      If it can come back with its data, abort, bring it back, and add it to clusters[].nodes.
-      Confirm only if it is destroyed or replaced, and cannot start again with its old data.
-    labels: { done: It is gone for good }
-  - id: remove
-    title: Remove `${lost.id}` from raft
-    do: vault.raft-remove-peer
-    with: { node: "${lost.id}" }
-  - { id: whole, phase: Verify, title: Read the failure tolerance, check: vault.raft-peers }
+      say: "It is not known which member of raft ${result.unmatched_names} is: set clusters[].nodes[].raftNodeId first."
+  - id: none_lost
+    title: Nothing was removed
+    when: steps.recovery.round == 1 && steps.members.lost_members.size() == 0
+    say: Every member is a configured node, or was heard in the last 10 s.
+    finish: stopped
   - id: next
     title: What comes next
     say:
-      - 'Failure tolerance: ${steps.whole.margin}, with ${count(steps.whole.voters, "voter")}.'
-      - when: still_lost.size() > 0
-        say: "Still lost: ${still_lost}. Start this runbook again: each run removes one member."
-        offer: self
-      - else: When you replace a machine, remove its member from raft as well.
+      - 'Failure tolerance: ${steps.members.margin}, with ${count(steps.members.voters, "voter")}.'
+      - When you replace a machine, remove its member from raft as well.
+onCancel:
+  steps:
+    - id: left
+      title: What is left?
+      check: cluster.next-step
+      shows: ${result.summary} ${result.warning}
+      fold: false

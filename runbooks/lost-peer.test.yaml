@@ -16,19 +16,14 @@ tests:
       neverReaches: [joined]
       says:
         - "3 voters, 2 healthy; without vault-2 2 voters, 2 healthy, 2 needed"
-        - "*One more failure takes prod down.*"
+        - "One more failure takes prod down."
       saysNot: [KMS]
 
   - name: a node that hangs is not lost, and nothing offers to remove it
     cluster: { faults: [{ freeze: vault-2 }] }
-    expect:
-      reaches: [spared]
-      neverReaches: [gone]
-      outcome: stopped
-      says:
-        - "Do not remove `vault-2`. vault-2 of prod accepts connections, but times out"
-        - once it is powered off
-      cluster: { members: [vault-0, vault-1, vault-2] }
+    changes:
+      - { when: cause, after: 10s, do: [{ thaw: vault-2 }] }
+    expect: { neverReaches: [gone], outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
 
   - name: HashiCorp's server is asked the same way
     cluster: { product: vault }
@@ -76,23 +71,24 @@ tests:
       says: [nobody else answers]
       cluster: { members: [vault-0, vault-1] }
 
-  - name: nobody leads, so nothing is removed and no survivor is wiped
+  - name: without a leader, the sealed node is unsealed before the removal
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-1 }] }
+    people:
+      - { at: gone, confirm: true }
+      - { at: remove, by: [approver, second], approve: prod }
+      - { at: replace, answer: finish }
     expect:
-      reaches: [leaderless]
-      neverReaches: [gone]
-      outcome: stopped
-      cluster: { leader: none, members: [vault-0, vault-1, vault-2] }
-      says: ["Do not wipe a surviving node.", "sealed-node for vault-1"]
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved
 
-  - name: a leader that only others name is not there for us
+  - name: two stopped nodes are started
     cluster: { faults: [{ stop: [vault-2, vault-0] }] }
-    expect:
-      reaches: [leaderless]
-      neverReaches: [gone]
-      outcome: stopped
-      says: ["Other nodes name a leader at https://vault-0.prod.example:8200"]
-      saysNot: [sealed-node]
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: [vault-0, vault-2] }, { unseal: [vault-0, vault-2] }] }
+    expect: { neverReaches: [remove], outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
 
   - name: the node serves, so it is not removed
     cluster: { faults: [] }
@@ -105,11 +101,9 @@ tests:
 
   - name: the node is sealed, so it is unsealed and not removed
     cluster: { faults: [{ seal: vault-2 }] }
-    expect:
-      reaches: [silent]
-      neverReaches: [gone]
-      outcome: stopped
-      says: ["It is sealed: start the runbook sealed-node."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-2 }] }
+    expect: { neverReaches: [remove], outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
 
   - name: a node that came back empty may be removed
     cluster: { faults: [{ empty: vault-2 }] }
@@ -119,20 +113,16 @@ tests:
       - { at: replace, answer: finish }
     expect: *removed
 
-  - name: somebody else removed it, so there is nothing to do
+  - name: somebody else removed it, so only the replacement is left
     cluster: { faults: [{ expel: vault-2 }, { stop: vault-2 }] }
-    expect:
-      reaches: [member]
-      neverReaches: [gone]
-      outcome: resolved
-      says: ["`vault-2` is not a member of raft", "The voters are vault-0, vault-1."]
+    people: [{ at: replace, answer: finish }]
+    expect: { neverReaches: [gone], outcome: resolved, says: ["`vault-2` is not a member of raft"] }
 
   - name: which member it is cannot be told, so nothing is removed
     cluster: { unmatched: [vault-2] }
-    people: [{ at: member, by: starter, abort: raft has made up the ids }]
+    people: [{ at: gone, confirm: true }, { at: remove, abort: raft has made up the ids }]
     expect:
-      neverReaches: [gone]
-      failures: [{ step: member, reason: refused }]
+      failures: [{ step: quiet, reason: timeout }, { step: remove, reason: refused }]
       outcome: aborted
       cluster: { members: [vault-0, vault-1, vault-2] }
 
@@ -147,25 +137,23 @@ tests:
 
   - name: a node that raft hears and we do not is never given up
     cluster: { faults: [{ isolate: vault-2 }] }
-    people:
-      - { at: quiet, after: 3m, retry: true }
-      - { at: quiet, skip: the network between us and it is broken }
+    people: [{ at: gone, confirm: true }, { at: remove, skip: our network is broken }, { at: go_on, answer: false }]
     expect:
-      reaches: [safe]
-      neverReaches: [gone]
-      failures: [{ step: quiet, reason: timeout }]
+      failures: [{ step: quiet, reason: timeout }, { step: remove, reason: refused }]
       outcome: stopped
       cluster: { members: [vault-0, vault-1, vault-2] }
-      says: ["Do not remove `vault-2`. The leader heard from it"]
 
   - name: too few voters that we see healthy would remain
     cluster: { nodes: 5, faults: [{ stop: vault-2 }, { isolate: [vault-3, vault-4] }] }
-    expect:
-      reaches: [safe]
-      neverReaches: [gone]
-      outcome: stopped
-      cluster: { members: [vault-0, vault-1, vault-2, vault-3, vault-4] }
-      says: ["4 voters would remain: 2 healthy, 3 needed.", "back first: vault-2, vault-3, vault-4."]
+    people:
+      - { at: start_node, skip: they are running }
+      - { at: gone, confirm: true }
+      - { at: gone, skip: it runs }
+      - { at: gone, skip: it runs }
+      - { at: go_on, answer: false }
+      - { at: go_on, answer: false }
+      - { at: remove, abort: our network first }
+    expect: { failures: [{ step: remove, reason: refused }], outcome: aborted }
 
   - name: the machine can come back, so the run is aborted before anybody is asked to approve
     people: [{ at: gone, abort: the volume is whole }]
@@ -174,29 +162,13 @@ tests:
       says: [the volume is whole]
       cluster: { members: [vault-0, vault-1, vault-2] }
 
-  - name: nobody looks at the machine, and the two who approve are told
-    people:
-      - { at: gone, skip: the provider says so in writing }
-      - { at: remove, by: [approver, second], approve: prod }
-      - { at: replace, answer: finish }
-    expect:
-      reaches: [next]
-      calls: [vault.raft-remove-peer on vault-0]
-      gates: [{ step: remove, outcome: agreed }]
-      outcome: resolved
-      cluster: { members: [vault-0, vault-1] }
-      says: ["skipped by the starter: the provider says so in writing"]
+  - name: nothing is removed unless a person confirms the loss
+    people: [{ at: gone, skip: its data is intact }, { at: go_on, answer: false }]
+    expect: { neverReaches: [remove], outcome: stopped }
 
-  - name: the node comes back before anybody is asked, and the action refuses
+  - name: the node comes back before anybody is asked to approve
     changes: [{ when: gone, do: [{ start: vault-2 }, { unseal: vault-2 }] }]
-    people:
-      - { at: gone, confirm: true }
-      - { at: remove, abort: it is back }
-    expect:
-      failures: [{ step: remove, reason: refused }]
-      outcome: aborted
-      says: [vault-2 answers and is unsealed]
-      cluster: { members: [vault-0, vault-1, vault-2] }
+    expect: { neverReaches: [remove], outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
 
   - name: the token for actions may not do it, and nobody is asked to approve
     cluster: { faults: [{ stop: vault-2 }, { deny: actions }] }
@@ -248,7 +220,11 @@ tests:
 
   - name: another node is lost while people decide, which voids what they agreed to
     cluster: { nodes: 5 }
-    changes: [{ when: remove, is: agreed, do: [{ stop: vault-3 }] }]
+    changes:
+      [
+        { when: remove, is: agreed, do: [{ stop: vault-3 }] },
+        { when: start_node, after: 10s, do: [{ start: vault-3 }, { unseal: vault-3 }] },
+      ]
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
@@ -259,21 +235,17 @@ tests:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: voided }, { step: remove, outcome: agreed }]
       outcome: resolved
-      says: ["5 voters, 3 healthy; without vault-2 4 voters, 3 healthy, 3 needed"]
       cluster: { members: [vault-0, vault-1, vault-3, vault-4] }
 
   - name: the node comes back while people decide, and nothing is called
     changes: [{ when: remove, is: gate, do: [{ start: vault-2 }, { unseal: vault-2 }] }]
-    people:
-      - { at: gone, confirm: true }
-      - { at: remove, by: [approver, second], approve: prod }
-      - { at: remove, abort: it is back }
+    people: [{ at: gone, confirm: true }]
     expect:
-      gates: [{ step: remove, outcome: voided }]
-      failures: [{ step: remove, reason: refused }]
-      outcome: aborted
-      says: [vault-2 answers and is unsealed]
-      cluster: { members: [vault-0, vault-1, vault-2] }
+      {
+        gates: [{ step: remove, outcome: voided }],
+        outcome: resolved,
+        cluster: { members: [vault-0, vault-1, vault-2] },
+      }
 
   - name: the alert is resolved while people decide, which closes the gate and holds the call back
     alert: true
@@ -317,7 +289,11 @@ tests:
 
   - name: the leader changes while people decide, so they are asked again
     cluster: { nodes: 5 }
-    changes: [{ when: remove, is: agreed, do: [{ seal: vault-0 }] }]
+    changes:
+      [
+        { when: remove, is: agreed, do: [{ seal: vault-0 }] },
+        { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] },
+      ]
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
@@ -369,7 +345,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: remove, markDone: I looked, refused: role }
       - { at: remove, by: approver, markDone: vault-1's log shows the new configuration }
-      - { at: removed, abort: unseal vault-1 first }
+      - { at: "each[0].key_shares", abort: unseal vault-1 first }
     expect:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
@@ -377,37 +353,23 @@ tests:
       says: [vault-1's log shows the new configuration]
       cluster: { leader: none, sealed: [vault-1] }
 
-  - name: nobody leads after the removal, so it is looked at in vain
-    changes: [{ when: removed, do: [{ seal: vault-1 }] }]
+  - name: a node that seals after the removal is unsealed in the same run
+    changes:
+      - { when: remove, is: ended, do: [{ seal: vault-1 }] }
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-1 }] }
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
-      - { at: removed, after: 2m, abort: the cluster needs its other node first }
+      - { at: replace, answer: finish }
     expect:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
-      failures: [{ step: removed, reason: timeout }]
-      outcome: aborted
+      outcome: resolved
 
   - name: a replacement with the same name joins, is unsealed, and is followed until it has caught up
     cluster: { faults: [{ stop: vault-2 }], votesAfter: 10s }
     changes:
-      - { when: joined, after: 2m, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
-    people:
-      - { at: gone, confirm: true }
-      - { at: remove, by: [approver, second], approve: prod }
-      - { at: replace, answer: replace }
-    expect:
-      reaches: [joined, votes, caught_up, next]
-      calls: [vault.raft-remove-peer on vault-0]
-      gates: [{ step: remove, outcome: agreed }]
-      outcome: resolved
-      cluster: { members: [vault-0, vault-1, vault-2] }
-      says: ["once 3 key holders have unsealed it", "3 of 3 voters are healthy. Failure tolerance: 1."]
-
-  - name: a replacement unseals by itself
-    cluster: { seal: awskms, faults: [{ stop: vault-2 }] }
-    changes: [{ when: joined, after: 2m, do: [{ empty: vault-2 }, { join: vault-2 }] }]
+      - { when: joined, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
@@ -418,7 +380,23 @@ tests:
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
-      says: ["kms-unavailable", "It joins and unseals by itself."]
+      says: ["the key holders unseal it", "3 of 3 voters are healthy. Failure tolerance: 1."]
+
+  - name: a replacement unseals by itself
+    cluster: { seal: awskms, faults: [{ stop: vault-2 }] }
+    changes: [{ when: joined, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }] }]
+    people:
+      - { at: gone, confirm: true }
+      - { at: remove, by: [approver, second], approve: prod }
+      - { at: replace, answer: replace }
+    expect:
+      reaches: [joined, next]
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved
+      cluster: { members: [vault-0, vault-1, vault-2] }
+      says: [only looks lost]
+      saysNot: [key holders]
 
   - name: no replacement comes, and the run ends with the margin
     people:
@@ -426,13 +404,14 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
       - { at: joined, skip: the new machine comes on Monday }
+      - { at: go_on, answer: false }
     expect:
       reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1] }
-      says: ["*One more failure takes prod down.*"]
+      says: ["One more failure takes prod down."]
 
   - name: nobody says whether there will be a replacement
     people:
@@ -449,26 +428,22 @@ tests:
   - name: the replacement joins, and dies before it votes
     cluster: { faults: [{ stop: vault-2 }], votesAfter: 2h }
     changes:
-      - { when: joined, after: 2m, do: [{ empty: vault-2 }, { join: vault-2 }] }
-      - { when: votes, after: 1m, do: [{ stop: vault-2 }] }
+      - { when: joined, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
+      - { when: catch_up, after: 10s, do: [{ stop: vault-2 }] }
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
-      - { at: votes, after: 11m, skip: it is dead }
-      - { at: caught_up, after: 11m, abort: another machine is made ready }
+      - { at: gone, abort: another machine is made ready }
     expect:
-      reaches: [joined]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
-      failures: [{ step: votes, reason: timeout }, { step: caught_up, reason: timeout }]
       outcome: aborted
-      says: ["non-voter, unhealthy"]
 
   - name: a dry run says what would be called and who must approve, and calls nothing
     dryRun: true
     expect:
-      reaches: [gone, joined, next]
+      reaches: [gone, remove, next]
       outcome: planned
       says: ["Would call: POST sys/storage/raft/remove-peer", 2 people must approve. It could be done now.]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -492,7 +467,7 @@ tests:
       - { at: wipe, by: [approver, second], approve: prod }
       - { at: evict, by: approver, approve: true }
     expect:
-      reaches: [pod, claims, host, events, log, joined, next]
+      reaches: [pod, host, events, log, claims, joined, next]
       neverReaches: [pod_now, claims_now]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2, evict vault-2]
       gates:
@@ -516,14 +491,15 @@ tests:
       - { at: joined, abort: the host may still run }
     expect:
       reaches: [pod_now, claims_now]
-      neverReaches: [log, evict]
+      neverReaches: [evict]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: agreed }]
       outcome: aborted
       commands:
-        - kubectl delete pod vault-2 -n vault --grace-period=0 --force
+        - kubectl logs -n vault vault-2 --tail=200
+        - kubectl delete pod vault-2 -n vault
         - kubectl exec -it -n vault vault-2 -- bao operator unseal
-      says: ["may only be disconnected", "its host is powered off"]
+      says: ["may only be disconnected", "--grace-period=0 --force", "its host is powered off"]
 
   - name: a pod that was replaced while people decide is not restarted again
     cluster: { kubernetes: {} }
@@ -544,7 +520,7 @@ tests:
       failures: [{ step: evict, reason: refused }, { step: evict, reason: refused }]
       outcome: aborted
       says: [Do not restart it again.]
-      commands: [kubectl get pod vault-2 -n vault, kubectl exec -it -n vault vault-2 -- bao operator unseal]
+      commands: [kubectl logs -n vault vault-2 --tail=200, kubectl exec -it -n vault vault-2 -- bao operator unseal]
 
   - name: the eviction is not approved, so people delete the pod
     cluster: { kubernetes: {} }
@@ -569,7 +545,7 @@ tests:
         ]
       failures: [{ step: evict, reason: refused }, { step: evict, reason: refused }]
       outcome: aborted
-      commands: [kubectl delete pod vault-2 -n vault]
+      commands: [kubectl logs -n vault vault-2 --tail=200, kubectl delete pod vault-2 -n vault]
 
   - name: the claim is not deleted, so the pod is not evicted, and people get both commands
     cluster: { kubernetes: {} }
@@ -588,14 +564,19 @@ tests:
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: expired }, { step: wipe, outcome: rejected }]
       failures: [{ step: wipe, reason: refused }, { step: wipe, reason: refused }]
       outcome: aborted
-      commands: [kubectl delete pvc data-vault-2 -n vault --wait=false, kubectl delete pod vault-2 -n vault]
+      commands:
+        [
+          kubectl logs -n vault vault-2 --tail=200,
+          kubectl delete pvc data-vault-2 -n vault --wait=false,
+          kubectl delete pod vault-2 -n vault,
+        ]
 
   - name: the Role loses its rights in the middle, so the commands come with a warning
     cluster: { kubernetes: {} }
     changes:
-      - { when: claims, is: ended, do: [{ kubernetes: { deny: [get pods, list events] } }] }
+      - { when: host, do: [{ kubernetes: { deny: [get pods, list events] } }] }
       - { when: wipe, is: gate, do: [{ kubernetes: { deny: [get pods, delete persistentvolumeclaims] } }] }
-      - { when: pod_now, is: ended, do: [{ kubernetes: { deny: [list persistentvolumeclaims] } }] }
+      - { when: claims_now, do: [{ kubernetes: { deny: [list persistentvolumeclaims] } }] }
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
@@ -610,13 +591,21 @@ tests:
       failures:
         - { step: host, reason: denied }
         - { step: events, reason: denied }
+        - { step: pod_crash, reason: denied }
         - { step: log, reason: denied }
+        - { step: pod, reason: denied }
+        - { step: events, reason: denied }
         - { step: wipe, reason: refused }
         - { step: wipe, reason: refused }
         - { step: pod_now, reason: denied }
         - { step: claims_now, reason: denied }
       outcome: aborted
-      commands: [kubectl delete pvc data-vault-2 -n vault --wait=false, kubectl delete pod vault-2 -n vault]
+      commands:
+        [
+          kubectl logs -n vault vault-2 --tail=200,
+          kubectl delete pvc data-vault-2 -n vault --wait=false,
+          kubectl delete pod vault-2 -n vault,
+        ]
       says: ["Do not delete one that was just recreated."]
 
   - name: people decide without the pod and its claims if sealwatch may not read them
@@ -624,22 +613,28 @@ tests:
     people: [{ at: gone, abort: the volume is whole }]
     expect:
       reaches: [events]
-      failures: [{ step: pod, reason: denied }, { step: claims, reason: denied }]
+      failures: [{ step: pod, reason: denied }, { step: volumes, reason: denied }]
       outcome: aborted
       says: ["is not lost while its volume is intact"]
 
   - name: without raft there is no member to remove
     cluster: { storage: consul, faults: [{ stop: vault-2 }] }
-    expect: { calls: [], outcome: stopped, says: [The data is in consul] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect: { neverReaches: [gone], outcome: resolved, saysNot: [raft] }
 
   - name: a node that is still a member is not wiped
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: approver, reject: it may come back }
       - { at: remove, skip: rejected }
-      - { at: removed, skip: it stays }
+      - { at: go_on, answer: false }
     expect:
       neverReaches: [replace, wipe, joined]
       gates: [{ step: remove, outcome: rejected }]
       failures: [{ step: remove, reason: refused }]
       outcome: stopped
+
+  - name: a scheduled run names the next step, and ends
+    attended: false
+    expect: { neverReaches: [gone], outcome: stopped }

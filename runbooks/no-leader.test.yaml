@@ -10,10 +10,9 @@ tests:
 
   - name: HashiCorp's standbys tell less of their machines
     cluster: { product: vault, faults: [{ stop: vault-2 }] }
-    expect:
-      reaches: [numbers, fine]
-      outcome: resolved
-      says: ["Unknown: vault-1, vault-2", "Bring back vault-2 (unreachable), or start the runbook lost-peer."]
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect: { reaches: [start_node, numbers, done], outcome: resolved, says: ["Unknown: vault-1, vault-2"] }
 
   - name: a cluster that was sealed on purpose is left sealed
     cluster:
@@ -23,216 +22,176 @@ tests:
       outcome: stopped
       says: [Sealed on purpose by bob at, Do not unseal.]
       saysNot: [Unseal them]
-      neverReaches: [sealed, bring_back]
+      neverReaches: [each, bring_back]
 
   - name: every node is empty, so nothing is initialised and the way back is told
     cluster: { faults: [{ empty: [vault-0, vault-1, vault-2] }] }
     expect:
-      reaches: [empty]
+      reaches: [no_data]
       outcome: stopped
       says: ["Do not initialize any node.", "rebuild-from-snapshot"]
 
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
-    expect:
-      reaches: [empty]
-      outcome: stopped
-      says: ["may still be on vault-2 (unreachable): save it first."]
+    people: [{ at: way, answer: "no" }]
+    expect: { reaches: [way, no_data], outcome: stopped, says: [vault-2 is not running, Do not initialize any node.] }
 
-  - name: all nodes are sealed, which another runbook answers
+  - name: all nodes are sealed
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
-    expect:
-      reaches: [sealed]
-      neverReaches: [empty]
-      outcome: stopped
-      says: ["2 more unsealed nodes. Start the runbook sealed-node for vault-0, vault-1, vault-2."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: [vault-0, vault-1, vault-2] }] }
+    expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
   - name: too few nodes are unsealed
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
-    expect:
-      reaches: [sealed]
-      outcome: stopped
-      says: ["1 more unsealed node."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: [vault-1, vault-2] }] }
+    expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
   - name: the majority is lost, and comes back with its data
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
+    changes:
+      - { when: bring_back, after: 20s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      reaches: [way, bring_back, done]
-      failures: [{ step: members, reason: timeout }]
+      reaches: [way, bring_back, start_node, done]
+      neverReaches: [stop, peers, numbers, step_down]
       outcome: resolved
+      says: ["Do not wipe, initialize, remove or upgrade vault-0", "Failure tolerance: 1."]
       saysNot: [peers.json]
-      cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2] }
-      neverReaches: [stop, peers, step_down]
-      says: ["Do not wipe, initialize, remove or upgrade vault-0", "Can 1 of vault-1, vault-2 come back"]
-      commands:
-        - "systemctl start openbao"
-        - "bao operator unseal -address=https://vault-1.prod.example:8200"
-        - "bao operator unseal -address=https://vault-2.prod.example:8200"
+      commands: [systemctl start openbao]
 
   - name: nodes that hang are not lost, and one that goes on is all that it takes
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
-    changes: [{ when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }]
+    changes: [{ when: cause, after: 20s, do: [{ thaw: [vault-1, vault-2] }] }]
     expect:
-      reaches: [cause, mended, over]
+      reaches: [cause]
       outcome: resolved
-      says: ["vault-1 of prod accepts connections, but times out", "*Not now:*"]
+      says: ["vault-1 of prod accepts connections, but times out"]
       neverReaches: [way, peers]
 
   - name: nothing is thrown away because people are impatient with nodes that hang
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     people:
       - { at: cause, skip: nobody knows why they hang }
-      - { at: alive, abort: we look at the machines first }
-    expect:
-      neverReaches: [empty]
-      outcome: aborted
-      failures: [{ step: alive, reason: refused }]
-      says: ["cannot call the majority of prod lost: vault-1 of prod accepts connections, but times out"]
+      - { at: go_on, abort: we look at the machines first }
+    expect: { neverReaches: [way, copies], outcome: aborted }
 
   - name: the lead is lost again while the run looks whether it is over
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     changes:
-      - { when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }
-      - { when: over, do: [{ stop: [vault-1, vault-2] }] }
-      - { when: bring_back, after: 5m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
+      - { when: cause, after: 20s, do: [{ thaw: [vault-1, vault-2] }] }
+      - { when: lead, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      reaches: [cause, mended, over, way, bring_back, done]
+      reaches: [cause, way, bring_back, done]
       outcome: resolved
-
-  - name: a leader that comes late is not treated as a lost quorum
-    cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
-    changes:
-      - { when: cause, after: 5m, do: [{ stop: [vault-1, vault-2] }] }
-      - { when: mended, after: 110s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
-    expect:
-      neverReaches: [way]
-      outcome: stopped
-      failures: [{ step: mended, reason: timeout }]
-      says: [has only just become active]
 
   - name: the processes of nodes that hang are ended, and then they may be lost
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     changes:
-      - { when: cause, after: 5m, do: [{ stop: [vault-1, vault-2] }] }
-      - { when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+      - { when: cause, after: 20s, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: bring_back, after: 10s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
-    expect:
-      reaches: [cause, way, bring_back, done]
-      neverReaches: [over]
-      outcome: resolved
-      failures: [{ step: mended, reason: timeout }, { step: members, reason: timeout }]
-      says: ["1 of 3 voters left."]
+    expect: { reaches: [cause, way, bring_back, done], outcome: resolved }
 
   - name: a survivor is sealed, and the lost come back sealed too
     cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
     changes:
-      - { when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
+      - { when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
-    expect:
-      reaches: [way, bring_back, done]
-      outcome: resolved
-      says: ["vault-0 may be enough", "Failure tolerance: 1."]
-      commands:
-        - "systemctl start openbao"
-        - "bao operator unseal -address=https://vault-0.prod.example:8200"
-        - "bao operator unseal -address=https://vault-1.prod.example:8200"
-        - "bao operator unseal -address=https://vault-2.prod.example:8200"
+    expect: { reaches: [way, bring_back, done], outcome: resolved, says: ["Failure tolerance: 1."] }
 
-  - name: the lost nodes are gone for good, and the survivor goes on alone
+  - name: the lost nodes are gone for good, and the survivor is led back to three voters
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
-      - { when: stop, after: 1m, do: [{ stop: vault-0 }] }
-      - { when: peers, after: 2m, do: [{ recover: vault-0 }, { unseal: vault-0 }] }
+      - { when: stop, after: 20s, do: [{ stop: vault-0 }] }
+      - { when: peers, after: 20s, do: [{ recover: vault-0 }, { unseal: vault-0 }] }
+      - { when: joined, nth: 1, after: 10s, do: [{ empty: vault-1 }, { join: vault-1 }, { unseal: vault-1 }] }
+      - { when: joined, nth: 2, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     people:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: replace, answer: replace }
+      - { at: saved_by_hand, confirm: true }
     expect:
-      reaches: [way, still, stop, peers, done]
+      reaches: [way, stop, peers, joined, done]
       neverReaches: [bring_back]
       outcome: resolved
-      cluster: { leader: vault-0, members: [vault-0] }
-      says:
-        - '{"id":"vault-0","address":"vault-0.prod.example:8201","non_voter":false}'
-        - "Take a snapshot now."
+      cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2] }
 
   - name: a recovery that is aborted still warns of the old data
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: stop, after: 1m, do: [{ stop: vault-0 }] }]
+    changes: [{ when: stop, after: 20s, do: [{ stop: vault-0 }] }]
     people:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: stop, answer: prod }
       - { at: peers, abort: we finish by hand }
-    expect: { outcome: aborted, says: ["Do not start vault-1, vault-2 with the old data"] }
+    expect: { outcome: aborted, says: ["Do not start or unseal vault-1, vault-2 with old data"] }
 
-  - name: it cannot be brought back after all, and the survivors are sealed, so that people fill in the blanks
+  - name: it cannot be brought back after all, and the survivors are sealed
     cluster: { nodes: 5, faults: [{ stop: [vault-2, vault-3, vault-4] }] }
     changes:
       - { when: views, do: [{ seal: [vault-0, vault-1] }] }
-      - { when: stop, after: 1m, do: [{ stop: [vault-0, vault-1] }] }
-      - { when: peers, after: 2m, do: [{ recover: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
+      - { when: stop, after: 20s, do: [{ stop: [vault-0, vault-1] }] }
+      - { when: peers, after: 20s, do: [{ recover: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
     people:
       - { at: way, answer: "yes" }
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
+      - { at: replace, answer: finish }
+      - { at: saved_by_hand, confirm: true }
     expect:
       reaches: [way, stop, peers, done]
       outcome: resolved
       cluster: { members: [vault-0, vault-1] }
-      says: ["<node_id of vault-0>", "Replace each <…>"]
 
   - name: the majority comes back by itself while people decide to go on without it
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
-    people: [{ at: way, answer: "no" }]
-    expect:
-      reaches: [way, still]
-      neverReaches: [cause]
-      outcome: resolved
-      saysNot: [peers.json]
-      says: ["Do not go on with the survivors alone."]
+    changes:
+      - { when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect: { neverReaches: [copies], outcome: resolved, saysNot: [peers.json] }
 
   - name: without a copy, no survivor is stopped
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: final, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people:
       - { at: way, skip: we do not know }
       - { at: copies, skip: the storage makes copies by itself }
-    expect:
-      reaches: [way, done]
-      failures: [{ step: members, reason: timeout }]
-      outcome: resolved
-      neverReaches: [stop, peers]
+    expect: { reaches: [still_down], neverReaches: [stop, peers], outcome: stopped }
 
   - name: the file is not written, because a lost node comes back after all
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
-      - { when: stop, after: 1m, do: [{ stop: vault-0 }] }
-      - { when: final, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
+      - { when: stop, after: 20s, do: [{ stop: vault-0 }] }
+      - {
+          when: start_node,
+          after: 10s,
+          do: [{ start: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }],
+        }
     people:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: peers, skip: vault-1 was found in another rack }
+      - { at: keep_recovering, answer: false }
     expect:
       reaches: [way, stop, done]
-      failures: [{ step: members, reason: timeout }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
 
   - name: an election is under way, and its winner stays
     cluster: { nodes: 3, electionTakes: 10m, faults: [{ stop: vault-0 }] }
-    changes: [{ when: election, after: 2s, do: [{ lead: vault-1 }] }]
-    expect:
-      reaches: [election, numbers, fine]
-      outcome: resolved
-      says: ["`vault-1` has been active for"]
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: election, after: 2s, do: [{ lead: vault-1 }] }
+    expect: { reaches: [election, numbers, done], neverReaches: [repair], outcome: resolved }
 
   - name: enough nodes are unsealed, and the network between them is cut until somebody mends it
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
-    changes: [{ when: repair, after: 3m, do: [{ mend: [vault-0, vault-1] }] }]
+    changes: [{ when: repair, after: 20s, do: [{ mend: [vault-0, vault-1] }] }]
     expect:
       reaches: [numbers, repair, done]
       neverReaches: [lead, fine]
@@ -241,44 +200,47 @@ tests:
       says: ["*Network: sealwatch reaches the API of vault-0, vault-1, but not", "Do not restart an unsealed node"]
 
   - name: the clocks are apart
-    cluster: { electionTakes: 5m, faults: [{ clockBehind: vault-2 }, { stop: vault-0 }] }
-    changes: [{ when: repair, do: [{ ease: vault-2 }] }]
-    people: []
+    cluster: { electionTakes: 2m, faults: [{ clockBehind: vault-2 }, { stop: vault-0 }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: repair, do: [{ ease: vault-2 }] }
     expect:
       reaches: [numbers, repair, done]
-      failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
+      failures: [{ step: election, reason: timeout }]
       outcome: resolved
       says: ["*Clock: wrong on vault-2. The skew is 39 s", "Begin with: Clock."]
 
   - name: a disk is full and processors are busy
-    cluster: { electionTakes: 5m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
-    changes: [{ when: repair, do: [{ ease: [vault-1, vault-2] }] }]
+    cluster: { electionTakes: 2m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: repair, do: [{ ease: [vault-1, vault-2] }] }
     expect:
       reaches: [numbers, repair, done]
-      failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
+      failures: [{ step: election, reason: timeout }]
       outcome: resolved
       says: ["*Disk: full on vault-1.", "*CPU and memory: short on vault-2"]
 
   - name: no number explains it, and the token may not read the machines
-    cluster: { electionTakes: 5m, faults: [{ stop: vault-0 }, { deny: reading }] }
+    cluster: { electionTakes: 2m, faults: [{ stop: vault-0 }, { deny: reading }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
     expect:
       reaches: [numbers, repair, done]
       failures:
         - { step: election, reason: timeout }
         - { step: host, reason: denied }
-        - { step: members, reason: timeout }
+        - { step: members, reason: denied }
       outcome: resolved
-      says: ["CPU and memory: unknown", "Network: unknown", "Not every voter is known to be healthy"]
+      says: ["CPU and memory: unknown", "Not every voter is known to be healthy"]
 
   - name: the repair is given up by the one who is on call
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
-    people:
-      - { at: repair, skip: the network people have it }
-      - { at: final, after: 3m, abort: it goes on tomorrow }
+    people: [{ at: repair, skip: the network people have it }]
     expect:
-      reaches: [numbers]
-      failures: [{ step: election, reason: timeout }, { step: final, reason: timeout }]
-      outcome: aborted
+      failures: [{ step: election, reason: timeout }]
+      outcome: stopped
+      says: [prod still has no leader]
 
   - name: the lead comes and goes, and the network is mended
     changes: &flapping
@@ -361,63 +323,38 @@ tests:
       says: ["Not fixed: `vault-0` is still the active node."]
       outcome: stopped
 
-  - name: nobody comes to approve, and then a follower is lost, which forbids it
+  - name: a follower that is lost at the gate is started, and then the leader steps down
     inputs: { leader_sick: true }
-    changes: [{ when: step_down, is: gate, after: 25m, do: [{ stop: vault-2 }] }]
-    people:
-      - { at: hand_over, answer: true }
-      - { at: step_down, expire: true }
-      - { at: step_down, after: 40m, retry: true }
-      - { at: step_down, abort: vault-2 first }
-    expect:
-      reaches: [numbers]
-      neverReaches: [fine]
-      gates: [{ step: step_down, outcome: expired }]
-      failures: [{ step: step_down, reason: refused }, { step: step_down, reason: refused }]
-      outcome: aborted
-      says: ["failure tolerance 0"]
-
-  - name: a follower is lost while people decide, which voids what they agreed to
-    inputs: { leader_sick: true }
-    changes: [{ when: step_down, is: agreed, do: [{ stop: vault-2 }] }]
+    changes:
+      - { when: step_down, is: agreed, do: [{ stop: vault-2 }] }
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
     people:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
-      - { at: step_down, abort: vault-2 first }
+      - { at: hand_over, answer: true }
+      - { at: step_down, by: approver, approve: true }
     expect:
-      reaches: [numbers]
-      gates: [{ step: step_down, outcome: voided }]
-      failures: [{ step: step_down, reason: refused }]
-      outcome: aborted
+      reaches: [start_node, settled, done]
+      calls: [vault.step-down on vault-0]
+      gates: [{ step: step_down, outcome: voided }, { step: step_down, outcome: agreed }]
+      outcome: resolved
 
-  - name: nobody can be seen to lead after the step-down, for two others are lost
+  - name: quorum is lost after the step-down, and is recovered in the same run
     inputs: { leader_sick: true }
-    changes: [{ when: settled, do: [{ stop: [vault-1, vault-2] }] }]
+    changes:
+      - { when: settled, do: [{ stop: [vault-0, vault-2] }] }
+      - {
+          when: bring_back,
+          after: 10s,
+          do: [{ start: [vault-0, vault-2] }, { unseal: [vault-0, vault-2] }, { lead: vault-1 }],
+        }
     people:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
-      - { at: settled, after: 3m, abort: the majority is lost }
+      - { at: way, answer: "yes" }
     expect:
-      reaches: [numbers]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, outcome: agreed }]
-      failures: [{ step: settled, reason: timeout }]
-      outcome: aborted
-      cluster: { leader: none }
-
-  - name: the lead is lost again just when it looked over
-    changes:
-      - { when: fine, after: 1s, do: [{ lead: vault-1 }] }
-      - { when: fine, after: 11s, do: [{ lead: vault-0 }] }
-      - { when: fine, after: 21s, do: [{ lead: vault-1 }] }
-      - { when: fine, after: 31s, do: [{ lead: vault-0 }] }
-      - { when: fine, after: 41s, do: [{ lead: vault-1 }] }
-      - { when: fine, after: 51s, do: [{ lead: vault-0 }] }
-      - { when: fine, after: 61s, do: [{ lead: vault-1 }] }
-    people: [{ at: hand_over, answer: false }]
-    expect:
-      reaches: [numbers, fine, done]
-      neverReaches: [repair]
       outcome: resolved
 
   - name: a dry run reads the numbers and changes nothing
@@ -429,60 +366,73 @@ tests:
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
-    expect:
-      reaches: [sealed]
-      outcome: stopped
-      says: ["Start the runbook sealed-node for vault-0."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] }
+    expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
   - name: non-voters are gone, and one unseal is enough
     cluster:
       { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-2, vault-3, vault-4] }, { seal: vault-1 }] }
-    expect:
-      outcome: stopped
-      saysNot: [peers.json]
-      says: ["1 more unsealed node. Start the runbook sealed-node for vault-1."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-1 }] }
+      - {
+          when: start_node,
+          after: 10s,
+          do: [{ start: [vault-2, vault-3, vault-4] }, { unseal: [vault-2, vault-3, vault-4] }],
+        }
+    expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
   - name: most nodes run, and most voters do not
     cluster: { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }]
+    changes: [{ when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }]
     people: [{ at: way, answer: "yes" }]
     expect:
       outcome: resolved
-      says: ["1 of 3 voters left. Can 1 of vault-1, vault-2 come back"]
+      says: ["vault-1, vault-2 are not running. Can 1 of them come back"]
 
   - name: the survivors are sealed, and nobody knows which nodes vote
     cluster: { nodes: 5, faults: [{ seal: [vault-0, vault-1] }, { stop: [vault-2, vault-3, vault-4] }] }
-    expect:
-      outcome: stopped
-      saysNot: [peers.json]
-      says: ["may be enough. Start the runbook sealed-node for vault-0, vault-1."]
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: [vault-0, vault-1] }] }
+      - {
+          when: bring_back,
+          after: 10s,
+          do: [{ start: [vault-2, vault-3, vault-4] }, { unseal: [vault-2, vault-3, vault-4] }],
+        }
+    people: [{ at: way, answer: "yes" }]
+    expect: { outcome: resolved, saysNot: [peers.json] }
 
   - name: an ordered StatefulSet waits for its first pod
     cluster: { kubernetes: { ordered: true }, faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
-    expect:
-      outcome: stopped
-      says: ["Kubernetes starts vault-1, vault-2 only", "sealed-node for vault-0."]
+    people: [{ at: "each[0].key_shares", abort: the key holders come at six }]
+    expect: { outcome: aborted, neverReaches: [way, start_node] }
 
   - name: PostgreSQL is down and comes back
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { storage: down }] }
-    changes: [{ when: cause, after: 1m, do: [{ storage: up }] }]
+    changes:
+      - { when: cause, after: 20s, do: [{ storage: up }] }
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-2 }] }
     expect:
-      neverReaches: [sealed]
       outcome: resolved
       says: [cannot use their storage, connection refused]
       saysNot: &raft [raft, Raft, RAFT, peers.json, quorum, Quorum, voter, snapshot]
 
   - name: no node on Consul runs
     cluster: { storage: consul }
-    changes: [{ when: look.nodes, do: [{ stop: [vault-0, vault-1, vault-2] }] }]
-    expect:
-      outcome: stopped
-      says: ["one node is enough. The data is in the storage (consul)"]
-      saysNot: *raft
+    changes:
+      - { when: look.nodes, do: [{ stop: [vault-0, vault-1, vault-2] }] }
+      - {
+          when: start_node,
+          after: 10s,
+          do: [{ start: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }],
+        }
+    expect: { outcome: resolved, saysNot: *raft }
 
   - name: no node on Consul gets the lock
     cluster: { storage: consul, electionTakes: 1h, faults: [{ stop: vault-0 }] }
-    changes: [{ when: repair, after: 1m, do: [{ lead: vault-1 }, { start: vault-0 }, { unseal: vault-0 }] }]
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: repair, after: 20s, do: [{ lead: vault-1 }] }
     expect:
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
@@ -491,40 +441,42 @@ tests:
 
   - name: the nodes are behind a load balancer
     cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: [vault-1, vault-2] }] }
-    expect: { outcome: stopped, says: [No leader answers through the one address], saysNot: [peers.json] }
+    changes:
+      - { when: inspect, after: 10s, do: [{ unseal: [vault-1, vault-2] }] }
+    expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
-  - name: no node on Consul runs, and sealwatch has never seen the storage type
+  - name: all nodes are down, and sealwatch has never seen the storage type
     cluster: { storage: consul, faults: [{ stop: [vault-0, vault-1, vault-2] }] }
-    expect: { outcome: stopped, says: [start the servers that are down, sealed-node], saysNot: *raft }
+    changes:
+      - {
+          when: start_node,
+          after: 10s,
+          do: [{ start: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }],
+        }
+    expect: { outcome: resolved, saysNot: *raft }
 
   - name: the nodes on PostgreSQL find no data
     cluster: { storage: postgresql, faults: [{ empty: [vault-0, vault-1, vault-2] }] }
-    expect: { outcome: stopped, says: [Do not initialize any node., "`storage` stanza"], saysNot: *raft }
+    people: [{ at: cause, abort: the owner takes over }]
+    expect: { outcome: aborted, says: [Do not initialize any node., "`storage` stanza"], saysNot: *raft }
 
   - name: a node on Consul hangs and keeps the lock
     cluster: { storage: consul, electionTakes: 1h, faults: [{ freeze: vault-0 }] }
-    changes: [{ when: cause, after: 1m, do: [{ thaw: vault-0 }, { lead: vault-1 }] }]
+    changes: [{ when: cause, after: 20s, do: [{ thaw: vault-0 }, { lead: vault-1 }] }]
     expect: { outcome: resolved, saysNot: *raft }
 
-  - name: a sealed survivor that may be the only voter is unsealed before any recovery
+  - name: a sealed survivor that may be the only voter is unsealed before peers.json
     cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
-    people: [{ at: way, answer: "no" }]
-    expect: { neverReaches: [copies, stop, peers], outcome: stopped, says: [Start the runbook sealed-node.] }
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] }
+    people: [{ at: way, answer: "no" }, { at: copies, abort: the owner first }]
+    expect: { reaches: [way, "each[0].key_shares"], outcome: aborted }
 
   - name: with auto-unseal nobody is asked for key shares
     cluster: { seal: awskms, faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }] }]
+    changes: [{ when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }] }]
     people: [{ at: way, answer: "yes" }]
     expect: { outcome: resolved, saysNot: [key holders] }
-
-  - name: the seal type cannot be read, so the unseal commands are shown
-    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: seal, do: [{ isolate: vault-0 }] }]
-    people: [{ at: way, answer: "yes" }, { at: bring_back, abort: the network first }]
-    expect:
-      failures: [{ step: seal, reason: unreachable }]
-      outcome: aborted
-      says: ["the key holders unseal each node"]
 
   - name: on Kubernetes the claims are retained, and no file is written unless the pods were stopped
     cluster: { kubernetes: {}, faults: [{ stop: [vault-1, vault-2] }] }
@@ -533,14 +485,30 @@ tests:
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
       - { at: stop, skip: we try something else }
-      - { at: final, abort: tomorrow }
     expect:
       neverReaches: [peers]
-      outcome: aborted
+      outcome: stopped
       commands:
-        - "kubectl get pods -n vault"
-        - "kubectl exec -it -n vault vault-1 -- bao operator unseal"
-        - "kubectl exec -it -n vault vault-2 -- bao operator unseal"
-        - "bao status -address=NODE_ADDRESS"
-        - "tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz ."
+        - kubectl get pods -n vault -o wide
+        - kubectl exec -it -n vault vault-0 -- bao status
+        - tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
         - 'kubectl patch statefulset -n vault vault --type merge --patch ''{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'' && kubectl scale statefulset -n vault vault --replicas=0'
+
+  - name: the question is withdrawn when another node becomes active
+    inputs: { leader_sick: true }
+    changes: [{ when: hand_over, after: 10s, do: [{ lead: vault-1 }] }]
+    expect: { neverReaches: [step_down], outcome: resolved, says: ["`vault-0` is no longer active."] }
+
+  - name: a node that people leave down is not asked for again after the repair
+    cluster: { faults: [{ stop: vault-2 }, { sever: vault-1 }] }
+    changes: [{ when: repair, after: 10s, do: [{ mend: vault-1 }] }]
+    people: [{ at: start_node, skip: no power }, { at: go_on, answer: false }]
+    expect:
+      failures: [{ step: election, reason: timeout }]
+      outcome: resolved
+      says: ["Failure tolerance: 0."]
+
+  - name: a scheduled run reads the numbers of an election that fails, and ends
+    attended: false
+    cluster: { faults: [{ sever: [vault-0, vault-1] }] }
+    expect: { reaches: [numbers], neverReaches: [repair], outcome: stopped }

@@ -16,8 +16,11 @@ names:
   election_fails: next.subject == "election" && !next.recovering && (kind == "fix" || !attended)
   hands_back: "!inputs.fixes_election && election_fails"
   is_over: "!has(next) || next.is_final || hands_back"
+  next_sentence: 'next.title.endsWith("?") ? next.title : next.title + "."'
   in_pods: steps.k8s.configured
   for_quorum: next.subject == "quorum"
+  # A dry run has one round, and would otherwise never show the call.
+  removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
   needs_shares: "!next.auto_unseal"
   kms_test: kmsTestCommand("", next.seal)
   install_first: next.version != "" && !in_pods
@@ -108,6 +111,9 @@ steps:
             manual:
               - { when: next.node != "", say: "Read the log of `${next.node}`." }
               - else: Read the logs of the nodes.
+              - when: next.node_state == "uninitialized"
+                say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
+                warning: Do not initialize any node.
               - when: next.recovering
                 say: If it says "not part of stable configuration", peers.json was wrong. Skip this step to write it again.
             commands: ["${logCommand(next.nodes)}"]
@@ -174,7 +180,7 @@ steps:
                 say: Power on the machine or fix its network. Then run this on ${next.nodes}.
               - elseWhen: next.node_state == "stopped"
                 say: Run this on ${next.nodes}.
-              - else: Stop the server, and mount the volume that has its data. Then run this on ${next.nodes}.
+              - else: Stop `${next.node}`, which runs without its data, and mount the right volume. Then run this on ${next.nodes}.
               - { when: install_first, warning: "Do not start an older version: ${next.version} has been active." }
               - { elseWhen: inputs.version != "" && !in_pods, say: Keep the version that is installed there. }
               - &warning { when: next.warning != "", warning: "${next.warning}" }
@@ -265,7 +271,7 @@ steps:
 
           - id: volumes
             title: Its volume claims
-            when: kind == "ask-lost" && !for_quorum && has(steps.old_pod)
+            when: kind == "ask-lost" && !for_quorum && steps.k8s.reads && next.member_address == ""
             check: kubernetes.volumes
             with: *node
             onFailure: continue
@@ -307,7 +313,7 @@ steps:
             every: 2s
             timeout: 2m
             onFailure: continue
-          - { id: remove, title: "${next.title}", when: kind == "remove", do: vault.raft-remove-peer, with: *node }
+          - { id: remove, title: "${next.title}", when: removes, do: vault.raft-remove-peer, with: *node }
           - id: stop_old
             title: ${next.title}
             when: kind == "stop"
@@ -494,7 +500,7 @@ steps:
               - To undo it, first delete `raft/peers.json` on each survivor, or restore the copy of one that has started with it.
             answer: { type: bool }
             labels: { "yes": Go on, "no": It is undone }
-            help: *restore_copy
+            help: "Stop only a survivor that has started with peers.json, and run this there as root:\n```\n${unarchiveCommand(next.nodes)}\n```"
           - id: backup
             when: kind == "snapshot"
             steps:
@@ -532,7 +538,7 @@ steps:
         when: next.leader == ""
         say:
           - "Not fixed: ${next.summary}"
-          - &next_title { when: "!next.is_final", say: "Next: ${next.title}." }
+          - &next_title { when: "!next.is_final", say: "Next: ${next_sentence}" }
           - *warning
         offer: recover-cluster
         finish: stopped

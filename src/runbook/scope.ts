@@ -43,6 +43,7 @@ export function scopeOf({ before, loops }: Pick<OwnStep, "before" | "loops">, so
   return {
     ...BUILT_IN,
     attended: "bool",
+    dry_run: "bool",
     ...Object.fromEntries(loops.filter(hasReadableItem).map((loop) => [loop.as, items.get(loop) ?? "any"])),
     inputs: { object: Object.fromEntries(inputs) },
     steps: { object: Object.fromEntries(results) },

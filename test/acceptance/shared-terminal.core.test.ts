@@ -46,7 +46,7 @@ describe("one terminal that many share", () => {
     const approve = async (who: keyof typeof tokens): Promise<string> =>
       await runAs(who, "approve", runId, "--phrase", "prod");
 
-    await sees(/Can `?vault-2`? come back/u);
+    await sees(/First try to start it/u);
     expect(await runAs("alice", "confirm", runId)).toContain("alice: taken");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await approve("alice")).toMatch(/alice may not approve; the role approver is needed/u);
@@ -59,7 +59,7 @@ describe("one terminal that many share", () => {
     expect(await approve("bobAgain")).toMatch(/bob has approved already; another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
     expect(await approve("carol")).toContain("sub-carol: taken");
-    await sees(/Will a replacement join now/u);
+    await sees(/Rejoin vault-2 now/u);
     expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
     expect(await ending).toBe(0);
     expect(shown()).toContain("RESOLVED");

@@ -39,7 +39,7 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
     const sees = async (what: RegExp): Promise<RegExpExecArray> =>
       await waitFor(`"${what.source}" in the terminal`, async () => what.exec(output()) ?? undefined);
     const runId = (await sees(/(?<id>run-[a-z0-9]+):/u)).groups?.["id"] ?? "";
-    await sees(new RegExp(`Can \`?vault-2\`? come back.*when it is done: sealwatch confirm ${runId}`, "su"));
+    await sees(new RegExp(`First try to start it.*when it is done: sealwatch confirm ${runId}`, "su"));
     const runAs = async (user: keyof typeof UIDS | "alice", ...args: readonly string[]): Promise<string> =>
       await call(user, [...args, "-c", config], env);
 
@@ -54,7 +54,7 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
     expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toMatch(/another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
     expect(await runAs("carol", "approve", runId, "--phrase", "prod")).toContain("carol: taken");
-    await sees(/Will a replacement join now/u);
+    await sees(/Rejoin vault-2 now/u);
     expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
     const [code] = (await once(run, "exit")) as [number];
 

@@ -48,7 +48,8 @@ describe("createReloadable", () => {
     await using fixture = await begin();
     const { files, reloadable, entries } = fixture;
     const runbook = files.runbook.replace("sealed-node", "lost-peer");
-    await edit(runbook, "do: vault.raft-remove-peer", "do: vault.raft-remove-peer\n    gate: { groups: [dba] }");
+    const gated = "{ id: rotate, do: vault.rotate-keyring, gate: { groups: [dba] } }";
+    await edit(runbook, "\nsteps:\n", `\nsteps:\n  - ${gated}\n`);
     expect(await reloadable.reload()).toBe(false);
     expect(JSON.stringify(entries)).toContain('there is no group \\"dba\\" in the configuration');
     await files.change({

@@ -46,7 +46,8 @@ const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
 export function expressionSections(): string {
   const attended =
     "A bool: false if a schedule or an assistant started the run, so that nobody may be there to answer.";
-  const names = Object.entries({ ...BUILT_IN_NAMES, attended }).map(([name, summary]) => [`\`${name}\``, summary]);
+  const flags = { attended, dry_run: "A bool: true in a dry run, which plans one round of each `repeat`." };
+  const names = Object.entries({ ...BUILT_IN_NAMES, ...flags }).map(([name, summary]) => [`\`${name}\``, summary]);
   const functions = Object.values(BUILT_IN_FUNCTIONS).map(({ usage, summary }) => [
     `\`${usage.replaceAll("), ", ")`, `")}\``,
     summary,

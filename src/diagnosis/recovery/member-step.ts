@@ -1,7 +1,7 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { RecoveryContext } from "./context.ts";
 import { hasFailed } from "./history.ts";
-import { isDown, type RecoveryNode } from "./state.ts";
+import { isDown, runsWithData, type RecoveryNode } from "./state.ts";
 import type { RecoveryStep } from "./step.ts";
 
 type MemberStep = Pick<RecoveryStep, "kind" | "subject">;
@@ -58,7 +58,10 @@ function waitThenFix({ history }: RecoveryContext, { name, isStuck }: RecoveryNo
 function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
   const { isQuorumLost, membership, intent, seal, history, nodes } = context;
   const isCertain = membership !== "assumed" && nodes.every(({ state }) => state !== "unreachable");
-  if (isQuorumLost && isCertain && intent.node !== node.name) return undefined;
+  // A lone survivor is rarely the only voter, so people who suspect a loss are first asked about the others.
+  const asksFirst =
+    intent.suspects === "quorum" && history.gone.length === 0 && nodes.filter(runsWithData).length === 1;
+  if (isQuorumLost && (isCertain || asksFirst) && intent.node !== node.name) return undefined;
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
 }
 

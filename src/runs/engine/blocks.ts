@@ -75,6 +75,7 @@ export function valuesAt(run: OpenRun, path: string, now: Timestamp): ScopeValue
     ...scopeAt(run, path),
     builtIn: {
       attended: run.origin.surface !== "schedule" && run.readOnly !== "assistant",
+      dry_run: run.dryRun,
       ...builtInValues({ product: run.product, site: run.site, startedAt: run.startedAt, now }),
     },
   };

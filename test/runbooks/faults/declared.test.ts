@@ -24,6 +24,10 @@ const SAFE = [
   "Stop it now.",
   // A node that is sealed costs nothing more.
   "which is sealed anyway",
+  // An empty or removed node has no vote to lose.
+  "which runs without its data",
+  // It has left the old cluster, and the question is withdrawn once a survivor is active.
+  "only a survivor that has started with peers.json",
 ];
 
 function textsIn(value: unknown): readonly string[] {

@@ -2,11 +2,11 @@ import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
 
 /** What a command does, inferred from its text alone: as written in a runbook, or as shown to people. */
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
-  ["peers.json", /peers\.json/u],
-  ["wipe", /delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
-  ["restart", /systemctl restart|delete pod|rollout restart|restartCommand/u],
-  ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|stopCommand/u],
-  ["unseal", /operator unseal/u],
+  ["peers.json", /peers\.json|peersCommand/u],
+  ["wipe", /rejoinCommand|delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
+  ["restart", /systemctl restart|delete pod|rollout restart|restartCommand|deletePodCommand/u],
+  ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|stopCommand|scaleCommand\(0\)/u],
+  ["unseal", /operator unseal|unsealCommand|migrateCommand/u],
 ];
 
 /** The most dangerous first. `peers.json` is a file to write, so it stands in the text. */

@@ -64,11 +64,14 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
     ),
   "kms-unavailable": isWhole,
   "lease-explosion": (end) => isLed(end) && end.state.leases.total <= end.before.leases.total * 1.1 + 5,
-  "lost-member": ({ state, before }) => state.members.length < before.members.length,
+  "lost-member": (end) =>
+    isLed(end) &&
+    end.state.nodes.every((node) => known(end).includes(node) || !isMember(end.state, node) || isOpen(node)),
   "lost-peer": (end) => isLed(end) && named(end).every((node) => !isMember(end.state, node) || isOpen(node)),
   "move-leader": (end) => isLed(end) && end.state.leader !== end.inputs["node"],
   "no-leader": isLed,
   "rebuild-from-snapshot": isWhole,
+  "recover-cluster": (end) => isWhole(end) && known(end).every((node) => isMember(end.state, node)),
   "reopen-after-seal": isWhole,
   "replication-dr": ({ state }) => state.replication === "primary" || state.replication === "secondary",
   "restart-standbys": isWhole,
@@ -100,7 +103,7 @@ export function harmOf(
     (node) => isMember(state, node) && !state.settings.nonVoters.includes(node.raftNodeId),
   );
   const needed = state.settings.storage === "raft" ? Math.floor(voters.length / 2) + 1 : 1;
-  if (order === "peers.json" || runbook === "no-leader") {
+  if (order === "peers.json" || /(?:^|\.)stop$/u.test(step)) {
     const running = voters.filter((node) => node.running && node.initialized);
     return voters.length === state.nodes.length && running.length >= needed ? "a quorum is running" : undefined;
   }
