@@ -62,6 +62,7 @@ export class FailureError extends Error implements Failure {
   readonly obstacle: Obstacle | undefined;
   readonly namespace?: Failure["namespace"];
   readonly subreason?: Failure["subreason"];
+  readonly summary?: Failure["summary"];
   /** The server's own message in a response with code 500, redacted. */
   readonly internalError?: string | undefined;
 
@@ -72,6 +73,7 @@ export class FailureError extends Error implements Failure {
     this.retryable = failure.retryable;
     this.obstacle = failure.obstacle;
     this.internalError = failure.internalError;
+    if (failure.summary !== undefined) this.summary = failure.summary;
     this.namespace = failure.namespace;
     this.subreason = failure.subreason;
   }
@@ -88,8 +90,15 @@ export function refusal(message: string): FailureError {
  */
 export function toFailure(error: unknown): Failure {
   if (error instanceof FailureError) {
-    const { reason, message, retryable, namespace, subreason } = error;
-    return { reason, message, retryable, ...(namespace && { namespace }), ...(subreason && { subreason }) };
+    const { reason, message, retryable, namespace, subreason, summary } = error;
+    return {
+      reason,
+      message,
+      retryable,
+      ...(namespace && { namespace }),
+      ...(subreason && { subreason }),
+      ...(summary && { summary }),
+    };
   }
   const message = redact(error instanceof Error ? error.message : String(error));
   return { reason: "server-error", message, retryable: false };

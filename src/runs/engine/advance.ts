@@ -105,7 +105,7 @@ export function attemptEvaluation<T>(
     return { ok: true, value: evaluate() };
   } catch (error) {
     const summary = "The runbook lacks a usable value for this step.";
-    return { ok: false, failure: { ...toFailure(error), summary }, isLater: error instanceof NotKnownYet };
+    return { ok: false, failure: { summary, ...toFailure(error) }, isLater: error instanceof NotKnownYet };
   }
 }
 
@@ -226,13 +226,14 @@ function beginWait(step: WaitStep, { path, compiled, scope, at }: StepStart): Ru
 }
 
 const READ_ONLY = {
-  assistant: "an assistant started this run, so it changes nothing; start the runbook yourself",
-  onlooker: "sealwatch changes nothing without a configuration; do this by hand, or run `sealwatch init`",
+  assistant: "An assistant started this run, so it changes nothing; start the runbook yourself.",
+  onlooker: "sealwatch changes nothing without a configuration; do this by hand, or run `sealwatch init`.",
 };
 
 /** SAFETY: every call begins here, and none does in a read-only run. */
 function callOf({ readOnly, dryRun }: OpenRun, step: DoStep, { compiled, scope }: StepStart): ResolvedCall {
-  if (readOnly !== undefined && !dryRun) throw new FailureError(refusal(READ_ONLY[readOnly]));
+  if (readOnly !== undefined && !dryRun)
+    throw new FailureError({ ...refusal(READ_ONLY[readOnly]), summary: READ_ONLY[readOnly] });
   return { name: step.do, with: compiled.input(scope) };
 }
 

@@ -30,5 +30,5 @@ export function passMarker(run: OpenRun, step: string, at: Timestamp, program: P
 function refuseAtLimit(rounds: number, limit: number): void {
   if (rounds % limit !== 0) return;
   const message = `Still not done after ${rounds} ${rounds === 1 ? "round" : "rounds"}; retry to go on, or get help.`;
-  throw new FailureError({ reason: "timeout", retryable: true, message });
+  throw new FailureError({ reason: "timeout", retryable: true, message, summary: message });
 }

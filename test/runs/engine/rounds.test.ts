@@ -87,6 +87,12 @@ describe("the rounds of a repeat", () => {
     expect(JSON.stringify(renderRun(play.open())).match(/Overtaken|✔|still needed|passed/gu)).toEqual(["Overtaken"]);
   });
 
+  it("end at the limit, which people are told", () => {
+    const play = playSteps("");
+    for (const value of "abcde") play.send(answer(value));
+    expect(JSON.stringify(render(play.events()).messages.at(-1))).toContain("9 rounds");
+  });
+
   it("refuse the buttons of earlier ones", () => {
     const play = playSteps(WORK);
     const question = stepTarget(play.open());
