@@ -1,3 +1,5 @@
+import { symlink } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import type { ActionContext, Values } from "../../../src/actions/action.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
@@ -5,10 +7,17 @@ import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
+import { runLine } from "../../acceptance/quick-start-shell.ts";
 import { startRealFixture, type RealFixture } from "../../kubernetes/real-fixture.ts";
+import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
-describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks and actions on real pods", () => {
+const NEEDS = ["kube-apiserver", "etcd", "kubectl", "vault", "openssl"] as const;
+describeWith(NEEDS, "Kubernetes' checks and actions on real pods", () => defineTests(false));
+describeWith(NEEDS, "Kubernetes' actions as printed commands", () => defineTests(true));
+
+function defineTests(isManual: boolean): void {
   let fixture: RealFixture;
   let context: ActionContext;
   let standby: string;
@@ -47,6 +56,30 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
   const broken = async (name: string, input: Values = {}) =>
     (await named(actions, name).preconditions(context, input)).filter(({ ok }) => !ok).map(({ text }) => text);
 
+  /** There is no kubelet, so `kubectl exec` runs here, with a pod's environment and without the person's token. */
+  const runPrinted = async (command = "false"): Promise<string> => {
+    const { api, cluster } = fixture;
+    await using home = await temporaryDirectory();
+    await symlink(requireBinary("vault"), join(home.path, "vault"));
+    const { name, address } = command.includes(" exec ") ? await cluster.activeNode() : { name: "", address: "" };
+    const kubectl = `kubectl() { if [ "$1 $5" = "exec ${name}" ]; then shift 6; VAULT_TOKEN= VAULT_ADDR=${address} "$@"; else ${requireBinary("kubectl")} "$@"; fi; }`;
+    const env = {
+      PATH: `${home.path}:/usr/bin:/bin`,
+      HOME: home.path,
+      KUBECONFIG: api.adminKubeconfig,
+      VAULT_CACERT: cluster.caFile,
+      VAULT_TOKEN: cluster.rootToken,
+    };
+    return await runLine(`${kubectl}; ${command}`, { cwd: home.path, env });
+  };
+
+  if (isManual)
+    it("make a call to Vault inside the active pod", async () => {
+      expect(
+        await runPrinted(await actions.get("vault.rotate-keyring")?.manualCommand?.(context, { term: 1 })),
+      ).toMatch(/Key Term\s+2/u);
+    });
+
   /** The probe says no, the facts hold, the call is made, and the probe says yes. */
   const carryOut = async (name: string, input: Values = {}): Promise<void> => {
     const action = named(actions, name);
@@ -54,7 +87,9 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
     expect(await probe()).toBe("not-done");
     await waitFor(`the facts of ${name}`, async () => {
       expect(await broken(name, input)).toEqual([]);
-      return await action.perform(context, input);
+      return isManual
+        ? await runPrinted(await action.manualCommand?.(context, input))
+        : await action.perform(context, input);
     });
     await waitFor(`the effect of ${name}`, async () => (await probe()) === "done" || undefined);
   };
@@ -153,7 +188,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
     await carryOut("restore-self-healing");
     await readUntil("stateful-set", {}, { pods: 3 });
   });
-});
+}
 
 function named<T>(all: ReadonlyMap<string, T>, name: string): T {
   const found = all.get(`kubernetes.${name}`);
