@@ -131,6 +131,8 @@ function updateWithoutLeader(
   // While the standbys still name the node that led, the index grows by its writes, and not by elections.
   if (last === undefined || last.isLed || (lead.by === "others" && !wasReplaced)) return now;
   const isSameStory = at - last.grewAt < MAX_GAP_MS;
+  // Sealed nodes report no index, so the first one after an unseal is no growth.
+  if (last.committed === 0) return now;
   if (committed > last.committed) return { ...now, growsSince: (isSameStory ? last.growsSince : undefined) ?? at };
   // The node with the highest index may have stopped responding, so keep the previous index.
   return { ...last, wasReplaced, growsSince: isStillGrowing(last, at) ? last.growsSince : undefined };

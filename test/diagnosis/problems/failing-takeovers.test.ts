@@ -40,6 +40,10 @@ it("is not there without a majority, when the index stands still, nor after the 
   expect(pollIndexes([85, 87, 87])).toEqual([]);
 });
 
+it("is not reported when the first node of a sealed cluster is unsealed and reports its index", () => {
+  expect(pollIndexes([0, 44])).toEqual([]);
+});
+
 it.each(["refuses-us", "unreached"] as const)(
   "is not reported while OpenBao's standbys follow a leader that we cannot query: %s",
   (leader) => {
