@@ -8,19 +8,22 @@ tests:
       outcome: resolved
       says: ["no client traffic; probe", "If it comes in waves"]
 
-  - name: nobody leads, so nothing is slow
+  - name: sealed nodes are unsealed before anything is measured
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
-    expect:
-      reaches: [leaderless]
-      outcome: stopped
-      says: ["Start the runbook sealed-node."]
+    changes:
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: [vault-1, vault-2] }] }
+    expect: { reaches: [normal], outcome: resolved }
 
-  - name: nobody leads because nodes are gone
-    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+  - name: stopped nodes are started first, and then the slow disk is found
+    cluster: { faults: [{ slow: disks }, { stop: [vault-1, vault-2] }] }
+    changes:
+      - { when: start_node, after: 20s, do: [{ start: [vault-1, vault-2] }] }
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: [vault-1, vault-2] }] }
+      - { when: repair, after: 20s, do: [{ slow: none }] }
     expect:
-      reaches: [leaderless]
-      outcome: stopped
-      says: [Start the runbook no-leader.]
+      reaches: [start_node, repair, done]
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
 
   - name: the token may read nothing, so nothing is guessed
     cluster: { faults: [{ deny: reading }] }
@@ -29,12 +32,11 @@ tests:
       failures: [{ step: measure, reason: denied }, { step: $cancel.left_quota, reason: denied }]
       outcome: aborted
 
-  - name: the leader is lost while it is measured, and people end it
-    changes: [{ when: measure, do: [{ seal: [vault-0, vault-1] }] }]
-    people: [{ at: measure, abort: nobody leads }]
-    expect:
-      failures: [{ step: measure, reason: no-leader }, { step: $cancel.left_quota, reason: no-leader }]
-      outcome: aborted
+  - name: the leader is lost while it is measured, and the run recovers it
+    changes:
+      - { when: measure, do: [{ seal: [vault-0, vault-1] }] }
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: [vault-0, vault-1] }] }
+    expect: { failures: [{ step: measure, reason: no-leader }], outcome: resolved }
 
   - name: the audit is slow
     cluster: { faults: [{ slow: audit }] }
@@ -156,9 +158,9 @@ tests:
   - name: the leader changes while people decide about the quota, so they are asked again, twice
     cluster: { nodes: 5, faults: [{ slow: client }] }
     changes:
-      - { when: limit, is: agreed, do: [{ seal: vault-0 }] }
+      - { when: limit, is: agreed, do: [{ seal: vault-0 }, { unseal: vault-0 }] }
       - { when: limited, do: [{ slow: none }] }
-      - { when: unlimit, is: agreed, do: [{ seal: vault-1 }] }
+      - { when: unlimit, is: agreed, do: [{ seal: vault-1 }, { unseal: vault-1 }] }
     people:
       - { at: limit, approve: true }
       - { at: limit, approve: true }
@@ -175,7 +177,7 @@ tests:
         - { step: requests_before, reason: refused }
         - { step: unlimit, reason: refused }
         - { step: unlimit, reason: refused }
-      calls: [vault.rate-limit-quota-set on vault-1, vault.rate-limit-quota-clear on vault-2]
+      calls: [vault.rate-limit-quota-set on vault-1, vault.rate-limit-quota-clear on vault-0]
       gates:
         - { step: limit, outcome: voided }
         - { step: limit, outcome: agreed }
@@ -304,14 +306,16 @@ tests:
 
   - name: the follower that is fast has not caught up
     cluster: { faults: [{ slow: disk }, { lag: [vault-1, vault-2] }] }
+    changes:
+      - { when: catch_up, after: 20s, do: [{ catchUp: [vault-1, vault-2] }, { slow: none }] }
     people:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: hand_over, answer: true }
     expect:
-      reaches: [caught_up]
+      neverReaches: [step_down]
       failures: [{ step: requests_before, reason: refused }]
-      outcome: stopped
-      says: ["Do not step down"]
+      outcome: resolved
+      says: [Do not step down]
 
   - name: the disks of all nodes are slow, so nothing is handed over
     cluster: { faults: [{ slow: disks }] }
@@ -358,7 +362,7 @@ tests:
 
   - name: who approves says no to handing over, nobody comes, and then another node leads already
     cluster: { nodes: 5, faults: [{ slow: disk }] }
-    changes: [{ when: step_down, is: agreed, do: [{ seal: vault-0 }, { slow: none }] }]
+    changes: [{ when: step_down, is: agreed, do: [{ seal: vault-0 }, { unseal: vault-0 }, { slow: none }] }]
     people:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: hand_over, answer: true }
@@ -399,3 +403,39 @@ tests:
       outcome: resolved
       says: ["storage write 310 ms", "Check the storage backend, postgresql"]
       saysNot: [Raft commit, iostat]
+
+  - name: a node stops while a client is limited, and the quota is removed after the recovery
+    cluster: { faults: [{ slow: client }] }
+    changes:
+      - { when: limited, after: 20s, do: [{ stop: vault-2 }] }
+      - { when: start_node, after: 20s, do: [{ start: vault-2 }, { unseal: vault-2 }, { slow: none }] }
+    people:
+      - { at: limit, approve: true }
+      - { at: repair_client, confirm: true }
+      - { at: unlimit, approve: true }
+    expect:
+      failures: [{ step: requests_before, reason: refused }]
+      calls: [vault.rate-limit-quota-set on vault-0, vault.rate-limit-quota-clear on vault-0]
+      gates: [{ step: limit, outcome: agreed }, { step: unlimit, outcome: agreed }]
+      outcome: resolved
+      says: [429 above 90 requests/s]
+
+  - name: another node becomes active, so the question about a step-down is withdrawn
+    cluster: { faults: [{ slow: disk }] }
+    changes:
+      - { when: hand_over, after: 20s, do: [{ seal: vault-0 }, { unseal: vault-0 }, { slow: none }] }
+    people: [{ at: repair, skip: it cannot be repaired tonight }]
+    expect:
+      neverReaches: [step_down]
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
+
+  - name: the leader is lost during the fix although every node is unsealed
+    cluster: { electionTakes: 25s, faults: [{ slow: disk }] }
+    changes:
+      - { when: repair, after: 20s, do: [{ seal: vault-0 }, { unseal: vault-0 }] }
+      - { when: next, do: [{ slow: none }] }
+    expect:
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
+      reaches: [next, done]

@@ -91,16 +91,9 @@ tests:
       failures: [{ step: seal, reason: unreachable }]
       outcome: aborted
 
-  - name: it heals by itself while people are asked, and they are told at once
+  - name: it heals by itself while people are asked, so the question is withdrawn
     changes: [{ when: state, after: 3m, do: [{ kms: up }] }]
-    people:
-      - { at: state, after: 5m, answer: unreachable }
-      - { at: freeze, confirm: true }
-    expect:
-      reaches: [metric, returns, done]
-      neverReaches: [restart.again]
-      outcome: resolved
-      cluster: { leader: vault-0, sealed: [] }
+    expect: { neverReaches: [freeze, returns], outcome: resolved, cluster: { sealed: [] } }
 
   - name: "the seal is Shamir, so there is no KMS"
     cluster: { seal: shamir, faults: [] }
@@ -120,7 +113,7 @@ tests:
       - { at: freeze, confirm: true }
     expect:
       reaches: [heals, done]
-      neverReaches: [returns, back, restart]
+      neverReaches: [returns, back]
       outcome: resolved
       says: ["KMS failing for 60 s"]
 
@@ -132,9 +125,8 @@ tests:
       - { at: state, answer: unreachable }
       - { at: freeze, confirm: true }
       - { at: heals, after: 10m, skip: the provider says it will take hours }
-      - { at: works, answer: false }
+      - { at: restore_kms, skip: it still fails }
     expect:
-      reaches: [end]
       neverReaches: [restart.again]
       outcome: stopped
       says: ["Keep every unsealed node running"]
@@ -182,7 +174,7 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      reaches: ["restart[0].others", "restart[0].again", done]
+      reaches: ["restart[0].again", done]
       neverReaches: [freeze, returns]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
@@ -200,7 +192,7 @@ tests:
       - { at: returns, skip: describe-key says Enabled again }
       - { at: works, answer: true }
     expect:
-      reaches: ["restart[0].others", "restart[0].again", done]
+      reaches: ["restart[0].again", done]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
 
@@ -209,9 +201,8 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
       - { at: returns, skip: somebody enabled it }
-      - { at: works, skip: the owner does not answer }
+      - { at: restore_kms, skip: the owner does not answer }
     expect:
-      reaches: [end]
       neverReaches: [restart.again, heals]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
@@ -240,29 +231,12 @@ tests:
       neverReaches: [freeze, returns]
       outcome: resolved
 
-  - name: "a node that does not answer is restarted only when the others are enough"
+  - name: a stopped node is started
     cluster: { faults: [{ stop: vault-2 }] }
-    people:
-      - { at: state, answer: works }
-      - { at: "restart[0].again", skip: its machine is gone }
-    expect:
-      reaches: [end]
-      failures: [{ step: back, reason: timeout }]
-      outcome: stopped
-      says: ["Unreachable: vault-2."]
-
-  - name: "quorum would break, so the restart is refused with the arithmetic"
-    cluster: { faults: [{ isolate: vault-2 }] }
     changes:
-      - { when: "restart[0].others", do: [{ stop: vault-1 }] }
-    people:
-      - { at: state, answer: works }
-    expect:
-      reaches: [end]
-      neverReaches: [restart.again]
-      failures: [{ step: back, reason: timeout }]
-      outcome: stopped
-      says: ["Do not restart `vault-2`: it may be unsealed, and the quorum needs 2 nodes."]
+      - { when: start_node, after: 20s, do: [{ start: vault-2 }] }
+    people: [{ at: state, answer: works }]
+    expect: { neverReaches: [back, works], outcome: resolved, commands: [systemctl start openbao] }
 
   - name: "the key is destroyed: what is unsealed is saved, and nothing is restarted"
     people:
@@ -270,7 +244,6 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, confirm: true }
     expect:
-      reaches: [end]
       neverReaches: [restart.again, heals, works]
       outcome: stopped
       says: ["Do not restart vault-0, vault-1", "Export from `vault-0` now", "all need the destroyed key"]
@@ -282,7 +255,6 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, skip: the machines are being brought back }
     expect:
-      reaches: [end]
       neverReaches: [metric]
       outcome: stopped
       says: ["Without a leader nothing can be read."]
@@ -293,23 +265,17 @@ tests:
       - { when: back, after: 5s, do: [{ stop: [vault-0, vault-1, vault-2] }, { start: [vault-0, vault-1, vault-2] }] }
     people:
       - { at: state, answer: works }
-      - { at: leads, after: 2m, abort: the cluster port is closed }
-    expect:
-      neverReaches: [metric, restart.others]
-      failures: [{ step: leads, reason: timeout }]
-      outcome: aborted
+      - { at: cause, abort: the cluster port is closed }
+    expect: { failures: [{ step: settle, reason: timeout }], outcome: aborted }
 
-  - name: "a node comes back and does not catch up"
+  - name: a node that comes back is waited for until it has caught up
     changes:
       - { when: returns, after: 5m, do: [{ kms: up }, { lag: vault-2 }] }
+      - { when: catch_up, after: 20s, do: [{ catchUp: vault-2 }] }
     people:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
-    expect:
-      reaches: [returns, done]
-      failures: [{ step: "verify[0].caught_up", reason: timeout }]
-      outcome: resolved
-      says: ["has not caught up"]
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: "a seal that we do not know names its key in the configuration"
     cluster: { seal: pkcs11, faults: [{ kms: down }, { stop: vault-2 }, { start: vault-2 }] }
@@ -404,7 +370,6 @@ tests:
       - { at: gone, answer: true }
       - { at: rescue, confirm: true }
     expect:
-      reaches: [end]
       neverReaches: [state]
       outcome: stopped
       says: ["Do not create a new key", "The key is destroyed."]
@@ -439,7 +404,7 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      reaches: [restart, key_end, done]
+      reaches: [key_end, done]
       neverReaches: [freeze, told]
       outcome: resolved
       says: ["because sealwatch is denied", "sealwatch's own identity"]
@@ -461,16 +426,11 @@ tests:
       - { at: state, answer: works }
       - { at: "restart[0].evict", by: approver, approve: true }
     expect:
-      reaches: [logs, "restart[0].pod", "restart[0].budget", "restart[0].unseals", done]
-      neverReaches: [restart.again, restarters, "restart[0].same", "restart[0].new_log"]
+      reaches: [logs, "restart[0].budget", done]
+      neverReaches: [restart.again, restarters]
       gates: [{ step: "restart[0].evict", danger: disruptive, outcome: agreed }]
       calls: [evict vault-2]
-      failures:
-        [
-          { step: metric, reason: denied },
-          { step: back, reason: timeout },
-          { step: "verify[0].caught_up", reason: timeout },
-        ]
+      failures: [{ step: metric, reason: denied }, { step: back, reason: timeout }]
       outcome: resolved
       cluster: { sealed: [] }
 
@@ -480,7 +440,7 @@ tests:
       - { at: state, answer: works }
       - { at: "restart[0].again", abort: the owner decides }
     expect:
-      reaches: [logs, "restart[0].pod", "restart[0].budget", "restart[0].same"]
+      reaches: [logs, "restart[0].budget"]
       neverReaches: [metric]
       failures: [{ step: back, reason: timeout }]
       outcome: aborted
@@ -488,89 +448,14 @@ tests:
       saysNot: [systemctl]
       commands: [kubectl delete pod vault-1 -n vault]
 
-  - name: "a pod that was replaced while people decide is not restarted again, and no other if it stays sealed"
-    cluster: { faults: [{ seal: vault-2 }], kubernetes: { log: ["failed to unseal core: AccessDeniedException"] } }
-    changes: [{ when: "restart[0].evict", is: gate, do: [{ kms: down }, { kubernetes: { recreate: [vault-2] } }] }]
-    people:
-      - { at: state, answer: works }
-      - { at: "restart[0].evict", by: approver, approve: true }
-      - { at: "restart[0].evict", skip: it was replaced }
-    expect:
-      reaches: [metric, "restart[0].new_log", "restart[0].halt"]
-      neverReaches: [restart.again]
-      gates: [{ step: "restart[0].evict", outcome: voided }]
-      failures:
-        [
-          { step: back, reason: timeout },
-          { step: "restart[0].evict", reason: refused },
-          { step: "restart[0].unseals", reason: timeout },
-        ]
-      outcome: stopped
-      says: ["AccessDeniedException", "Do not restart other nodes."]
-
   - name: "a node that unseals while people decide is not evicted"
     cluster: { faults: [{ seal: vault-2 }], kubernetes: {} }
     changes: [{ when: "restart[0].evict", is: gate, do: [{ unseal: vault-2 }] }]
-    people:
-      - { at: state, answer: works }
-      - { at: "restart[0].evict", by: approver, approve: true }
-      - { at: "restart[0].evict", retry: true }
-      - { at: "restart[0].evict", abort: it is back }
-    expect:
-      reaches: [metric]
-      neverReaches: [restart.again]
-      gates: [{ step: "restart[0].evict", outcome: voided }]
-      failures:
-        [
-          { step: back, reason: timeout },
-          { step: "restart[0].evict", reason: refused },
-          { step: "restart[0].evict", reason: refused },
-        ]
-      outcome: aborted
-      says: [this step restarts no unsealed node]
-
-  - name: "the eviction is not approved and the pod cannot be read any more, so the command comes with a warning"
-    cluster: { faults: [{ seal: vault-2 }], kubernetes: {} }
-    changes: [{ when: "restart[0].same", do: [{ kubernetes: { deny: [get pods] } }] }]
-    people:
-      - { at: state, answer: works }
-      - { at: "restart[0].evict", expire: true }
-      - { at: "restart[0].evict", retry: true }
-      - { at: "restart[0].evict", by: approver, reject: I do it myself }
-      - { at: "restart[0].evict", skip: by hand }
-      - { at: "restart[0].again", abort: not now }
-    expect:
-      reaches: [metric]
-      gates: [{ step: "restart[0].evict", outcome: expired }, { step: "restart[0].evict", outcome: rejected }]
-      failures:
-        [
-          { step: back, reason: timeout },
-          { step: "restart[0].evict", reason: refused },
-          { step: "restart[0].evict", reason: refused },
-          { step: "restart[0].same", reason: denied },
-        ]
-      outcome: aborted
-      says: ["Do not delete a pod that was just replaced."]
-      commands: [kubectl delete pod vault-2 -n vault]
-
-  - name: "the Role lets sealwatch read neither logs nor budgets, and a pod that is replaced already does not start"
-    cluster:
-      faults: [{ seal: vault-2 }]
-      kubernetes: { deny: [get pods/log, list poddisruptionbudgets], broken: [vault-2] }
-    changes: [{ when: "restart[0].now", is: ended, do: [{ kubernetes: { recreate: [vault-2] } }] }]
     people: [{ at: state, answer: works }]
     expect:
-      reaches: ["restart[0].halt"]
-      neverReaches: [restart.evict]
-      failures:
-        - { step: "logs[0].log", reason: denied }
-        - { step: "logs[1].log", reason: denied }
-        - { step: back, reason: timeout }
-        - { step: "restart[0].budget", reason: denied }
-        - { step: "restart[0].unseals", reason: timeout }
-        - { step: "restart[0].new_log", reason: denied }
-      outcome: stopped
-      says: ["kubectl describe pod vault-2 -n vault"]
+      gates: [{ step: "restart[0].evict", outcome: voided }]
+      failures: [{ step: back, reason: timeout }]
+      outcome: resolved
 
   - name: "a pod that cannot be read is left to people"
     cluster: { faults: [{ seal: vault-2 }], kubernetes: {} }
@@ -578,8 +463,8 @@ tests:
     people: [{ at: state, answer: works }, { at: "restart[0].again", abort: not now }]
     expect:
       reaches: [metric]
-      neverReaches: [restart.budget, restart.same]
-      failures: [{ step: back, reason: timeout }, { step: "restart[0].pod", reason: denied }]
+      neverReaches: [restart.budget]
+      failures: [{ step: back, reason: timeout }, { step: old_pod, reason: denied }]
       outcome: aborted
       commands: [kubectl delete pod vault-2 -n vault]
 
@@ -607,4 +492,40 @@ tests:
     expect:
       neverReaches: [metric, returns]
       failures: [{ step: restarters, reason: denied }]
+      outcome: aborted
+
+  - name: a Shamir cluster with stopped nodes is recovered without a word about a KMS
+    cluster: { seal: shamir, faults: [{ stop: [vault-1, vault-2] }] }
+    changes:
+      - { when: start_node, after: 20s, do: [{ start: [vault-1, vault-2] }] }
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: [vault-1, vault-2] }] }
+    expect: { neverReaches: [state], outcome: resolved, saysNot: [KMS] }
+
+  - name: the active node sees the KMS return, so the node that exited is started
+    cluster: { faults: [{ kms: down }, { stop: vault-2 }] }
+    changes:
+      - { when: returns, after: 20s, do: [{ kms: up }] }
+      - { when: start_node, after: 20s, do: [{ start: vault-2 }] }
+    people:
+      - { at: state, answer: unreachable }
+      - { at: freeze, confirm: true }
+    expect: { neverReaches: [told, works], outcome: resolved, saysNot: [they retry] }
+
+  - name: the leader is lost during the repair, so people test the KMS and start the nodes
+    cluster: { faults: [{ kms: down }] }
+    changes:
+      - { when: heals, after: 20s, do: [{ stop: [vault-0, vault-1] }] }
+      - { when: told, do: [{ kms: up }] }
+      - { when: start_node, after: 20s, do: [{ start: [vault-0, vault-1] }] }
+    people:
+      - { at: state, answer: unreachable }
+      - { at: freeze, confirm: true }
+      - { at: told, confirm: true }
+    expect: { neverReaches: [works], outcome: resolved }
+
+  - name: logs that cannot be read stop nothing
+    cluster: { kubernetes: { deny: [get pods/log] } }
+    people: [{ at: state, abort: seen }]
+    expect:
+      failures: [{ step: "logs[0].log", reason: denied }, { step: "logs[1].log", reason: denied }]
       outcome: aborted

@@ -25,7 +25,7 @@ departs: >-
   The usual advice is to restart nodes, fetch recovery keys and take a snapshot. But without the KMS a restarted node stays
   sealed, recovery keys cannot unseal, and a snapshot is truncated. This runbook restarts only nodes that are not
   unsealed, and only once the KMS works.
-rollback: None is needed. At most, sealwatch evicts the pod of a node that is not unsealed. Its volumes stay.
+rollback: Starting and unsealing need none. For a node that was lost for good, see the runbook recover-cluster.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
@@ -37,6 +37,8 @@ names:
   nodes: steps.look.nodes
   leader: steps.look.leader
   all_unsealed: nodes.unsealed == nodes.expected
+  was_healthy: all_unsealed && leader.known
+  is_shamir: has(steps.seal) && !steps.seal.auto_unseal
   on_kubernetes: steps.kube.configured
   # Older servers report `shamir` with auto-unseal too.
   provider: 'has(steps.seal) && steps.seal.type != "shamir" ? steps.seal.type : "unknown"'
@@ -47,27 +49,43 @@ names:
   # States of the key itself. Any other may be true for sealwatch alone, so people are asked.
   key_faults: '["pending-deletion", "missing", "disabled", "unavailable"]'
   fault_seen: has(steps.key) && steps.key.state in key_faults
+  key_test: kmsTestCommand("", provider)
   answer: steps.?state.?answer.orValue("unknown")
   key_works: answer == "works"
   key_destroyed: answer == "destroyed" || (has(steps.gone) && steps.gone.answer)
   leader_misses_key: has(steps.metric) && steps.metric.max > 0.0
-  node_came_back: steps.still.unsealed > nodes.unsealed
-  # In each round of `restart`.
-  pod_replaced: has(steps.same) && (!steps.same.found || steps.same.terminating || steps.same.uid != steps.pod.uid)
-  restarted: has(steps.evict) || pod_replaced
-  pod_name: steps.?pod.?name.orValue(node)
+  has_healed: steps.?question_stop.?stopped.orValue(false)
+  is_broken: "!is_shamir && !key_works && !has_healed"
+  # The active node's verdict on the KMS, once that has changed.
+  report: 'steps.?watched_stop.?stopped.orValue(false) ? steps.watched_stop.is.key_service_away : ""'
+  needs_leader: all_unsealed || key_works
+  nothing_to_watch: (all_unsealed && !leader_misses_key) || report == "unknown"
+  node_came_back: has(steps.still) && steps.still.unsealed_nodes.exists(n, n in nodes.sealed_nodes)
+  was_proven: has(steps.returns) || has(steps.heals) || report == "not-there" || node_came_back
+  was_tested: key_works || has(steps.told)
+  # People have skipped `returns`. Their word is enough for a start, which harms nothing.
+  was_called_fixed: is_broken && !all_unsealed && nodes.sealed == 0
+  kms_works: was_proven || was_tested || was_called_fixed
+  key_in_doubt: fault_seen && !has(steps.key_back)
+  was_given_up: key_in_doubt || (is_broken && !kms_works)
+  nodes_are_fine: has(steps.state_now) && steps.state_now.leader != "" && steps.state_now.unhealthy_names.size() == 0
 goal:
   - check: vault.cluster-nodes
     expect: result.unsealed == result.expected
-    shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - only ${result.unsealed} of ${result.expected} nodes are unsealed.
+        - { when: is_broken, say: "Keep every unsealed node running, and automatic restarts paused." }
   - check: vault.leader
     expect: result.known
     shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
   - check: cluster.problems
     # Without the active node's report, it takes a node that has unsealed itself, or a person's own test.
+    when: "!is_shamir"
     expect: >-
-      result.is.key_service_away != "there" && result.is.seal_backend_fails != "there"
-      && (result.is.key_service_away == "not-there" || !all_unsealed || key_works || has(steps.told) || has(steps.heals))
+      !("there" in [result.is.key_service_away, result.is.seal_backend_fails])
+      && (result.is.key_service_away == "not-there" || !all_unsealed || kms_works)
     timeout: 90s
     shows: { yes: No node reports a KMS failure., no: the KMS was not seen to work. Do not restart any node. }
 steps:
@@ -78,95 +96,96 @@ steps:
     check: vault.seal-status
     with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
     onFailure: continue
-    expect: result.auto_unseal
-    otherwise:
-      finish: stopped
-      say: "This cluster has a Shamir seal. For a sealed node, start the runbook sealed-node."
-      offer: sealed-node
-  - id: metric
-    title: Can the active node use the KMS?
-    when: leader.known
-    check: vault.metric
-    # On Vault, the series of a named seal keeps reporting an outage that is over.
-    with: &metric { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
-    onFailure: continue
-    fold: true
-    shows: &last_test
-      - { when: "!result.found", say: The active node has not tested the KMS yet. }
-      - { elseWhen: result.max > 0.0, say: "KMS failing for ${int(result.max) / 1000} s; retested every minute." }
-      - else: The KMS passed the active node's last test, up to 10 minutes ago.
-  - id: key
-    title: Read the KMS key
-    check: kms.keys
-    expect: "!(result.state in key_faults)"
-    otherwise: { say: Recovery keys cannot unseal. }
+  - id: no_kms
+    title: There is no KMS
+    when: is_shamir && was_healthy
+    say: This cluster has a Shamir seal, and every node is unsealed.
+    finish: stopped
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
-  - id: logs
-    title: Read the logs
-    when: steps.kube.reads
-    forEach: nodes.sealed_nodes + nodes.unreachable_nodes + nodes.unsealed_nodes.filter(n, n == leader.node)
-    as: node
+  - id: auto_unseal
+    when: "!is_shamir"
     steps:
-      - id: log
-        title: Log of `${node}`
-        check: kubernetes.logs
-        # A transit server's error spans lines, which begin with "Code: " and "* ".
-        with: &seal_lines { node: "${node}", pattern: "seal|kms|crypt|code: |* ", lines: 6 }
+      - id: metric
+        title: Can the active node use the KMS?
+        when: leader.known
+        check: vault.metric
+        # On Vault, the series of a named seal keeps reporting an outage that is over.
+        with: &metric { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
         onFailure: continue
-        fold: false
-        shows: &lines
-          - { when: result.count > 0, say: "```\n${result.lines.join('\\n')}\n```" }
-          - { elseWhen: result.found, say: Nothing about the seal in the last 15 minutes. }
-          - else: "No log: the pod is missing or has not started."
-  - id: state
-    title: Test the KMS key
-    when: "!fault_seen"
-    ask:
-      - Do not restart unsealed nodes.
-      - { when: leader_misses_key, say: The active node cannot use the KMS. }
-      - "Test the key from a node, with the node's own identity:"
-      - when: provider == "awskms"
-        say: "```\naws kms encrypt --key-id KEY_ID --plaintext dGVzdA==\n```"
-      - elseWhen: provider == "gcpckms"
-        say: "```\ngcloud kms keys versions list --key KEY --keyring RING --location LOCATION\n```"
-      - elseWhen: provider == "azurekeyvault"
-        say: "```\naz keyvault key show --vault-name VAULT --name KEY\n```"
-      - elseWhen: provider == "transit"
-        say: "```\n${program} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==\n```"
-      - else: encrypt something with the key that its `seal` stanza names.
-      - { when: provider == "transit", say: Use the token of the `seal` stanza. }
-      - What is the result?
-    answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
-    labels:
-      disabled: Key disabled
-      deletion-pending: Pending deletion
-      denied: Access denied
-      unreachable: Unreachable or sealed
-      destroyed: Destroyed for good
-      works: It works
-      unknown: Not sure
-    help: &help
-      - "- The `seal` stanza names the key. Do not wake the holders of recovery keys: those cannot unseal."
-      - { when: on_kubernetes, say: "- Read the error: `kubectl logs -n ${steps.kube.namespace} POD`" }
-      - else: "- Read the error: `journalctl -u ${service} -n 200`"
-      - {
-          when: aws,
-          say: "- Identity: `aws sts get-caller-identity`. KeyState: `aws kms describe-key --key-id KEY_ID`",
-        }
-      - { when: gcp, say: "- Identity: `gcloud auth list`" }
-      - when: azure
-        say: "- Identity: `az account show`. Has the key expired? Deleted keys: `az keyvault key list-deleted --vault-name VAULT`"
-      - when: transit
-        say: >-
-          - Is the transit server sealed? `${program} status -address=KMS_ADDRESS`. Has the stanza's token expired? Run
-          `${program} token lookup` with it, against that server.
-      - >-
-        - Expired credential in the stanza: test that a new one encrypts and decrypts, and put it in every node's
-        configuration. A node reads it only at startup, so escalate: the cluster's owner must decide on a rolling restart.
-        That is safe only one standby at a time, the active node last, and while each unseals itself.
+        fold: true
+        shows: &last_test
+          - { when: "!result.found", say: The active node has not tested the KMS yet. }
+          - { elseWhen: result.max > 0.0, say: "KMS failing for ${int(result.max) / 1000} s; retested every minute." }
+          - else: The KMS passed the active node's last test, up to 10 minutes ago.
+      - id: key
+        title: Read the KMS key
+        check: kms.keys
+        expect: "!(result.state in key_faults)"
+        otherwise: { say: Recovery keys cannot unseal. }
+      - id: logs
+        title: Read the logs
+        when: steps.kube.reads
+        forEach: nodes.sealed_nodes + nodes.unreachable_nodes + nodes.unsealed_nodes.filter(n, n == leader.node)
+        as: node
+        steps:
+          - id: log
+            title: Log of `${node}`
+            check: kubernetes.logs
+            # A transit server's error spans lines, which begin with "Code: " and "* ".
+            with: { node: "${node}", pattern: "seal|kms|crypt|code: |* ", lines: 6 }
+            onFailure: continue
+            fold: false
+            shows:
+              - { when: result.count > 0, say: "```\n${result.lines.join('\\n')}\n```" }
+              - { elseWhen: result.found, say: Nothing about the seal in the last 15 minutes. }
+              - else: "No log: the pod is missing or has not started."
+  - id: question
+    when: "!is_shamir && !fault_seen"
+    stop:
+      title: Has it recovered by itself?
+      check: cluster.next-step
+      when: result.full_strength && (!all_unsealed || leader_misses_key)
+      say: Every node is unsealed, and none reports a KMS failure.
+      ends: block
+    steps:
+      - id: state
+        title: Test the KMS key
+        ask:
+          - Do not restart unsealed nodes.
+          - { when: leader_misses_key, say: The active node cannot use the KMS. }
+          - "Test the key from a node, with the node's own identity:"
+          - { when: key_test != "", say: "```\n${key_test}\n```" }
+          - else: encrypt something with the key that its `seal` stanza names.
+          - { when: provider == "transit", say: Use the token of the `seal` stanza. }
+          - What is the result?
+        answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
+        labels:
+          disabled: Key disabled
+          deletion-pending: Pending deletion
+          denied: Access denied
+          unreachable: Unreachable or sealed
+          destroyed: Destroyed for good
+          works: It works
+          unknown: Not sure
+        help: &help
+          - "- The `seal` stanza names the key. Do not wake the holders of recovery keys: those cannot unseal."
+          - '- Read the error: `${logCommand("")}`'
+          - when: aws
+            say: "- Identity: `aws sts get-caller-identity`. KeyState: `aws kms describe-key --key-id KEY_ID`"
+          - { when: gcp, say: "- Identity: `gcloud auth list`" }
+          - when: azure
+            say: "- Identity: `az account show`. Has the key expired? Deleted keys: `az keyvault key list-deleted --vault-name VAULT`"
+          - when: transit
+            say: >-
+              - Is the transit server sealed? `${program} status -address=KMS_ADDRESS`. Has the stanza's token expired? Run
+              `${program} token lookup` with it, against that server.
+          - >-
+            - Expired credential in the stanza: test that a new one encrypts and decrypts, and put it in every node's
+            configuration. A node reads it only at startup, so escalate: the cluster's owner must decide on a rolling restart.
+            That is safe only one standby at a time, the active node last, and while each unseals itself.
   - id: broken
     phase: Fix KMS
-    when: "!key_works"
+    when: is_broken
     steps:
       - id: restarters
         title: What could restart a pod?
@@ -224,20 +243,10 @@ steps:
       every: 10s
   - id: gone
     title: Is the key destroyed?
-    when: fault_seen && !has(steps.key_back) && steps.key.state in ["missing", "unavailable"]
+    when: key_in_doubt && steps.key.state in ["missing", "unavailable"]
     ask: Does the key's owner confirm that the nodes' key is destroyed, and cannot be restored?
     answer: { type: bool }
     labels: { "yes": Destroyed for good, "no": Not confirmed }
-  - id: agrees
-    title: Wait until the active node can use the KMS
-    when: key_works && leader_misses_key
-    wait: vault.metric
-    with: *metric
-    until: &usable result.found && result.max == 0.0
-    progress: *last_test
-    help: *help
-    every: 10s
-    timeout: 2m
   - id: rescue
     title: Export the secrets
     when: key_destroyed
@@ -253,21 +262,44 @@ steps:
     help:
       - "- Export KV mounts, exportable PKI and transit keys, the configuration of auth methods, and policies."
       - "- Protect these machines from reboots, host maintenance and memory pressure."
-  - id: repair
-    when: "!key_works && !key_destroyed"
-    # One task with three proofs: a node unseals itself, the active node's test passes, or a person tests the key.
+  - id: destroyed
+    title: The key is destroyed
+    when: key_destroyed
+    say: >-
+      The key is destroyed. Import the secrets into a new cluster with a new seal. Keep every unsealed node running until
+      then, and automatic restarts paused.
+    finish: stopped
+  # One task with three proofs: a node unseals itself, the active node's test passes, or a person tests the key.
+  - id: watched
+    when: is_broken || key_works
+    stop:
+      title: What does the active node report?
+      check: cluster.problems
+      when: leader_misses_key && (result.is.key_service_away == "not-there" || (needs_leader && result.is.key_service_away == "unknown"))
+      say:
+        - { when: result.is.key_service_away == "not-there", say: The active node can use the KMS again. }
+        - else: No active node reports on the KMS any more.
+      ends: block
     steps:
+      - id: agrees
+        title: Wait until the active node can use the KMS
+        when: key_works && leader_misses_key
+        wait: vault.metric
+        with: *metric
+        until: &usable result.found && result.max == 0.0
+        progress: *last_test
+        help: *help
+        every: 10s
+        timeout: 2m
       - id: returns
         title: Restore KMS access
-        when: "!all_unsealed"
+        when: is_broken && !all_unsealed
         manual: &fix
           - { when: has(steps.key_back), say: The key is enabled. That does not yet prove that the nodes can use it. }
           - { elseWhen: answer == "disabled", say: *enable }
           - { elseWhen: answer == "deletion-pending", say: *undelete }
-          - {
-              elseWhen: answer == "denied",
-              say: "Let the nodes' identity encrypt, decrypt and describe the key again.",
-            }
+          - elseWhen: answer == "denied"
+            say: "Let the nodes' identity encrypt, decrypt and describe the key again."
           - elseWhen: answer == "unreachable"
             say: >-
               From a node, check DNS, route, firewall, proxy, VPC endpoint and clock skew. Check your quota and the
@@ -276,14 +308,13 @@ steps:
           - { when: aws && answer == "denied", say: "AWS: check key policy, IAM, grants and service control policies." }
           - { when: gcp && answer == "denied", say: "Google: check the roles cryptoKeyEncrypterDecrypter and viewer." }
           - { when: azure && answer == "denied", say: "Azure: check the permissions wrapKey, unwrapKey and get." }
-          - {
-              when: transit && answer == "denied",
-              say: "Transit: check the token's expiry and policy, and that the key exists.",
-            }
+          - when: transit && answer == "denied"
+            say: "Transit: check the token's expiry and policy, and that the key exists."
           - { when: transit && answer == "disabled", say: "Transit: check the key's `min_decryption_version`." }
           - { when: transit && answer == "unreachable", say: A transit server may be sealed or stopped. }
-          - { when: "!all_unsealed", say: "Do not restart nodes: they retry every 5 s." }
-          - { elseWhen: "!leader_misses_key", say: Confirm once it encrypts and decrypts with a node's own identity. }
+          - { when: nodes.sealed > 0, say: "Do not restart sealed nodes: they retry every 5 s." }
+          - elseWhen: '!leader_misses_key || report == "unknown"'
+            say: Confirm once it encrypts and decrypts with a node's own identity.
         textFirst: answer == "disabled" && !has(steps.key_back)
         secrets: transit && answer == "denied"
         commands: &fix_commands
@@ -296,183 +327,70 @@ steps:
           - { when: azure && answer == "deletion-pending", run: az keyvault key recover --vault-name VAULT --name KEY }
           - when: azure && answer == "disabled"
             run: az keyvault key set-attributes --vault-name VAULT --name KEY --enabled true
-        labels: { skip: "Fixed, but no node unseals" }
-        ifSkipped: The run takes the KMS as working, and may ask you to restart the sealed nodes.
+        labels: { skip: It works }
+        ifSkipped: The run takes the KMS as working, and helps you bring the nodes back.
         help: *help
-        watch: { check: vault.cluster-nodes, until: result.unsealed > nodes.unsealed }
+        watch: { check: vault.cluster-nodes, until: "result.unsealed_nodes.exists(n, !(n in nodes.unsealed_nodes))" }
       - id: heals
         title: Restore KMS access
-        when: all_unsealed && leader_misses_key
+        when: is_broken && all_unsealed && leader_misses_key
         manual: *fix
         textFirst: answer == "disabled" && !has(steps.key_back)
         secrets: transit && answer == "denied"
         commands: *fix_commands
         help: *help
         watch: { check: vault.metric, with: *metric, until: *usable, progress: *last_test, every: 15s }
-      - id: told
-        title: Restore KMS access
-        when: all_unsealed && !leader_misses_key
-        manual: *fix
-        textFirst: answer == "disabled" && !has(steps.key_back)
-        secrets: transit && answer == "denied"
-        commands: *fix_commands
-        labels: { done: It works }
-        help: *help
-  - id: back
+  - id: told
+    title: Restore KMS access
+    when: is_broken && nothing_to_watch
+    manual: *fix
+    textFirst: answer == "disabled" && !has(steps.key_back)
+    secrets: transit && answer == "denied"
+    commands: *fix_commands
+    labels: { done: It works }
+    help: *help
+  - id: retries
     phase: Unseal
-    title: Wait for auto-unseal
-    when: "!key_destroyed && !all_unsealed"
-    wait: vault.cluster-nodes
-    until: result.unsealed == result.expected
-    every: 2s
-    timeout: 20s
-    onFailure: continue
-    fold: true
-  - { id: still, title: Which nodes are not back?, check: vault.cluster-nodes }
-  - id: works
-    title: Does the KMS work now?
-    when: "!key_works && !key_destroyed && steps.still.unsealed < steps.still.expected && !node_came_back"
-    ask: >-
-      A node that was sealed through the API, or has exited, does not come back by itself. A restart helps only if the KMS
-      works. Did it just encrypt and decrypt with the node's own identity?
-    answer: { type: bool }
-    labels: { "yes": It works, "no": It still fails }
-  - id: restart
-    title: Restart the nodes that are not back
-    when: "!key_destroyed && (key_works || node_came_back || (has(steps.works) && steps.works.answer))"
-    forEach: (steps.still.sealed_nodes + steps.still.unreachable_nodes).filter(n, !(n in steps.still.non_member_names))
-    as: node
+    when: "!is_shamir && nodes.sealed > 0"
     steps:
-      # Read before the node's health, so that an eviction can only hit the pod that was seen not to be unsealed.
-      - id: pod
-        title: Read the pod of `${node}`
-        when: steps.kube.reads
-        check: kubernetes.pod
-        with: &node { node: "${node}" }
-        onFailure: continue
-      - { id: now, title: "Is `${node}` unsealed by now?", check: vault.health, with: *node }
-      - id: others
-        title: Can the cluster spare `${node}`?
-        when: "!steps.now.unsealed"
-        check: vault.cluster-nodes
-        expect: steps.now.sealed || result.majority
-        otherwise:
-          say: >-
-            Do not restart `${node}`: it may be unsealed, and the quorum needs ${result.quorum} nodes. Check its machine,
-            and start the server if it is stopped.
-      - id: safe
-        when: has(steps.others) && (steps.now.sealed || steps.others.majority)
-        steps:
-          - id: budget
-            title: May its pod be evicted?
-            when: steps.kube.acts && has(steps.pod) && steps.pod.found && !steps.pod.terminating
-            check: kubernetes.disruption-budget
-            with: *node
-            onFailure: continue
-          - id: evict
-            title: Restart the pod of `${node}`
-            when: has(steps.budget) && steps.budget.allows
-            do: kubernetes.restart-pod
-            with: { node: "${node}", uid: "${steps.pod.uid}", unsealed: false }
-          - id: same
-            title: Is it still the same pod?
-            when: has(steps.pod) && !has(steps.evict)
-            check: kubernetes.pod
-            with: *node
-            onFailure: continue
-          - id: again
-            title: Restart `${node}`
-            when: "!restarted"
-            remedy: { kind: restart, node: "${node}" }
-            manual:
-              - when: has(steps.budget) && !steps.budget.allows
-                say: "Your decision: ${steps.budget.why}, and this command ignores that."
-              - when: has(steps.pod) && !has(steps.same)
-                say: Check the pod's age first.
-                warning: Do not delete a pod that was just replaced.
-              - {
-                  when: on_kubernetes,
-                  say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's image.",
-                }
-              - "`${node}` unseals itself at startup."
-              - warning: Do not restart other nodes.
-            textFirst: on_kubernetes
-            commands:
-              - { when: on_kubernetes, run: "kubectl delete pod ${pod_name} -n ${steps.kube.namespace}" }
-              - else: ${restartCommand(node)}
-            help: "Still sealed after a minute: the KMS does not work for this node. Read its log."
-            watch: { check: vault.health, with: *node, until: result.unsealed, every: 2s }
-      - id: unseals
-        title: Wait until `${node}` unseals itself in its new pod
-        when: restarted
+      - id: back
+        title: Wait for auto-unseal
         wait: vault.cluster-nodes
-        until: node in result.unsealed_nodes
+        until: result.sealed == 0
         every: 2s
-        timeout: 3m
+        timeout: 20s
         onFailure: continue
-      - id: stays_sealed
-        when: restarted && !has(steps.unseals)
-        steps:
-          - {
-              id: new_log,
-              title: Its log,
-              check: kubernetes.logs,
-              with: *seal_lines,
-              onFailure: continue,
-              fold: false,
-              shows: *lines,
-            }
-          - id: halt
-            title: It did not unseal
-            say: >-
-              `${node}` was not seen to unseal itself. Do not restart other nodes. Check its KMS access and
-              `kubectl describe pod ${pod_name} -n ${steps.kube.namespace}`, then start this runbook again.
-            offer: self
-            finish: stopped
-  - id: end
-    phase: Verify
-    title: Are all nodes unsealed?
-    check: vault.cluster-nodes
-    expect: result.unsealed == result.expected && !key_destroyed
-    otherwise:
-      finish: stopped
-      say:
-        - when: key_destroyed
-          say: The key is destroyed. Import the secrets into a new cluster with a new seal.
-        - elseWhen: result.non_member_names.size() > 0
-          say: "Do not start ${result.non_member_names} with old data: a node that raft does not list rejoins only empty."
-        - else: Not every node is unsealed. Start this runbook again when the KMS works.
-          offer: self
-        - Keep every unsealed node running until then, and automatic restarts paused.
+        fold: true
+      - { id: still, title: Which nodes are back?, check: vault.cluster-nodes }
+  # With only the KMS left to fix, the loop would repeat the task that people have just skipped.
+  - { id: state_now, title: Is any node down?, when: was_given_up, check: cluster.next-step }
+  - use: recovery-loop
+    when: "!nodes_are_fine"
+    with: { kms_works: "${kms_works}", reopening: true }
+    ids: { gone: node_gone, evict_sealed: evict, evict: evict_empty }
   - id: key_end
+    phase: Verify
     title: Is the KMS key enabled?
-    when: "!has(steps.key) || steps.key.configured"
+    when: "!is_shamir && (!has(steps.key) || steps.key.configured)"
     check: kms.keys
     # A key that was at fault and can no longer be read is not fixed.
-    expect: result.state == "enabled" || (!(result.state in key_faults) && (!fault_seen || has(steps.key_back)))
+    expect: result.state == "enabled" || (!(result.state in key_faults) && !key_in_doubt)
     otherwise:
       finish: stopped
-      say: >-
-        Do not restart any node: sealwatch does not see the key enabled. Start this runbook again, or correct `kmsKeys` if
-        the nodes do not use this key.
+      say: "Do not restart any node: sealwatch does not see the key enabled. If the nodes do not use it, correct `kmsKeys`."
       offer: self
-  - { id: leads, title: Wait for a leader, wait: vault.leader, until: result.known, timeout: 1m }
-  - id: verify
-    title: Have the nodes caught up?
-    forEach: nodes.sealed_nodes + nodes.unreachable_nodes
-    as: node
-    steps:
-      - id: caught_up
-        title: Wait until `${node}` has caught up
-        wait: vault.caught-up
-        with: *node
-        until: result.caught_up && result.healthy
-        timeout: 3m
-        onFailure: continue
   - id: done
     title: If the KMS was down
+    when: "!is_shamir"
     say:
       - { when: has(steps.freeze), say: Resume what you paused. }
       - warning: Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
       - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }
-      - { elseWhen: "!all_unsealed", say: "Find out why a node was sealed: search the audit log for `sys/seal`." }
+      - { elseWhen: nodes.sealed > 0, say: "Find out why a node was sealed: search the audit log for `sys/seal`." }
+onCancel:
+  steps:
+    - id: left
+      title: What is left?
+      check: cluster.next-step
+      shows: ${result.summary} ${result.warning}
+      fold: false

@@ -175,6 +175,7 @@ steps:
             when: kind == "start" && !for_quorum
             remedy: &unseals { kind: unseal, node: "${next.nodes}" }
             manual: &how_to_start
+              - { when: next.kms_works, say: The KMS works. }
               - { when: in_pods, say: "Fix what keeps the pod from running, and keep its volume claim." }
               - elseWhen: next.node_state == "unreachable"
                 say: Power on the machine or fix its network. Then run this on ${next.nodes}.

@@ -15,126 +15,82 @@ tests:
         - "bao operator unseal -address=https://vault-2.prod.example:8200"
       cluster: { leader: vault-0, sealed: [] }
 
-  - name: the node does not answer, and people with key shares could not help
+  - name: a stopped node is started, and then unsealed
     cluster: { faults: [{ stop: vault-2 }] }
+    changes:
+      - { when: start_node, after: 20s, do: [{ start: vault-2 }] }
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      reaches: [neighbour, silent]
-      neverReaches: [each.key_shares]
-      outcome: stopped
-      says: [cannot tell whether `vault-2` is sealed, it needs key shares]
+      outcome: resolved
+      saysNot: [KMS]
+      commands: [systemctl start openbao, "bao operator unseal -address=https://vault-2.prod.example:8200"]
 
-  - name: the node hangs, which is the same
+  - name: a node that hangs is checked, and no key holder is woken
     cluster: { faults: [{ freeze: vault-2 }] }
-    expect:
-      reaches: [silent]
-      neverReaches: [each.key_shares]
-      outcome: stopped
-      says: [vault-2 is unreachable]
+    changes:
+      - { when: cause, after: 20s, do: [{ thaw: vault-2 }] }
+    expect: { neverReaches: [each.key_shares], outcome: resolved }
 
   - name: no node answers at all
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
-    expect:
-      reaches: [silent]
-      neverReaches: [neighbour, each.key_shares]
-      outcome: stopped
-      says: [start the runbook kms-unavailable]
-
-  - name: the node answers again while another is asked
-    cluster: { faults: [{ stop: vault-2 }] }
     changes:
-      - { when: silent, do: [{ start: vault-2 }] }
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: [neighbour, silent, "each[0].key_shares", done]
-      outcome: resolved
-
-  - name: the node answers not, nor does the other when it is asked
-    cluster: { faults: [{ stop: vault-2 }] }
-    changes:
-      - { when: neighbour, do: [{ stop: [vault-0, vault-1] }] }
-    expect:
-      reaches: [silent]
-      neverReaches: [each.key_shares]
-      failures: [{ step: neighbour, reason: unreachable }]
-      outcome: stopped
-      says: [start the runbook kms-unavailable]
+      - { when: start_node, after: 20s, do: [{ start: [vault-0, vault-1, vault-2] }] }
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: [vault-0, vault-1, vault-2] }] }
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: the node started without its data
     cluster: { faults: [{ empty: vault-2 }] }
+    people:
+      - { at: gone, abort: the wrong volume is mounted }
     expect:
-      reaches: [has_data]
-      neverReaches: [silent, each.key_shares]
-      outcome: stopped
+      neverReaches: [each.key_shares]
+      failures: [{ step: settle, reason: timeout }]
+      outcome: aborted
       says: [Do not initialize it]
 
   - name: a node that was removed says so and is not unsealed
     cluster: { product: vault, faults: [{ expel: vault-2 }] }
+    people:
+      - { at: replace, answer: finish }
     expect:
-      reaches: [member]
-      neverReaches: [each.key_shares]
+      neverReaches: [each.key_shares, start_node]
       outcome: stopped
-      says: [was removed from raft. Do not unseal it.]
+      says: [Do not start or unseal vault-2 with old data.]
 
   - name: OpenBao's removed node is not sealed, and that is no good news
     cluster: { faults: [{ expel: vault-2 }] }
+    changes:
+      - { when: stop_old, after: 20s, do: [{ stop: vault-2 }] }
+    people:
+      - { at: replace, answer: finish }
     expect:
-      reaches: [member]
-      neverReaches: [each.key_shares]
+      neverReaches: [each.key_shares, start_node]
       outcome: stopped
-      says: [serves old secrets. Stop it now.]
+      says: [Do not start or unseal vault-2 with old data.]
 
   - name: OpenBao's removed node does not know it, so raft is asked before anybody is woken
     cluster: { faults: [{ expel: vault-2 }, { seal: vault-2 }] }
+    people:
+      - { at: replace, answer: finish }
     expect:
-      reaches: [seal, membership]
-      neverReaches: [each.key_shares]
+      neverReaches: [each.key_shares, start_node]
       outcome: stopped
-      says: ["(members: vault-0, vault-1). Do not unseal it"]
-      saysNot:
-        - "key holders each run"
-      cluster: { sealed: [vault-2] }
+      says: [Do not start or unseal vault-2 with old data.]
 
   - name: the node is not sealed any more
     cluster: { faults: [] }
     expect:
-      reaches: [seal, already]
-      neverReaches: [each.key_shares, leaderless]
+      reaches: [already]
+      neverReaches: [each.key_shares]
       outcome: resolved
       says: [is not sealed any more]
 
-  - name: the node was sealed again while it was looked at
-    cluster: { faults: [] }
-    changes:
-      - { when: already, do: [{ seal: vault-2 }] }
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: [already, "each[0].key_shares", done]
-      outcome: resolved
-
-  - name: it is not sealed, and yet nobody leads although enough are unsealed
-    cluster: { electionTakes: 1h, faults: [{ stop: vault-0 }] }
-    expect:
-      reaches: [seal, leaderless]
-      neverReaches: [each.key_shares]
-      outcome: stopped
-      says: [standbys name https://vault-0.prod.example:8200, Start the runbook no-leader]
-
   - name: it is not sealed, and too few others are unsealed
     cluster: { faults: [{ seal: vault-1 }, { stop: vault-0 }] }
-    expect:
-      reaches: [leaderless]
-      neverReaches: [each.key_shares]
-      outcome: stopped
-      says: ["Do not wipe, remove or initialize any node", Start the runbook no-leader]
-
-  - name: it is not sealed, and the leader is seen again while it is looked at
-    cluster: { faults: [{ isolate: vault-0 }] }
     changes:
-      - { when: leaderless, do: [{ reconnect: vault-0 }] }
-    expect:
-      reaches: [leaderless, already]
-      neverReaches: [each.key_shares]
-      outcome: resolved
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-1 }] }
+      - { when: start_node, after: 20s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: an emergency seal is in force, so nothing is unsealed
     cluster:
@@ -212,8 +168,7 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     people: [{ at: "each[1].key_shares", abort: carol does the others }]
     expect:
-      reaches: [queue, each, "each[0].key_shares"]
-      neverReaches: [membership]
+      reaches: [each, "each[0].key_shares"]
       outcome: aborted
       says: [carol is reopening it. Unseal only when earlier-1 asks for it.]
 
@@ -225,8 +180,8 @@ tests:
       - { at: kms.state, answer: disabled }
       - { at: kms.freeze, confirm: true }
     expect:
-      reaches: [kms, kms.seal, kms.metric, kms.returns, kms.back, kms.restart, done]
-      neverReaches: [queue, each, each.key_shares]
+      reaches: [kms, kms.seal, kms.metric, kms.returns, kms.back, done]
+      neverReaches: [each, each.key_shares]
       outcome: resolved
       says: [aws kms encrypt --key-id KEY_ID, vault-2 has caught up]
       saysNot:
@@ -241,8 +196,7 @@ tests:
       - { at: kms.state, answer: unreachable }
       - { at: kms.freeze, confirm: true }
     expect:
-      reaches: [neighbour, kms.returns, done]
-      neverReaches: [has_data, seal, membership]
+      reaches: [kms.returns, done]
       outcome: resolved
       saysNot:
         - "lost-peer"
@@ -264,17 +218,8 @@ tests:
     people:
       - { at: kms.state, answer: works }
     expect:
-      reaches: ["kms.restart[0].others", "kms.restart[0].again", done]
+      reaches: ["kms.restart[0].again", done]
       failures: [{ step: kms.back, reason: timeout }]
-      outcome: resolved
-
-  - name: the shares were entered before the run looked
-    changes:
-      - { when: unsealed, after: 5s, do: [{ unseal: vault-2 }] }
-    people:
-      - { at: "each[0].key_shares", skip: they are entering them now }
-    expect:
-      reaches: [done]
       outcome: resolved
 
   - name: somebody else unsealed it in the meantime
@@ -287,7 +232,7 @@ tests:
 
   - name: somebody else unsealed it while the records were looked through
     changes:
-      - { when: queue, do: [{ unseal: vault-2 }] }
+      - { when: next, do: [{ unseal: vault-2 }] }
     expect:
       reaches: [done]
       outcome: resolved
@@ -295,22 +240,15 @@ tests:
 
   - name: the node is lost in the middle, and comes back
     changes:
-      - { when: "each[0].now", do: [{ isolate: vault-2 }] }
-      - { when: unsealed, after: 30s, do: [{ reconnect: vault-2 }, { unseal: vault-2 }] }
-    expect:
-      reaches: [done]
-      failures: [{ step: "each[0].now", reason: unreachable }]
-      outcome: resolved
+      - { when: "each[0].key_shares", after: 20s, do: [{ stop: vault-2 }] }
+      - { when: start_node, after: 20s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: it stays sealed
     people:
       - { at: "each[0].key_shares", skip: two holders sleep }
-      - { at: unsealed, after: 3m, abort: tomorrow }
-    expect:
-      reaches: [membership]
-      failures: [{ step: unsealed, reason: timeout }]
-      outcome: aborted
-      cluster: { leader: vault-0, sealed: [vault-2] }
+      - { at: go_on, answer: false }
+    expect: { neverReaches: [done], outcome: stopped, cluster: { leader: vault-0, sealed: [vault-2] } }
 
   - name: a human's word does not end a step that the run can see
     changes:
@@ -327,7 +265,7 @@ tests:
       - { when: migration, after: 1m, do: [{ unseal: vault-2 }] }
     expect:
       reaches: [migration, done]
-      neverReaches: [queue, each]
+      neverReaches: [each]
       outcome: resolved
       says:
         - "A seal migration is pending"
@@ -338,20 +276,8 @@ tests:
     cluster: { faults: [{ migrate: vault-2 }] }
     people:
       - { at: migration, skip: its owner is at it }
-      - { at: unsealed, after: 3m, abort: they will call us }
-    expect:
-      failures: [{ step: unsealed, reason: timeout }]
-      outcome: aborted
-
-  - name: it is unsealed, and nobody is elected although enough are unsealed
-    cluster: { electionTakes: 1h, faults: [{ seal: vault-2 }, { stop: vault-0 }] }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: ["each[0].key_shares", led]
-      failures: [{ step: election, reason: timeout }]
-      outcome: stopped
-      says: ["2 unsealed, 2 needed", Start the runbook no-leader]
+      - { at: go_on, answer: false }
+    expect: { outcome: stopped }
 
   - name: "all are sealed: node by node, with a leader from the second on, until all have caught up"
     cluster: { electionTakes: 5s, faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -361,7 +287,6 @@ tests:
       - { when: "each[2].key_shares", after: 20s, do: [{ unseal: vault-1 }] }
     expect:
       reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
-      neverReaches: [membership]
       outcome: resolved
       says: [Ask the key holders to stay]
       commands:
@@ -377,24 +302,24 @@ tests:
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
     people:
       - { at: "each[2].key_shares", skip: its disk is being replaced }
+      - { at: go_on, answer: false }
     expect:
       reaches: ["each[0].key_shares", "each[1].key_shares", done]
       outcome: resolved
       says:
-        - "Still sealed: vault-1. Start this runbook for one of them."
+        - vault-1 is sealed
       cluster: { sealed: [vault-1] }
 
-  - name: all are sealed, and the last that is unsealed does not catch up
+  - name: all are sealed, and the last that is unsealed is waited for until it has caught up
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
       - { when: "each[2].key_shares", after: 20s, do: [{ unseal: vault-1 }, { lag: vault-1 }] }
+      - { when: catch_up, after: 20s, do: [{ catchUp: vault-1 }] }
     expect:
       reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
-      failures: [{ step: "others[1].caught", reason: timeout }]
       outcome: resolved
-      says: [vault-1 has not caught up]
 
   - name: all are sealed, and the first that is unsealed is no green end
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -403,32 +328,23 @@ tests:
     people:
       - { at: "each[1].key_shares", skip: not enough holders }
       - { at: "each[2].key_shares", skip: not enough holders }
+      - { at: go_on, answer: false }
     expect:
-      reaches: ["each[0].key_shares", led]
-      neverReaches: [election]
+      reaches: ["each[0].key_shares"]
       outcome: stopped
-      says: ["1 unsealed, 2 needed. Still sealed: vault-0, vault-1."]
-
-  - name: it is unsealed, and too few others are
-    cluster: { faults: [{ seal: [vault-2, vault-1] }, { stop: vault-0 }] }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    people:
-      - { at: "each[1].key_shares", skip: not enough holders }
-    expect:
-      reaches: ["each[0].key_shares", led]
-      outcome: stopped
-      says: [Start the runbook no-leader]
+      says: ["vault-0, vault-1 are sealed"]
 
   - name: "raft is asked as soon as there is a leader: OpenBao's removed node is unsealed and is no member"
     cluster: { nodes: 5, faults: [{ expel: vault-2 }, { seal: [vault-2, vault-1, vault-3] }] }
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: [vault-1, vault-3] }] }
+      - { when: stop_old, after: 20s, do: [{ stop: vault-2 }] }
+    people: [{ at: replace, answer: finish }]
     expect:
-      reaches: ["each[0].key_shares", "each[1].key_shares", listed]
+      reaches: ["each[0].key_shares", "each[1].key_shares"]
       outcome: stopped
-      says: [was removed from raft]
+      says: [outside raft]
 
   - name: the token may not read raft, so it says what was not verified
     cluster: { faults: [{ seal: vault-2 }, { deny: reading }] }
@@ -436,8 +352,7 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
       reaches: ["each[0].key_shares", done]
-      neverReaches: [caught_up]
-      failures: [{ step: membership, reason: denied }, { step: listed, reason: denied }]
+      failures: [{ step: listed, reason: denied }]
       outcome: resolved
       says: [Whether it has caught up was not verified, "`clusters[].token`"]
 
@@ -456,31 +371,18 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
       reaches: ["each[0].key_shares", done]
-      failures: [{ step: membership, reason: refused }, { step: listed, reason: refused }]
+      failures: [{ step: listed, reason: refused }]
       outcome: resolved
       says:
         - "Whether it has caught up was not verified"
       saysNot:
         - "removed from raft"
 
-  - name: the last nodes lose their leader again while it is looked for
+  - name: the other nodes stop as it is unsealed, and are started
     changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-      - { when: led, do: [{ stop: [vault-0, vault-1] }] }
-    expect:
-      reaches: [membership, "each[0].key_shares", led]
-      outcome: stopped
-      says: ["Not fixed: there is no leader"]
-
-  - name: enough others are unsealed, and yet nobody is elected
-    cluster: { electionTakes: 1h, faults: [{ seal: vault-2 }, { freeze: vault-0 }, { thaw: vault-0 }] }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: ["each[0].key_shares", led]
-      failures: [{ step: election, reason: timeout }]
-      outcome: stopped
-      says: [Start the runbook no-leader]
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }, { stop: [vault-0, vault-1] }] }
+      - { when: start_node, after: 20s, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
@@ -489,7 +391,6 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
     expect:
       reaches: ["each[0].key_shares", done]
-      neverReaches: [membership]
       outcome: resolved
       says: [vault-0 is the active node]
 
@@ -507,20 +408,25 @@ tests:
 
   - name: a pod that crashes is shown with the errors of its last run
     cluster: { faults: [{ stop: vault-2 }], kubernetes: { log: ["Error initializing storage: read-only file system"] } }
-    expect:
-      reaches: [pod, host, events, crash, log, silent]
-      neverReaches: [each.key_shares]
-      outcome: stopped
-      says: [CrashLoopBackOff]
+    people: [{ at: start_node, abort: its volume is read-only }]
+    expect: { outcome: aborted, says: [CrashLoopBackOff, read-only file system] }
 
   - name: a load balancer answers while a node behind it is sealed
     cluster: { balancer: true, unconfigured: [vault-0, vault-1], faults: [{ seal: vault-1 }] }
-    expect: { outcome: stopped, says: ["`vault-2` is a load balancer or a proxy"] }
+    changes:
+      - { when: inspect, after: 20s, do: [{ unseal: vault-1 }] }
+    expect:
+      reaches: [inspect]
+      failures: [{ step: listed, reason: refused }]
+      outcome: resolved
+      cluster: { sealed: [] }
 
-  - name: on PostgreSQL one unsealed node is enough
+  - name: on PostgreSQL one unsealed node serves, and the others are started
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
-    changes: [{ when: "each[0].key_shares", after: 1m, do: [{ unseal: vault-2 }] }]
-    expect: { neverReaches: [listed], outcome: resolved }
+    changes:
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
+      - { when: start_node, after: 20s, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
+    expect: { outcome: resolved, cluster: { sealed: [] } }
 
   - name: five nodes can lose one more, so there is no warning
     cluster: { nodes: 5 }
@@ -529,9 +435,31 @@ tests:
 
   - name: a stopped node that a recovery left out is not started
     cluster: { faults: [{ stop: [vault-1, vault-2] }, { recover: vault-0 }, { unseal: vault-0 }] }
-    expect: { reaches: [left_out], neverReaches: [silent], outcome: stopped }
+    people:
+      - { at: replace, answer: finish }
+    expect:
+      neverReaches: [each.key_shares, start_node]
+      outcome: stopped
 
   - name: a sealed node that raft does not list is not unsealed along with a member
     cluster: { nodes: 5, faults: [{ expel: vault-4 }, { seal: [vault-2, vault-4] }] }
     changes: [{ when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }]
+    people:
+      - { at: replace, answer: finish }
     expect: { neverReaches: ["each[1].key_shares"], outcome: resolved, cluster: { sealed: [vault-4] } }
+
+  - name: two nodes have exited without their transit server, and are started once it works
+    cluster: { seal: transit, faults: [{ stop: vault-1 }, { kms: down }, { stop: vault-2 }] }
+    changes:
+      - { when: kms.returns, do: [{ kms: up }] }
+      - { when: kms.start_node, after: 20s, do: [{ start: [vault-1, vault-2] }] }
+    people:
+      - { at: kms.state, answer: unreachable }
+      - { at: kms.freeze, confirm: true }
+      - { at: kms.returns, skip: it is unsealed }
+    expect:
+      neverReaches: [kms.works, kms.back]
+      outcome: resolved
+      says: [The KMS works.]
+      saysNot: [they retry]
+      commands: [systemctl start openbao]

@@ -9,6 +9,7 @@ import type { Expectation, Interaction, PreparedTest } from "./test-file.ts";
 /** Steps at which release 1.0.0 prompted people in cases in which the runbook now continues without them. */
 const NOW_OPTIONAL_PROMPTS: Readonly<Record<string, readonly string[]>> = {
   "emergency-seal": ["holders", "evidence", "healing"],
+  "kms-unavailable": ["state", "freeze", "works"],
   upgrade: ["between", "notes.read", "notes_of_target"],
 };
 

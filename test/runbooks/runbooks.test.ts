@@ -145,9 +145,12 @@ describe("the runbooks", () => {
         "vault.revoke-prefix",
         "vault.seal-cluster",
       ],
-      ["high-latency", "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.step-down"],
+      [
+        "high-latency",
+        ...[...RECOVERY, "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.step-down"].sort(),
+      ],
       ["irrevocable-leases", "vault.revoke-irrevocable"],
-      ["kms-unavailable", "kubernetes.restart-pod"],
+      ["kms-unavailable", ...RECOVERY],
       ["lease-explosion", "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.revoke-prefix"],
       ["lost-member", ...RECOVERY],
       ["lost-peer", ...RECOVERY],
@@ -178,6 +181,7 @@ describe("the runbooks", () => {
       ["rotate-database-root", "vault.database-reconnect", "vault.database-rotate-root", "vault.snapshot-save"],
       ["rotate-keyring", "vault.rotate-keyring"],
       ["seal-migration", "vault.snapshot-save", "vault.step-down"],
+      ["sealed-node", ...RECOVERY],
       [
         "upgrade",
         "kubernetes.pause-rollout",
@@ -188,37 +192,23 @@ describe("the runbooks", () => {
     ]);
   });
 
-  it("need no token in sealed-node until the node is unsealed again, but for what it goes on without", () => {
-    const { steps, ...rest } = runbook("sealed-node");
-    const before = steps.slice(0, stepIndex(steps, "unsealed") + 1);
-    const needed = before.filter(({ onFailure }) => onFailure !== "continue");
-    expect(policyNeeded({ ...rest, steps: needed })).toEqual([]);
-  });
-
-  it("need no token in kms-unavailable until all nodes are unsealed again, but for what it goes on without and what it watches", () => {
-    const { steps, ...rest } = runbook("kms-unavailable");
-    const before = steps.slice(0, stepIndex(steps, "end") + 1);
-    // These two are there only when the metric could be read.
-    const needed = before.filter(({ id, onFailure }) => onFailure !== "continue" && id !== "heals" && id !== "agrees");
-    // The eviction queries raft only about a node that does not respond, and people can skip it.
-    const withoutEviction = needed
-      .flatMap((step) => ("forEach" in step ? step.steps : [step]))
-      .filter(({ id }) => id !== "evict");
-    expect(policyNeeded({ ...rest, steps: withoutEviction as Runbook["steps"] })).toEqual([]);
-  });
-
   it("need no token in certificate-expiry", () => {
     expect(policyNeeded(runbook("certificate-expiry"))).toEqual([]);
   });
 
-  it.each(["no-leader", "lost-peer"])("need no token in %s to bring a leader back", (id) => {
-    const { steps, ...rest } = runbook(id);
-    const needed = steps
-      .slice(0, stepIndex(steps, "peers") + 1)
-      .flatMap((step) => ("forEach" in step ? step.steps : [step]))
-      .filter((step) => !("do" in step) && step.onFailure !== "continue") as Runbook["steps"];
-    expect(policyNeeded({ ...rest, steps: needed })).toEqual([]);
-  });
+  it.each(["no-leader", "lost-peer", "sealed-node", "kms-unavailable"])(
+    "need no token in %s to bring a leader back",
+    (id) => {
+      const { steps, ...rest } = runbook(id);
+      const needed = steps
+        .slice(0, stepIndex(steps, "peers") + 1)
+        // These two run only when the metric could be read.
+        .filter((step) => step.id !== "heals" && step.id !== "agrees")
+        .flatMap((step) => ("forEach" in step ? step.steps : [step]))
+        .filter((step) => !("do" in step) && step.onFailure !== "continue") as Runbook["steps"];
+      expect(policyNeeded({ ...rest, steps: needed })).toEqual([]);
+    },
+  );
 
   it("need no token in emergency-seal to check, to stop processes and to watch", () => {
     const { steps, ...rest } = runbook("emergency-seal");

@@ -76,6 +76,7 @@ const Output = z.object({
   replicas: z.int().describe("How many nodes the cluster has at full strength."),
   seal: z.string().describe("`shamir`, the type of the KMS, or `unknown`."),
   auto_unseal: z.boolean().describe("The nodes are known to unseal themselves."),
+  kms_works: z.boolean().describe("The KMS was tested or restored, and no step has failed since."),
   peers_json: z
     .string()
     .describe("From `copy-data` on, the survivors' `raft/peers.json`. `<…>` is a blank to fill in."),
@@ -193,6 +194,7 @@ function aboutCluster({ cluster, nodes, layout, topology }: Evaluation, context:
     down_names: [...namesOf(members.filter(isDown))],
     seal: layout?.seal?.type ?? "unknown",
     auto_unseal: context.seal === "auto",
+    kms_works: context.history.kms === "works" || context.history.kms === "restored",
     addresses: nodes
       .filter(({ name }) => name !== topology.entry?.name || topology.entry.kind === "node")
       .map(({ name, address, pod = "" }) => ({ name, address, pod })),

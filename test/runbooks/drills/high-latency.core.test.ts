@@ -21,7 +21,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     expect(await saidBy(fixture, carried.ended)).toMatch(
       /Latency is normal now: requests average .*Also found: prod has no recent backup/su,
     );
-    expect(stepsOf(carried.ended).at(-1)).toBe("measure");
+    expect(stepsOf(carried.ended).at(-1)).toBe("normal");
     await endDrill(fixture, carried, {
       name: "high-latency-healthy",
       fault: "none",

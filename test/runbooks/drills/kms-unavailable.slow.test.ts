@@ -70,7 +70,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(stepsOf(carried.ended)).toMatchObject({ back: "done", restart: "done", "verify[0].caught_up": "done" });
+    expect(stepsOf(carried.ended)).toMatchObject({ returns: "done", back: "done" });
     expect(Object.keys(stepsOf(carried.ended)).filter((step) => step.endsWith(".again"))).toEqual([]);
     for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
     expect((await cluster.activeNode()).pid).toBeDefined();
@@ -114,7 +114,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain("Keep every unsealed node running");
-    expect(stepsOf(carried.ended)).toMatchObject({ rescue: "done", restart: "skipped", returns: "skipped" });
+    expect(stepsOf(carried.ended)).toMatchObject({ rescue: "done", restart: "pending", returns: "pending" });
     expect(exported).toMatchObject({ data: { iban: "kept" } });
     expect(cluster.nodes.map(({ pid }) => pid)).toEqual(processes);
     for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);

@@ -1,11 +1,11 @@
 import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
-import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "./run-drill.ts";
+import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
+import { standbysOf, stepsOf } from "./inspect.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", (product) => {
   it("with the key service stopped: the node does not even start, nobody takes it for lost, and it is seen when both are back", async () => {
@@ -34,10 +34,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(stepsOf(carried.ended)).toMatchObject({
-      neighbour: "done",
-      silent: "skipped",
-      each: "skipped",
-      caught_up: "done",
+      "kms.returns": "done",
+      listed: "done",
     });
     expect(Object.keys(stepsOf(carried.ended)).filter((step) => step.endsWith(".again"))).toEqual([]);
     expect(await isSealed(fixture, node)).toBe(false);
@@ -69,11 +67,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(allTextOf(carried.ended)).toContain("2 of 3 nodes unsealed.");
     expect(stepsOf(carried.ended)).toMatchObject({
       "kms.freeze": "skipped",
-      "kms.restart[0].again": "done",
-      caught_up: "done",
+      listed: "done",
     });
     expect(await isSealed(fixture, node)).toBe(false);
     expect(other.pid).toBe(untouched);
@@ -86,37 +82,43 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     });
   }, 240_000);
 
-  it("refuses the restart of a node that is only unreachable, with the arithmetic, when the others are too few", async () => {
+  it("with the transit server sealed and two nodes exited: asks about the KMS once, then has both started", async () => {
     await using kms = await startKms(product);
     await using fixture = await startAutoUnsealed(kms);
     const { cluster } = fixture;
-    const [sealed, hanging] = await sealOne(cluster);
-    const process = hanging.pid;
-    hanging.suspend();
+    const [first, second] = await standbysOf(cluster);
+    await first.kill();
+    await kms.node("kms-0").seal();
+    await second.kill();
+    await expect(second.start()).rejects.toMatchObject({ reason: "refused" });
 
     const carried = await runDrill(
       fixture,
-      { command: `runbook sealed-node prod ${sealed.name}` },
+      { command: `runbook sealed-node prod ${second.name}` },
       {
-        "kms.state": answeredBy("alice", "works"),
-        "kms.restart.again": skippedBy("alice", "its console cannot be reached"),
+        "kms.state": answeredBy("alice", "unreachable"),
+        "kms.freeze": doneBy("alice"),
+        "kms.returns": async (moment) => {
+          await kms.node("kms-0").unseal();
+          await skippedBy("alice", "the transit server is unsealed")(moment);
+        },
+        "kms.start_node": async (moment) => {
+          expect(commandsOf(moment)).toEqual([`systemctl start ${product}`]);
+          await Promise.all(
+            cluster.nodes.filter(({ pid }) => pid === undefined).map(async (node) => await node.start()),
+          );
+        },
       },
     );
-    hanging.resume();
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(allTextOf(carried.ended)).toContain(
-      `Do not restart \`${hanging.name}\`: it may be unsealed, and the quorum needs 2 nodes.`,
-    );
-    expect(hanging.pid).toBe(process);
-    await waitFor("a leader, now that the node goes on", async () => await cluster.activeNode());
-    expect(await isSealed(fixture, hanging)).toBe(false);
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
     await endDrill(fixture, carried, {
-      name: "sealed-node-restart-refused",
-      fault: "one node sealed by a call, and a standby hangs (SIGSTOP)",
+      name: "sealed-node-transit-sealed",
+      fault: "the transit server is sealed, and two nodes have exited",
       cluster: AUTO_UNSEALED,
       begun: "command",
-      verified: "the hanging node goes on in the process that it had, is unsealed, and a leader is elected",
+      verified: "sys/seal-status of every node says unsealed",
     });
   }, 240_000);
 });

@@ -10,7 +10,7 @@ import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernet
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf } from "./inspect.ts";
+import { allTextOf, standbysOf, stepsOf } from "./inspect.ts";
 
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
 const CLUSTER = `${AUTO_UNSEALED}, as pods`;
@@ -27,12 +27,15 @@ describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
     const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed.name } },
-      { "kms.state": answeredBy("alice", "works"), "kms.restart.evict": approvedBy("bob") },
+      {
+        "kms.state": answeredBy("alice", "works"),
+        "kms.restart.evict": approvedBy("bob"),
+        "kms.restart.again": async (moment) => expect(commandsOf(moment)).toEqual([]),
+      },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [{ outcome: "agreed" }] });
     expect(textOf(carried.ended, "log")).toContain("vault is sealed");
-    expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].again": "skipped", caught_up: "done" });
     expect(await readReplaced(fixture, before)).toEqual([sealed.name]);
     expect(await isSealed(fixture, sealed)).toBe(false);
     await endDrill(fixture, carried, {
@@ -67,7 +70,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
     expect(textOf(carried.ended, "pod")).toContain("not ready, restarted once, last exited with Error, code 137");
     expect(textOf(carried.ended, "events")).toContain("Back-off restarting failed container");
-    expect(stepsOf(carried.ended)).toMatchObject({ host: "done", crash: "done", log: "done", caught_up: "done" });
+    expect(stepsOf(carried.ended)).toMatchObject({ host: "done", crash: "done", log: "done" });
     expect(await readReplaced(fixture, before)).toEqual([]);
     expect(await isSealed(fixture, node)).toBe(false);
     await endDrill(fixture, carried, {
@@ -84,22 +87,23 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     await using fixture = await startKubernetesDrill(unsealedBy(kms));
     const sealed = [await sealLeader(fixture), await sealLeader(fixture)].map(({ name }) => name).sort();
     const before = await readUids(fixture);
-    const deletedByHand: StepHandler = async (moment) => await runKubectl(fixture, commandsOf(moment).join());
+    const deletedByHand: StepHandler = async (moment) => {
+      for (const command of commandsOf(moment)) await runKubectl(fixture, command);
+    };
 
     const carried = await runDrill(
       fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed[0] ?? "" } },
       {
         "kms.state": answeredBy("alice", "works"),
-        "kms.restart[1].evict": approvedBy("bob"),
+        "kms.restart.evict": approvedBy("bob"),
         // Also the second, if Kubernetes has not yet counted the first pod as ready.
         "kms.restart.again": deletedByHand,
       },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(textOf(carried.ended, "kms.restart[0].budget")).toContain("forbids the eviction (ready pods: 1, needed: 2)");
-    expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].evict": "skipped", "kms.restart[0].again": "done" });
+    expect(allTextOf(carried.ended)).toContain("forbids the eviction (ready pods: 1, needed: 2)");
     expect(await readReplaced(fixture, before)).toEqual(sealed);
     for (const node of fixture.cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
     await endDrill(fixture, carried, {

@@ -4,10 +4,10 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { runDrill } from "./run-drill.ts";
+import { abortedBy, answeredBy, fixedBy, runDrill } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
+import { standbysOf, allTextOf } from "./inspect.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3";
@@ -29,11 +29,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     await forgetPeers(node);
     await node.start();
 
-    const carried = await runDrill(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
+    const carried = await runDrill(
+      fixture,
+      { command: `runbook sealed-node prod ${node.name}` },
+      { gone: abortedBy("alice", "the wrong volume is mounted") },
+    );
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` is empty, not sealed`);
-    expect(stepsOf(carried.ended)["seal"]).toBe("pending");
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "aborted" });
+    expect(allTextOf(carried.ended)).toContain("Do not initialize");
     expect(await cluster.call(node, "GET", "sys/health", undefined, "")).toMatchObject({
       statusCode: 501,
       body: { initialized: false },
@@ -56,11 +59,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     await node.kill();
     await node.start();
 
-    const carried = await runDrill(fixture, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
+    const carried = await runDrill(
+      fixture,
+      { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
+      { replace: answeredBy("alice", "finish") },
+    );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
-    expect(stepsOf(carried.ended)).toMatchObject({ member: "skipped", membership: "unexpected", each: "pending" });
+    expect(allTextOf(carried.ended)).toContain(`Do not start or unseal ${node.name}`);
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");
     expect(body).toMatchObject({ sealed: true, progress: 0, initialized: true });
     const raft = await cluster.call(leader, "GET", "sys/storage/raft/configuration");
@@ -76,42 +82,53 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
 
   // Vault seals a node that was removed.
   if (product === "openbao") {
-    it("removed from raft and still unsealed: the run stops, and says to stop the node", async () => {
+    it("removed from raft and still unsealed: the run has it stopped", async () => {
       await using fixture = await startDrill({ product, ...SHAMIR });
       const { cluster } = fixture;
       const [node] = await standbysOf(cluster);
       await cluster.call(await cluster.activeNode(), "POST", "sys/storage/raft/remove-peer", { server_id: node.name });
 
-      const carried = await runDrill(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
+      const carried = await runDrill(
+        fixture,
+        { command: `runbook sealed-node prod ${node.name}` },
+        { stop_old: fixedBy(async () => await node.kill()), replace: answeredBy("alice", "finish") },
+      );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(allTextOf(carried.ended)).toContain("serves old secrets. Stop it now.");
-      expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({ sealed: false });
+      expect(node.pid).toBeUndefined();
       await endDrill(fixture, carried, {
         name: "sealed-node-removed-unsealed",
         fault: "a standby was removed from raft while it ran",
         cluster: CLUSTER,
         begun: "command",
-        verified: "the node still says that it is unsealed",
+        verified: "no process of the node runs",
       });
     }, 120_000);
   }
 
-  it("that hangs or does not run: nobody says that it is sealed, and nobody calls it lost", async () => {
+  it("that hangs or does not run: it is checked or started, and nobody calls it lost", async () => {
     await using fixture = await startDrill({ product, ...SHAMIR });
     const { cluster } = fixture;
     const [hanging, killed] = await standbysOf(cluster);
     hanging.suspend();
-    const first = await runDrill(fixture, { command: `runbook sealed-node prod ${hanging.name}` }, {});
-    hanging.resume();
+    const first = await runDrill(
+      fixture,
+      { command: `runbook sealed-node prod ${hanging.name}` },
+      { cause: fixedBy(async () => hanging.resume()) },
+    );
     await killed.kill();
-    const second = await runDrill(fixture, { command: `runbook sealed-node prod ${killed.name}` }, {});
+    const second = await runDrill(
+      fixture,
+      { command: `runbook sealed-node prod ${killed.name}` },
+      {
+        start_node: fixedBy(async () => await killed.start()),
+        "each.key_shares": fixedBy(async () => await killed.unseal()),
+      },
+    );
 
-    for (const { ended } of [first, second]) {
-      expect(ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(stepsOf(ended)).toMatchObject({ answers: "done", neighbour: "done", has_data: "pending" });
-      expect(allTextOf(ended)).toMatch(/sealwatch cannot tell whether \S+ is sealed/u);
-    }
+    for (const { ended } of [first, second])
+      expect(ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect((await cluster.call(killed, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
     await waitFor("the node that hung, unsealed as it was", async () =>
       (await cluster.call(hanging, "GET", "sys/health", undefined, "")).statusCode === 429 ? true : undefined,
     );
@@ -127,7 +144,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
       fault: "a standby's process is killed",
       cluster: CLUSTER,
       begun: "command",
-      verified: "no process of the node runs, and the other two serve",
+      verified: "the node's own sys/seal-status says unsealed",
     });
   }, 120_000);
 });

@@ -51,7 +51,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(stepsOf(carried.ended)).toMatchObject({ membership: "done", caught_up: "done", kms: "skipped" });
+    expect(stepsOf(carried.ended)).toMatchObject({ listed: "done", kms: "skipped" });
     const { body } = await cluster.call(sealed, "GET", "sys/seal-status");
     expect(body).toMatchObject({ sealed: false });
     await endDrill(fixture, carried, {
@@ -99,11 +99,6 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(stepsOf(carried.ended)).toMatchObject({
-      membership: "skipped",
-      caught_up: "done",
-      "others[1].caught": "done",
-    });
     for (const node of cluster.nodes)
       expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ sealed: false });
     const peers = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");

@@ -20,7 +20,7 @@ it.each(RUNBOOKS)("%s ends truthfully and orders no harm in a sample of fault sc
 
 describe("only without goals and remedies", () => {
   it.each<[string, string, FaultScenario]>([
-    ["sealed-node", "false Resolved", { skips: ["each[0].key_shares", "unsealed", "caught_up"] }],
+    ["sealed-node", "false Resolved", { skips: ["each[0].key_shares", "go_on"] }],
     ["upgrade", "forbidden instruction", { at: "rolling[1].stop_leader", change: { stop: ["vault-2"] }, skips: [] }],
     ["upgrade", "forbidden instruction", { at: "rolling[0].swap", change: { seal: ["vault-1"] }, skips: [] }],
   ])("%s gives a %s after %j", async (id, fault, scenario) => {
