@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
+import { call } from "../../cli/captured-io.ts";
 import { requireBinary } from "../../support/binaries.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
 
 const SCRIPTS = {
@@ -17,13 +19,10 @@ const SCRIPTS = {
  * Restarts the drill's sealwatch with the configuration and logins from `init`, but the drill's Slack and people.
  * Returns an administrator's shell, which is logged in and has no `VAULT_ADDR`.
  */
-export async function reconfigureFromInit({
-  cluster,
-  directory,
-  configFile,
-  env,
-  stopApp,
-}: DrillFixture): Promise<Account> {
+export async function reconfigureFromInit(
+  { cluster, directory, configFile, env, stopApp }: DrillFixture,
+  adjust = (config: { readonly clusters: readonly object[] }): object => config,
+): Promise<Account> {
   const home = join(directory, "admin");
   await mkdir(home);
   await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));
@@ -34,13 +33,18 @@ export async function reconfigureFromInit({
   const startAgain = await stopApp();
   const { listen, slack, access, runbooks } = parse(await readFile(configFile, "utf8"));
   await rm(configFile);
-  await runLine("sealwatch init --name prod --approver bob --approver carol && sh vault-setup.sh", {
-    cwd: directory,
-    env: { ...shell, VAULT_ADDR: (await cluster.activeNode()).address },
-  });
+  const connected = { ...shell, VAULT_ADDR: (await cluster.activeNode()).address };
+  const options = ["--name", "prod", "--approver", "bob", "--approver", "carol", "--out", directory];
+  const { code, err } = await call(["init", ...options], connected);
+  if (code !== 0) throw new Error(err);
+  // `init` may hold up the raft links of this process, and so cause an election.
+  await waitUntilSettled(cluster);
+  await runLine("sh vault-setup.sh", { cwd: directory, env: connected });
   await writeFile(
     configFile,
-    stringify({ ...parse(await readFile(configFile, "utf8")), listen, slack, access, runbooks, signIn: undefined }),
+    stringify(
+      adjust({ ...parse(await readFile(configFile, "utf8")), listen, slack, access, runbooks, signIn: undefined }),
+    ),
   );
   await startAgain();
   return { cwd: directory, env: shell };

@@ -1,0 +1,3 @@
+import { describeScenarios } from "./suite.ts";
+
+describeScenarios("21-30");
