@@ -24,14 +24,13 @@ export function decideStop(command: RunCommand, run: OpenRun, program: Program):
   if (type === "record-check")
     return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + RETRY_FOR_MS ? nothing : undefined;
   const evaluation = evaluateStop(command, run, at, program);
-  if (!evaluation.ok || evaluation.value.length === 0) return nothing;
-  return finishedWork(command, run, program) ?? emit(...evaluation.value);
+  const work = command.watched ? recordPoll({ type: "record-poll", ...command.watched, at }, run, program) : nothing;
+  return !evaluation.ok || evaluation.value.length === 0 || isFinished(work) ? work : emit(...evaluation.value);
 }
 
 /** Work whose effect is there ends as done, although that effect may be what meets the stop condition. */
-function finishedWork({ watched, at }: Command<"record-poll">, run: OpenRun, program: Program): Decision | undefined {
-  const decision = watched && recordPoll({ type: "record-poll", ...watched, at }, run, program);
-  return decision && "events" in decision && decision.events[0]?.type === "StepSucceeded" ? decision : undefined;
+function isFinished(work: Decision): boolean {
+  return "events" in work && work.events[0]?.type === "StepSucceeded";
 }
 
 /** SAFETY: an approved call is sent only if each stop condition was just read as false, or people have skipped it. */

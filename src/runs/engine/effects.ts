@@ -41,14 +41,18 @@ export function effects(run: OpenRun): readonly Effect[] {
   const polls = stops.map(({ step, call, everyMs, askedAt, endsBlock }): Effect => {
     return {
       type: "poll",
-      key: `${run.id}/${step}/${askedAt}/stop`,
+      key: `${run.id}/${step}/${askedAt}/stop${endsBlock && watch ? watch.key : ""}`,
       step,
       call,
       everyMs,
       ...(endsBlock && watch && { watch }),
     };
   });
-  return [...own, ...polls];
+  // Such a stop reads the step's own check too, which then needs no poll of its own.
+  const isShared = stops.some(
+    ({ endsBlock, everyMs, call }) => endsBlock && watch && everyMs <= watch.everyMs && call.name === watch.call.name,
+  );
+  return [...own.filter((effect) => !isShared || effect !== watch), ...polls];
 }
 
 /** How often the diagnosis is consulted about an open instruction. */

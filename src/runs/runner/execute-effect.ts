@@ -2,6 +2,7 @@ import { ProgramFailure, type Action, type ActionContext, type Check } from "../
 import { readReplicationPreconditions } from "../../actions/shared/replication.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, isTimeout, serverMessageOf, statusCodeOf, toFailure, type Failure } from "../../lib/failure.ts";
+import { canonicalJson } from "../../lib/json.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
@@ -43,8 +44,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
       return {
         type: "record-poll",
         step: effect.step,
-        outcome: await outcomeOf(() => read(effect.call, deps)),
-        ...(effect.watch && { watched: await readStep(effect.watch, deps) }),
+        ...(await poll(effect, deps)),
         at: clock.now(),
       };
     case "preconditions": {
@@ -96,6 +96,16 @@ async function readCheck(
   const outcome = await outcomeOf(() => read(call, deps));
   if (watch === undefined || !outcome.ok || outcome.value["objection"] === "") return { outcome };
   return { outcome, watched: await outcomeOf(() => read(watch, deps)) };
+}
+
+async function poll(
+  { call, watch }: Extract<Effect, { type: "poll" }>,
+  deps: EffectDeps,
+): Promise<Pick<Command<"record-poll">, "outcome" | "watched">> {
+  const outcome = await outcomeOf(() => read(call, deps));
+  if (watch === undefined) return { outcome };
+  const isSame = canonicalJson(call) === canonicalJson(watch.call);
+  return { outcome, watched: isSame ? { step: watch.step, outcome } : await readStep(watch, deps) };
 }
 
 async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["read"]> {
