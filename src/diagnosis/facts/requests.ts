@@ -40,8 +40,11 @@ export const answers = defineFact<ResponseWindow>({
     }
     const count = (counted: typeof codes): number => counted.reduce((sum, { value }) => sum + value, 0);
     const failed = codes.filter(({ labels }) => labels["type"] === "5xx");
-    const last = comparable(before, { leader, at: observation.at, gapMs: RESPONSES_GAP_MS });
-    return updateResponseWindow(leader, { at: observation.at, all: count(codes), failed: count(failed) }, last);
+    // A node that is elected again has counted the errors of the time without a leader.
+    const { at, leaderStatus } = observation;
+    const isNewTerm = leaderStatus.by === "itself" && (leaderStatus.since ?? 0) > (before?.at ?? at);
+    const last = isNewTerm ? undefined : comparable(before, { leader, at, gapMs: RESPONSES_GAP_MS });
+    return updateResponseWindow(leader, { at, all: count(codes), failed: count(failed) }, last);
   },
   isFirst: ({ now, from }) => now.at === from.at && now.failed >= MIN_ERRORS,
 });
