@@ -90,7 +90,6 @@ steps:
             wait: cluster.next-step
             with: *session
             until: result.progress == "done"
-            every: 2s
             timeout: 30s
             onFailure: continue
             fold: true
@@ -100,7 +99,6 @@ steps:
             wait: cluster.next-step
             with: *session
             until: result.progress == "done"
-            every: 2s
             timeout: 75s
             onFailure: continue
             fold: true
@@ -114,6 +112,10 @@ steps:
               - when: next.node_state == "uninitialized"
                 say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
                 warning: Do not initialize any node.
+              - {
+                  when: next.node_state == "unsealed",
+                  say: "After a repair or an outage, it can take two minutes to reconnect.",
+                }
               - when: next.recovering
                 say: If it says "not part of stable configuration", peers.json was wrong. Skip this step to write it again.
             commands: ["${logCommand(next.nodes)}"]
@@ -169,7 +171,7 @@ steps:
               - { when: "!in_pods", run: "${startCommand(next.nodes)}" }
               - { when: needs_shares, run: "${unsealCommand(next.nodes)}" }
             help: List the nodes under `clusters[].nodes`, and sealwatch can lead you through every other step.
-            watch: &effect { check: cluster.next-step, with: *session, until: result.progress == "done", every: 2s }
+            watch: &effect { check: cluster.next-step, with: *session, until: result.progress == "done" }
           - id: start_node
             title: ${next.title}
             when: kind == "start" && !for_quorum
@@ -439,7 +441,7 @@ steps:
             when: kind == "copy-data"
             manual:
               - First get the owner's agreement to go on without ${next.lost_names}.
-              - Run this on ${next.nodes}, and note `Raft Applied Index`. Copy the archive to another machine, and verify it.
+              - Run this on ${next.nodes}, and note any `Raft Applied Index`. Copy the archive to another machine, and verify it.
               - *raft_path
             textFirst: true
             commands: ["${statusCommand(next.nodes)}", "${archiveCommand(next.nodes)}"]
@@ -468,7 +470,7 @@ steps:
               - "Stop every node. Then run this as root on *every* survivor:\n```\n${unarchiveCommand(next.nodes)}\n```"
               - { when: in_pods, say: Use a temporary pod that mounts the survivor's claim. }
               - The survivors then need ${next.lost_names} for a quorum again.
-            watch: { check: cluster.next-step, with: *session, until: result.remaining_names.size() == 0, every: 2s }
+            watch: { check: cluster.next-step, with: *session, until: result.remaining_names.size() == 0 }
           - id: peers
             title: ${next.title}
             when: kind == "peers-json"

@@ -97,9 +97,14 @@ function isSuspected(context: RecoveryContext, { name }: RecoveryNode): boolean 
 }
 
 /** SAFETY: only a person gives up a node's data. Without a leader, that is decided for all missing nodes together. */
-function giveUp({ ha, leader, history }: RecoveryContext, { name }: RecoveryNode): MemberStep | undefined {
+function giveUp(
+  { ha, leader, history }: RecoveryContext,
+  { name, state, isInContact }: RecoveryNode,
+): MemberStep | undefined {
   if (ha !== "raft") return RETRY;
   if (leader === undefined) return undefined;
-  if (history.gone.includes(name)) return { kind: "remove" };
+  // After an interrupted join, a node keeps trying in vain. Each try would undo its removal.
+  if (history.gone.includes(name))
+    return { kind: state === "uninitialized" && isInContact === true ? "rejoin" : "remove" };
   return hasFailed(history, "ask-lost", name) ? RETRY : { kind: "ask-lost" };
 }

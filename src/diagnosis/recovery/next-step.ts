@@ -124,6 +124,7 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "wait",
   "ask-continue",
   "remove",
+  "rejoin",
 ];
 
 /** Steps that people can do on several nodes at once. */
@@ -171,7 +172,8 @@ function rejoinNonMembers(context: RecoveryContext): RecoveryStep | undefined {
   if (next === undefined) return undefined;
   if (next.state === "foreign" || next.state === "unknown")
     return { kind: "fix", nodes: [next.name], subject: "health" };
-  if (context.history.wantsRejoin !== true) return { kind: "ask-rejoin", nodes: namesOf(waiting) };
+  if (context.history.wantsRejoin !== true && next.state !== "rejoining")
+    return { kind: "ask-rejoin", nodes: namesOf(waiting) };
   return { kind: "rejoin", nodes: [next.name] };
 }
 

@@ -24,8 +24,10 @@ export type RecoveryNode = {
   readonly role: "voter" | "non-voter" | "non-member";
   /** It follows the leader, and has its vote if it is meant to. */
   readonly isHealthy: boolean;
-  /** Its problem has lasted too long to pass by itself. */
+  /** Its problem is unlikely to pass by itself. */
   readonly isStuck?: boolean;
+  /** The leader has had contact with it in the last seconds. */
+  readonly isInContact?: boolean;
   /** False for a raft member that matches no node. */
   readonly isConfigured: boolean;
   /** No problem forbids stopping it. */
@@ -87,6 +89,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
   const view = viewOf(evaluation.nodes, name);
   const state = member?.state === "waiting" ? "waiting" : stateOf(evaluation, name, member);
   const role = roleOf(evaluation, name, member);
+  const problem = problemOf(evaluation, name);
   const outage = leader === undefined || role === "non-member";
   const stop = { kind: "stop", nodes: [name], outage, despite: [hangingTakeover.name], begun: false } as const;
   return {
@@ -94,7 +97,8 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     state,
     role,
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
-    isStuck: problemOf(evaluation, name)?.isSettled === true,
+    isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
+    isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     isConfigured: view !== undefined,
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
