@@ -56,15 +56,21 @@ export function buildNextAction(
   const { cluster, operations } = evaluation;
   const advised = findAdvisedProblem(evaluation, step);
   if (advised === undefined && step.kind === "done") return undefined;
-  const action = advised
-    ? adviceAction({ cluster, prohibitions }, advised)
-    : stepAction(evaluation, step, prohibitions);
+  const action = warnOnce(
+    advised ? adviceAction({ cluster, prohibitions }, advised) : stepAction(evaluation, step, prohibitions),
+  );
   const isRecovery = RECOVERY_RUNBOOKS.has(action.runbook?.id);
   const run = step.run ?? (isRecovery || action.runbook?.id === "upgrade" ? operations?.upgrade?.run : undefined);
   if (run !== undefined) return { ...action, run, runbook: null };
   return isRecovery && step.kind !== "done"
     ? { ...action, runbook: { id: RECOVERY_RUNBOOK, inputs: { cluster } } }
     : action;
+}
+
+/** Advice that also stands alone in runs may begin with the warning. */
+function warnOnce(action: NextAction): NextAction {
+  const [first = "", ...rest] = action.advice.split(". ");
+  return rest.length > 0 && action.warning.startsWith(first) ? { ...action, advice: rest.join(". ") } : action;
 }
 
 /** A run waits for a node before it shows the node's problem. A reader gets its advice at once. */

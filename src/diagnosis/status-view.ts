@@ -69,6 +69,8 @@ export type ProblemView = Pick<
   readonly general?: Pick<FoundProblem, "says" | "helps">;
   /** The next action stands for its advice. */
   readonly isCovered?: true;
+  /** It is shown above the next action. */
+  readonly isLead?: true;
   readonly isMaintenance?: true;
   /** `says` includes what must not be done. */
   readonly hasProhibition?: true;
@@ -138,8 +140,10 @@ function buildAdvice(
     withoutStepBan(each, step.kind),
   );
   const next = buildNextAction(evaluation, step, listProhibitions(present));
+  const views = problems.map((problem) => deferTo(next, buildProblemView(problem, at)));
+  const lead = leadProblem({ problems: views, next });
   return {
-    problems: problems.map((problem) => deferTo(next, buildProblemView(problem, at))),
+    problems: views.map((view) => (view === lead ? { ...view, isLead: true } : view)),
     next,
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),
@@ -160,7 +164,7 @@ function deferTo(next: NextAction | undefined, problem: ProblemView): ProblemVie
 }
 
 /** The problem that is shown above the next action. */
-export function leadProblem({ problems, next }: ClusterStatusView): ProblemView | undefined {
+export function leadProblem({ problems, next }: Pick<ClusterStatusView, "problems" | "next">): ProblemView | undefined {
   const covered = problems.filter(({ isCovered }) => isCovered);
   return covered.find(({ name }) => name === next?.problem) ?? covered[0];
 }

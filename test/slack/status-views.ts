@@ -47,7 +47,7 @@ export const SEALED: ClusterStatusView = {
   condition: "Degraded",
   state: "Degraded",
   serves: false,
-  problems: [problemView(IS_SEALED, { detail: "1 of 3 key shares entered", isCovered: true })],
+  problems: [problemView(IS_SEALED, { detail: "1 of 3 key shares entered", isCovered: true, isLead: true })],
   next: {
     step: "unseal",
     nodes: ["vault-2"],

@@ -1,9 +1,4 @@
-import {
-  leadProblem,
-  type ClusterStatusView,
-  type NodeStatusView,
-  type ProblemView,
-} from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
@@ -110,7 +105,7 @@ function clusterLines(
 ): readonly (string | Row)[] {
   if (view === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
   const { problems, next, gaps, nodes, firing = [] } = view;
-  const lead = leadProblem(view);
+  const lead = problems.find(({ isLead }) => isLead);
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(view)}`,

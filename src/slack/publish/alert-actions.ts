@@ -12,7 +12,7 @@ import type { MatchAlert } from "./match-alert.ts";
 
 export type AlertActionReader = (
   group: AlertGroup,
-) => Promise<Pick<AlertCard, "next" | "recovers"> & { readonly againAt?: Timestamp }>;
+) => Promise<Pick<AlertCard, "next" | "recovery"> & { readonly againAt?: Timestamp }>;
 
 /** The action changes without a notification, so a card that may show one is rendered again. */
 const REFRESH_MS = 10_000;
@@ -38,9 +38,7 @@ export function createAlertActionReader(read: Insight["cluster"], match: MatchAl
     if (!newest.has(group.key)) return {};
     const view = await read(cluster);
     const next = view && clock.now() - view.at <= STALE_MS ? findAction(view, alerts, causes) : undefined;
-    // A problem's own runbook gives its advice too.
-    const recovers = next?.runbook?.id === RECOVERY_RUNBOOK && next.problem === null && yieldsToRecovery(match, group);
-    return { next, recovers, againAt: clock.now() + REFRESH_MS };
+    return { next, recovery: next && findRecovery(next, match, group), againAt: clock.now() + REFRESH_MS };
   };
 }
 
@@ -61,9 +59,11 @@ function findAction(
   return isCovered || condition === "Down" ? next : undefined;
 }
 
-/** A team's own runbook for the alert is never replaced. */
-function yieldsToRecovery(match: MatchAlert, group: AlertGroup): boolean {
+/** Never replaces a team's own runbook, or one that gives the same advice. */
+function findRecovery(next: NextAction, match: MatchAlert, group: AlertGroup): string | undefined {
   const own = match(group)?.runbook ?? "";
+  if (RECOVERY_RUNBOOKS.has(own)) return own;
+  const isStep = next.runbook?.id === RECOVERY_RUNBOOK && next.problem === null;
   const isShipped = PROBLEMS.some(({ runbook }) => runbook === own);
-  return isShipped && !RECOVERY_RUNBOOKS.has(own) && match(group, RECOVERY_RUNBOOK) !== undefined;
+  return isStep && isShipped && match(group, RECOVERY_RUNBOOK) !== undefined ? RECOVERY_RUNBOOK : undefined;
 }

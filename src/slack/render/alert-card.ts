@@ -1,6 +1,6 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { silenceStatusOf, type GroupSilences, type SilenceStatus } from "../../alerting/records/silences.ts";
-import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS, type NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
@@ -55,8 +55,8 @@ export type AlertCard = {
   /** An intentional seal explains every firing alert, so the reopening replaces their runbooks. */
   readonly reopens?: boolean;
   readonly next?: NextAction | undefined;
-  /** The alert's runbook does not lead to `next`, so the recovery replaces it. */
-  readonly recovers?: boolean;
+  /** The runbook that leads to `next`, if that is a recovery step. It replaces the alert's own. */
+  readonly recovery?: string | undefined;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   /** Undefined if silences cannot be made from Slack. */
@@ -184,9 +184,9 @@ export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly 
   const value = `alert:${card.id}`;
   if (card.reopens === true)
     return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
-  if (isLedElsewhere(card) && RECOVERY_RUNBOOKS.has(runbook.id)) return [];
-  if (card.recovers === true) {
-    const recover = { text: "Recover step by step", value: `${value}:${RECOVERY_RUNBOOK}` };
+  if (isLedElsewhere(card) && card.recovery !== undefined) return [];
+  if (card.recovery !== undefined && card.recovery !== runbook.id) {
+    const recover = { text: "Recover step by step", value: `${value}:${card.recovery}` };
     return [buttons({ ...recover, action: ACTIONS.openRunbook, style: "primary" })];
   }
   const needsInputs = runbook.needsInputs === true;

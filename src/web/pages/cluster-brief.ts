@@ -26,8 +26,13 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }:
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}
-    ${next && html`${actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
+    ${next && html`${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
   return { state, next, forbidden: all.flatMap(forbiddenRemedies) };
+}
+
+/** Such advice goes below Start, which it would push off a phone's screen. */
+export function isLong({ advice, warning }: NextAction): boolean {
+  return advice.length + warning.length > 250;
 }
 
 function startsHere(next: NextAction, { runbook }: Subject): boolean {

@@ -2,8 +2,8 @@ import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
 import type { Flow } from "../../runs/engine/flow-model.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { clusterBrief } from "./cluster-brief.ts";
-import { clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
+import { clusterBrief, isLong } from "./cluster-brief.ts";
+import { actionText, clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
 import { runTarget, runSection } from "./run-list.ts";
 import { flowSections } from "./runbook-flow.ts";
 import { shortProcedure } from "./short-procedure.ts";
@@ -37,8 +37,8 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
     ${brief.state}
     ${open.ok && openLine(open.value, start, reader)}
     ${startSection(start)}
-    ${brief.next === undefined && gist(runbook.meaning)}
-    ${byHand && brief.next && brief.next.step !== "advice" ? fold("The usual procedure", byHand) : byHand}
+    ${brief.next === undefined ? gist(runbook.meaning) : isLong(brief.next) && actionText(brief.next)}
+    ${byHand && brief.next?.problem === null ? fold("The usual procedure", byHand) : byHand}
     ${fold("Meaning, impact and escalation", about(runbook))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
