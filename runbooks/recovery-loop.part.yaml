@@ -72,7 +72,7 @@ steps:
           title: Does the step still apply?
           check: cluster.next-step
           with: &session { session: "${next.session}" }
-          when: result.progress != "pending"
+          when: result.progress != "pending" || (result.version != next.version && kind == "start")
           say: ${result.summary}
           every: 3s
           ends: block
@@ -184,8 +184,9 @@ steps:
               - elseWhen: next.node_state == "stopped"
                 say: Run this on ${next.nodes}.
               - else: Stop `${next.node}`, which runs without its data, and mount the right volume. Then run this on ${next.nodes}.
-              - { when: install_first, warning: "Do not start an older version: ${next.version} has been active." }
-              - { elseWhen: inputs.version != "" && !in_pods, say: Keep the version that is installed there. }
+              - { when: install_first, warning: "Do not start any version but ${next.version}." }
+              - elseWhen: next.target_version != "" && !in_pods
+                say: Keep the version that is installed there, even if it is not ${next.target_version}.
               - &warning { when: next.warning != "", warning: "${next.warning}" }
             commands: &start_commands
               - { when: install_first, run: "${installCommand(next.nodes, next.version)}" }
@@ -198,7 +199,7 @@ steps:
               - "- Try a power cycle of a dead host, or the same volume and address on another machine."
               - { when: next.auto_unseal, say: "- It exits at startup while it cannot use its KMS." }
               - {
-                  when: inputs.version != "",
+                  when: next.target_version != "",
                   say: "- A new version may refuse a setting, or need `cap_ipc_lock` again.",
                 }
               - { when: next.node_state == "unreachable", say: "- If it is running, check sealwatch's own network." }
@@ -253,6 +254,7 @@ steps:
                   - warning: Do not restart other nodes.
                 textFirst: in_pods
                 commands:
+                  - { when: install_first, run: "${installCommand(next.node, next.version)}" }
                   - { when: "!in_pods", run: "${restartCommand(next.node)}" }
                   - { elseWhen: "!has(steps.evict_sealed)", run: "${deletePodCommand(next.node)}" }
                   - &unseal_command { when: needs_shares, run: "${unsealCommand(next.node)}" }
@@ -542,6 +544,9 @@ steps:
         say:
           - "Not fixed: ${next.summary}"
           - &next_title { when: "!next.is_final", say: "Next: ${next_sentence}" }
+          - &versions
+            when: next.target_version != ""
+            say: "Do not leave the versions mixed: finish the change to ${next.target_version} when every node is back."
           - *warning
         offer: recover-cluster
         finish: stopped
@@ -553,5 +558,6 @@ steps:
           - { when: next.voters_left <= next.quorum, say: "One more failure takes ${inputs.cluster} down." }
           - { when: next.needs_snapshot, say: Take a snapshot. }
           - *next_title
+          - *versions
           - *warning
         offer: recover-cluster

@@ -40,7 +40,7 @@ tests:
   - name: a leader that comes late withdraws the order to stop every node
     changes: [*outage, { when: halt_all, after: 4s, do: [{ start: vault-2 }] }]
     people: [*unfixed, *stored]
-    expect: { failures: *late, neverReaches: [recover], outcome: stopped, says: [Do not stop any node] }
+    expect: { failures: *late, neverReaches: [recover], outcome: resolved, says: [Do not stop any node] }
 
   - name: no answer stops no node
     changes: [*outage]
@@ -76,3 +76,8 @@ tests:
           kubectl patch statefulset vault -n vault --type merge
           --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
           kubectl scale statefulset vault -n vault --replicas=0
+
+  - name: a runbook that resumes gets the turn back when a standby is lost
+    inputs: { resumes: true }
+    changes: [*outage]
+    expect: { neverReaches: [rescue, took_over], outcome: resolved }

@@ -6,84 +6,101 @@ inputs:
   pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
   raft: { type: bool, default: true, description: The storage is raft. }
+  resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
 names:
   # `&&` cannot guard several stop commands, nor one that runs on another host.
   guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   k8s: steps.leader_platform
+  another_is_down: result.unhealthy_names.exists(name, name != inputs.node)
+  is_disrupted: 'result.leader == "" ? another_is_down : !(result.kind in ["done", "wait"])'
+  was_disrupted: steps.?handover_stop.?stopped.orValue(false)
+  nobody_leads: "!has(steps.elected) && !was_disrupted"
+  is_only_member: has(steps.rescued) && steps.rescued.members == 1
 steps:
   - { id: leader_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
-  - id: stop_leader
-    title: Stop the active node `${inputs.node}`
-    when: "!inputs.evicted"
-    remedy:
-      kind: stop
-      node: ${inputs.node}
-      irreversible: >-
-        Once ${inputs.version} is active, a rollback loses every write since the backup. Check that each standby can
-        take over: audit files writable, audit pipes being read, external plugins installed.
-    manual:
-      - Requests fail for seconds, until a standby takes over.
-      - when: k8s.configured
-        say: "`${inputs.node}` comes back upgraded."
-      - else: Leave `${inputs.node}` stopped for now.
-        warning: true
-      - warning: "Do not use `step-down`: it could be elected again."
-    commands:
-      - when: k8s.configured
-        run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
-      - elseWhen: guards_stop
-        run: ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)}
-      - else: ${stopCommand(inputs.node)}
-    help:
-      - when: guards_stop && !k8s.configured
-        say: The command stops the node only if `./${program}` is ${inputs.version}.
-      - The election takes longer after SIGKILL than after SIGTERM. A pod gets SIGTERM when it is deleted.
-    watch:
-      check: vault.upgrade-order
-      with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
-      until: result.leader != inputs.node
-      every: 1s
-      progress: &who_is_active
-        - when: result.leader != ""
-          say: "`${result.leader}` is active with ${result.leader_version}."
-        - else: There is no leader.
-  - id: declined
-    title: The upgrade is not finished
-    when: "!inputs.evicted && !has(steps.stop_leader)"
-    say: >-
-      `${inputs.node}` was not upgraded. Do not leave the versions mixed: start this runbook again when every node is
-      healthy, or use the runbook rollback-upgrade.
-    offer: [self, rollback-upgrade]
-    finish: stopped
-  - id: elected
-    title: Wait for the next leader
-    wait: vault.upgrade-order
-    with: *turn
-    until: result.leader != ""
-    every: 1s
-    progress: *who_is_active
-    timeout: 45s
-    onFailure: continue
+  - id: handover
+    stop:
+      check: cluster.next-step
+      with: { spare: "${inputs.node}" }
+      when: inputs.resumes && is_disrupted
+      say: ${result.summary} Do not stop any node. The upgrade continues when every node is healthy.
+      every: 3s
+      ends: block
+    steps:
+      - id: stop_leader
+        title: Stop the active node `${inputs.node}`
+        when: "!inputs.evicted"
+        remedy:
+          kind: stop
+          node: ${inputs.node}
+          irreversible: >-
+            Once ${inputs.version} is active, a rollback loses every write since the backup. Check that each standby can
+            take over: audit files writable, audit pipes being read, external plugins installed.
+        manual:
+          - Requests fail for seconds, until a standby takes over.
+          - when: k8s.configured
+            say: "`${inputs.node}` comes back upgraded."
+          - else: Leave `${inputs.node}` stopped for now.
+            warning: true
+          - warning: "Do not use `step-down`: it could be elected again."
+        commands:
+          - when: k8s.configured
+            run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
+          - elseWhen: guards_stop
+            run: ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)}
+          - else: ${stopCommand(inputs.node)}
+        help:
+          - when: guards_stop && !k8s.configured
+            say: The command stops the node only if `./${program}` is ${inputs.version}.
+          - The election takes longer after SIGKILL than after SIGTERM. A pod gets SIGTERM when it is deleted.
+        watch:
+          check: vault.upgrade-order
+          with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
+          until: result.leader != inputs.node
+          every: 1s
+          progress: &who_is_active
+            - when: result.leader != ""
+              say: "`${result.leader}` is active with ${result.leader_version}."
+            - else: There is no leader.
+      - id: declined
+        title: The upgrade is not finished
+        when: "!inputs.evicted && !has(steps.stop_leader)"
+        say: >-
+          `${inputs.node}` was not upgraded. Do not leave the versions mixed: start this runbook again when every node is
+          healthy, or use the runbook rollback-upgrade.
+        offer: [self, rollback-upgrade]
+        finish: stopped
+      - id: elected
+        title: Wait for the next leader
+        wait: vault.upgrade-order
+        with: *turn
+        until: result.leader != ""
+        every: 1s
+        progress: *who_is_active
+        timeout: 45s
+        onFailure: continue
   - id: rescue
     title: Find out why no upgraded node takes over
-    when: "!has(steps.elected)"
+    when: nobody_leads
     remedy: &all_down { kind: stop, outage: true, despite: [hanging-takeover] }
     manual:
-      - "Start and unseal any upgraded node that is down. Then read their logs:"
+      - 'Read the logs of the upgraded nodes, with `${logCommand("")}`:'
       - "- `acquired lock` and no error after it: wait. With many leases, taking over takes minutes."
       - >-
         - `post-unseal setup failed`: the line before it says why. Fix a file or plugin on one upgraded node, and
         restart only that node.
+      - "- One is down or sealed: start it, and unseal it."
+    help: 'On a host, restart with `${restartCommand("")}`. A Shamir seal then needs `${unsealCommand("")}`.'
     labels: { skip: It cannot be fixed on a node }
     ifSkipped: The cluster stays down. What is left is recovery mode, or restoring the snapshot.
     watch: &has_leader { check: vault.stability, until: result.known && result.stable }
   - id: outage
-    when: "!has(steps.elected) && !has(steps.rescue)"
+    when: nobody_leads && !has(steps.rescue)
     stop:
       check: vault.stability
       when: result.known && result.stable
-      say: "Do not stop any node: `${result.leader}` is active now. Start this runbook again when every node is back."
-      offer: self
+      say: "Do not stop any node: `${result.leader}` is active now."
+      ends: block
     steps:
       - id: in_storage
         title: Is the cause in the storage?
@@ -101,13 +118,7 @@ steps:
             warning: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
           - else: Run this on every node.
             warning: Do not delete any data.
-        commands:
-          - when: k8s.configured
-            run: >-
-              kubectl patch statefulset ${k8s.stateful_set} -n ${k8s.namespace} --type merge
-              --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-              kubectl scale statefulset ${k8s.stateful_set} -n ${k8s.namespace} --replicas=0
-          - else: ${stopCommand("")}
+        commands: [{ when: k8s.configured, run: "${scaleCommand(0)}" }, else: '${stopCommand("")}']
         watch: { check: vault.cluster-nodes, until: result.unreachable == result.expected, every: 2s }
   - id: copy_data
     title: Copy the data
@@ -157,8 +168,14 @@ steps:
     title: Are the other nodes still members?
     when: inputs.raft && (has(steps.rescue) || has(steps.recover))
     check: vault.raft-configuration
+  - id: sole_member
+    title: One member is left
+    when: is_only_member
+    say: >-
+      `${steps.rescued.leader}` was recovered as the only member, so failure tolerance is 0 until the others have joined.
+      Take a snapshot. *Do not start a node on its old data*: the cluster would lose its leader.
   - id: only_member
-    when: has(steps.rescued) && steps.rescued.members == 1
+    when: is_only_member && !inputs.resumes
     steps:
       - { id: former, title: Which nodes are stopped?, check: vault.cluster-nodes }
       - id: others
@@ -176,28 +193,18 @@ steps:
               typed: true
               irreversible: You empty the raft directory of `${other}`. It gets a new copy from `${steps.rescued.leader}`.
             rollback: Do not put its old data back, because it is no longer a member. If the join fails, start it empty again.
-            manual:
-              - First take a snapshot of `${steps.rescued.leader}`.
-              - Move the raft data of `${other}` aside, and start it with ${inputs.version} and an empty directory.
-              - warning: "*Do not start any node on its old data*: the cluster would lose its leader."
-            watch:
-              {
-                check: vault.health,
-                with: { node: "${other}" },
-                until: result.reachable && result.initialized,
-                every: 1s,
-              }
+            manual: Run this on `${other}`.
+            commands: ["${rejoinCommand(other, inputs.version)}"]
+            watch: { check: vault.health, with: { node: "${other}" }, until: result.reachable && result.initialized }
           - { use: unseal, when: has(steps.join_empty), with: { node: "${other}" } }
       - id: recovered
         title: Verify the recovery
-        say: >-
-          `${steps.rescued.leader}` was recovered as the only member, so failure tolerance is 0 until the others have
-          joined. Take a snapshot. Do not start a node on its old data: it can only join empty, with ${inputs.version}.
-          When all have joined, start this runbook again to verify the upgrade.
-        offer: self
+        say: A node can only join empty, with ${inputs.version}. When all have joined, start this runbook again.
+        offer: [recover-cluster, self]
         finish: stopped
   - id: took_over
     title: Did an upgraded node take over?
+    when: "!was_disrupted && !is_only_member"
     check: vault.upgrade-order
     with: *turn
     expect: result.leader_done
@@ -205,7 +212,4 @@ steps:
       say:
         - when: result.leader == ""
           say: "No upgraded node took over: ${result.waits_for}. Do not stop another node."
-        - else: >-
-            *An old node took over: `${result.leader}` is active with ${result.leader_version}.* Do not stop it now.
-            Bring every node back, abort, and start this runbook again: it upgrades that node when it is safe.
-          offer: self
+        - else: "*An old node took over: `${result.leader}` is active with ${result.leader_version}.* Do not stop it now."

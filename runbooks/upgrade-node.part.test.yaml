@@ -74,3 +74,19 @@ tests:
     cluster: { commands: { stop: [drain, halt] } }
     changes: [*swapped]
     expect: { outcome: resolved, commands: [drain, halt, install -m 0755 ./bao /usr/bin/], saysNot: ["&&"] }
+
+  - name: a runbook that resumes gets the turn back when the node exits
+    inputs: { resumes: true, shamir: true }
+    cluster: { seal: shamir }
+    changes: [*swapped, { when: unseal, after: 4s, do: [{ stop: vault-1 }] }]
+    expect: { neverReaches: [back], outcome: resolved }
+
+  - name: or when it does not unseal itself
+    inputs: { resumes: true }
+    changes: [*swapped, { when: auto_unseal, do: [{ seal: vault-1 }] }]
+    expect: { failures: [{ step: auto_unseal, reason: timeout }], neverReaches: [back], outcome: resolved }
+
+  - name: or when it is sealed while it is watched
+    inputs: { resumes: true }
+    changes: [*swapped, { when: calm, do: [{ seal: vault-1 }] }]
+    expect: { outcome: resolved, says: [is unavailable again] }

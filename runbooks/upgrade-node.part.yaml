@@ -1,4 +1,4 @@
-# One node comes back with the new version, and stays healthy. The loss of another node stops the run.
+# One node comes back with the new version, and stays healthy.
 explicit: true
 inputs:
   node: { type: node, description: The node whose turn it is. }
@@ -11,32 +11,31 @@ inputs:
   address: { type: string, pattern: ".*", description: Its API address. }
   voters: { type: int, description: How many voters the cluster had before. }
   stable: { type: duration, description: How long it must stay healthy. }
+  resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
 names:
   # `&&` cannot guard several stop commands, nor one that runs on another host.
   guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   k8s: steps.node_platform
   upgraded: inputs.node in result.done_names
   lost: result.lost_names.size()
+  # While a standby is untouched, the guard of its task decides.
+  is_touched: inputs.leader || inputs.evicted || upgraded || result.healthy_voters + lost < result.voters
 steps:
   - { id: node_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: replace
     stop:
       check: vault.upgrade-order
       with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
-      # While a standby is untouched, the guard of its task decides.
-      when: lost > 0 && (inputs.leader || inputs.evicted || upgraded || result.healthy_voters + lost < result.voters)
+      when: lost > 0 && is_touched && !inputs.resumes
       say: &another_is_lost
         - "The cluster lost ${result.lost_names} during the upgrade of `${inputs.node}`: ${result.health}, ${result.quorum} needed."
-        - when: result.margin < 0
-          say: It is down until ${count(-result.margin, "more voter is", "more voters are")} back.
-        - elseWhen: result.margin == 0
-          say: One more failure takes it down.
-        - Do not stop another node, or delete any data.
-        - "- Bring every node back with its own address and data: ${result.waits_for}."
-        - when: inputs.leader && !upgraded
-          say: "- Do not start `${inputs.node}` with the old version if ${inputs.version} has been active."
-        - say: "- For a sealed node, start the runbook sealed-node. Then start this runbook again."
-          offer: [sealed-node, self]
+        - {
+            when: result.margin < 0,
+            say: 'It is down until ${count(-result.margin, "more voter is", "more voters are")} back.',
+          }
+        - { elseWhen: result.margin == 0, say: One more failure takes it down. }
+        - Do not stop another node, or delete any data. Do not start the old version if ${inputs.version} has been active.
+        - { say: "Recover the cluster, then start this runbook again.", offer: [recover-cluster, self] }
     steps:
       - id: swap
         title: Upgrade `${inputs.node}` to ${inputs.version}
@@ -59,8 +58,10 @@ steps:
           - else: ${stopCommand(inputs.node)}
           - { when: "!k8s.configured && !guards_stop", run: "${installCommand(inputs.node, inputs.version)}" }
           - &start { when: "!k8s.configured", run: "${startCommand(inputs.node)}" }
+        labels: { skip: It does not start }
+        ifSkipped: &no_other No other node is stopped until this one is back.
         help: &does_not_start
-          - "- No answer a minute after its start: read the end of its log. Usually the new version refuses a setting."
+          - "- No answer a minute after its start: read `${logCommand(inputs.node)}`. Usually the new version refuses a setting."
           - when: "!k8s.configured"
             say: |
               - It was not stopped: check that its new binary is there, and is ${inputs.version}.
@@ -76,11 +77,11 @@ steps:
             - { elseWhen: result.settled, say: Not upgraded yet. }
             - else: ${result.waits_for}
       - id: new_leads
-        title: Wait for a leader with ${inputs.version}
+        title: Wait for the new leader
         when: inputs.leader
         wait: vault.upgrade-order
         with: *turn
-        until: result.leader_done
+        until: result.leader_done || (inputs.resumes && !(result.leader in ["", inputs.node]))
         timeout: 5m
       - id: swap_leader
         title: Upgrade `${inputs.node}` to ${inputs.version}
@@ -98,6 +99,8 @@ steps:
             run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}
           - { when: "!k8s.configured", run: "${installCommand(inputs.node, inputs.version)}" }
           - *start
+        labels: { skip: It does not start }
+        ifSkipped: *no_other
         help: *does_not_start
         watch: *is_upgraded
       - id: started
@@ -123,36 +126,62 @@ steps:
     with: { node: "${inputs.node}", lines: 5 }
     fold: false
     onFailure: continue
-  # Asked even while the node is still starting, and not withdrawn when another is lost: it may restore the quorum.
-  - id: unseal
-    title: Unseal `${inputs.node}`
-    when: inputs.shamir
-    remedy: { kind: unseal, node: "${inputs.node}" }
-    manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
-    commands:
-      - when: k8s.configured
-        run: kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal
-      - else: ${program} operator unseal -address=${inputs.address}
-    help: Do not put a share on the command line, or send it through a load balancer.
-    watch: { check: vault.seal-status, with: { node: "${inputs.node}" }, every: 2s, until: "!result.sealed" }
-  - id: rejoin
-    stop: { check: vault.upgrade-order, with: *turn, when: lost > 0, say: *another_is_lost }
+  - id: unsealing
+    stop:
+      check: vault.health
+      with: { node: "${inputs.node}" }
+      when: inputs.resumes && !result.reachable
+      say: "`${inputs.node}` no longer answers."
+      ends: block
     steps:
-      - id: back
-        title: Wait for `${inputs.node}` to catch up
-        wait: vault.upgrade-order
-        with: *turn
-        until: result.settled && upgraded && result.voters >= inputs.voters
-        every: 2s
-        timeout: 5m
-        help: *does_not_start
-      - id: calm
-        title: Watch `${inputs.node}` for ${formatDuration(inputs.stable)}
-        when: has(steps.back)
-        wait: vault.upgrade-order
-        with: *turn
-        until: >-
-          result.settled && result.stable_seconds >= inputs.stable
-          && result.at_seconds - steps.back.at_seconds >= inputs.stable
-        every: 2s
-        timeout: 5m
+      - id: unseal
+        title: Unseal `${inputs.node}`
+        when: inputs.shamir
+        remedy: { kind: unseal, node: "${inputs.node}" }
+        manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
+        commands:
+          - {
+              when: k8s.configured,
+              run: "kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal",
+            }
+          - else: ${program} operator unseal -address=${inputs.address}
+        help: Do not put a share on the command line, or send it through a load balancer.
+        watch: { check: vault.seal-status, with: { node: "${inputs.node}" }, every: 2s, until: "!result.sealed" }
+      - id: auto_unseal
+        title: Wait for `${inputs.node}` to unseal itself
+        when: inputs.resumes && !inputs.shamir
+        wait: vault.seal-status
+        with: { node: "${inputs.node}" }
+        until: "!result.sealed"
+        every: 1s
+        timeout: 45s
+        onFailure: continue
+  - id: rejoin
+    stop: { check: vault.upgrade-order, with: *turn, when: lost > 0 && !inputs.resumes, say: *another_is_lost }
+    steps:
+      - id: catching_up
+        stop:
+          check: vault.health
+          with: { node: "${inputs.node}" }
+          when: inputs.resumes && (!result.reachable || result.sealed)
+          say: "`${inputs.node}` is unavailable again."
+          ends: block
+        steps:
+          - id: back
+            title: Wait for `${inputs.node}` to catch up
+            wait: vault.upgrade-order
+            with: *turn
+            until: result.settled && upgraded && result.voters >= inputs.voters
+            every: 2s
+            timeout: 5m
+            help: *does_not_start
+          - id: calm
+            title: Watch `${inputs.node}` for ${formatDuration(inputs.stable)}
+            when: has(steps.back)
+            wait: vault.upgrade-order
+            with: *turn
+            until: >-
+              result.settled && result.stable_seconds >= inputs.stable
+              && result.at_seconds - steps.back.at_seconds >= inputs.stable
+            every: 2s
+            timeout: 5m

@@ -7,6 +7,12 @@ inputs:
   image: { type: string, pattern: ".*", description: The StatefulSet's image. }
   evict: { type: bool, default: true, description: sealwatch may evict pods. }
   shamir: { type: bool, default: false, description: It needs key shares after a restart. }
+  resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
+names:
+  is_old: has(steps.pod) && steps.pod.found && !steps.pod.terminating && steps.pod.image != inputs.image
+  was_replaced: has(steps.pod) && !is_old
+  was_deleted: has(steps.same_pod) && (steps.same_pod.uid != steps.pod.uid || steps.same_pod.terminating)
+  lost_turn: has(steps.same_turn) && (steps.same_turn.next != inputs.node || steps.same_turn.next_is_leader != inputs.leader)
 steps:
   - id: budget
     title: Wait for the disruption budget
@@ -16,20 +22,9 @@ steps:
     until: result.allows
     every: 2s
     timeout: 2m
-  - id: pod
-    title: Does `${inputs.node}` still have its old pod?
-    check: kubernetes.pod
-    with: *node
-    expect: result.found && !result.terminating && result.image != inputs.image
-    otherwise:
-      finish: stopped
-      say:
-        - when: result.found && !result.terminating
-          say: "`${inputs.node}` has the StatefulSet's image already. Check that `${result.image}` is ${inputs.version}."
-        - else: The pod of `${inputs.node}` was deleted, and not by this run.
-        - { say: "When every node is back, start this runbook again.", offer: self }
+  - { id: pod, title: "Read the pod of `${inputs.node}`", check: kubernetes.pod, with: *node }
   - id: eviction
-    when: inputs.evict && has(steps.pod)
+    when: inputs.evict && is_old
     steps:
       - id: announce
         title: Point of no return
@@ -44,30 +39,39 @@ steps:
         meanwhile:
           - { when: inputs.shamir, say: "It comes back sealed: have the key holders ready." }
           - Do not touch other nodes.
-      - id: same_pod
-        title: Is it still the same pod?
-        when: "!has(steps.restart)"
-        check: kubernetes.pod
-        with: *node
-        expect: result.uid == steps.pod.uid && !result.terminating
-        otherwise:
-          finish: stopped
-          say: >-
-            The pod of `${inputs.node}` was deleted meanwhile. Do not restart it again. Find out who else is working on
-            the cluster. When the node is back and unsealed, start this runbook again.
-          offer: self
-        onFailure: continue
+      - {
+          id: same_pod,
+          title: Its pod now,
+          when: "!has(steps.restart)",
+          check: kubernetes.pod,
+          with: *node,
+          onFailure: continue,
+        }
   - id: same_turn
-    title: Is `${inputs.node}` still next?
+    title: Which node is next now?
     when: inputs.evict && !has(steps.restart)
     check: vault.upgrade-order
     with: { target: "${inputs.version}" }
-    expect: result.next == inputs.node && result.next_is_leader == inputs.leader
-    otherwise:
-      finish: stopped
-      say:
-        - Do not restart `${inputs.node}` now.
-        - when: result.settled
-          say: The order has changed, and `${result.leader}` is active.
-        - else: "Not ready: ${result.waits_for}."
-        - { say: "When every node is healthy, start this runbook again.", offer: self }
+  - id: pod_changed
+    title: What happened to `${inputs.node}`?
+    when: was_replaced || was_deleted || lost_turn
+    check: vault.health
+    with: *node
+    fold: false
+    shows:
+      - when: was_deleted
+        warning: The pod of `${inputs.node}` was deleted meanwhile. Do not restart it again. Find out who else is working on the cluster.
+      - elseWhen: was_replaced && steps.pod.image == inputs.image
+        warning: "`${inputs.node}` has the StatefulSet's image already. Check that `${inputs.image}` is ${inputs.version}."
+      - { elseWhen: was_replaced, warning: "The pod of `${inputs.node}` was deleted, and not by this run." }
+      - {
+          elseWhen: steps.same_turn.settled,
+          warning: "Do not restart `${inputs.node}` now. `${steps.same_turn.leader}` is active.",
+        }
+      - else: "Do not restart `${inputs.node}` now. Not ready: ${steps.same_turn.waits_for}."
+  - id: turn_ended
+    title: The upgrade is not finished
+    when: has(steps.pod_changed) && !inputs.resumes
+    say: Do not restart `${inputs.node}`. When every node is healthy, start this runbook again.
+    offer: [recover-cluster, self]
+    finish: stopped

@@ -7,6 +7,7 @@ names:
   verify: verifyCommand("", inputs.version)
   problems: steps.look.problems
   nodes: steps.look.nodes
+  up_to_twenty: "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]"
   on_vault: product == "vault"
   on_raft: nodes.storage in ["raft", ""]
   # Where the releases are unknown, every note is shown.
@@ -18,11 +19,12 @@ steps:
     when: nodes.unsealed < nodes.expected
     say:
       - "Do not upgrade now: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.quorum} needed."
-      - when: nodes.sealed > 0
-        say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
-        offer: sealed-node
-      - when: nodes.unreachable > 0
-        say: "Unreachable: ${nodes.unreachable_nodes}."
+      - {
+          when: nodes.sealed > 0,
+          say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node.",
+          offer: sealed-node,
+        }
+      - { when: nodes.unreachable > 0, say: "Unreachable: ${nodes.unreachable_nodes}.", offer: recover-cluster }
       - { say: "When every node is back, start this runbook again. It resumes an unfinished upgrade.", offer: self }
     finish: stopped
   - id: problems
@@ -169,9 +171,7 @@ steps:
         answer: { type: int, min: 0, max: 20 }
       - id: notes
         title: Read the notes of each release between
-        forEach: >-
-          [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
-          .filter(i, has(steps.between) && i <= steps.between.answer)
+        forEach: up_to_twenty.filter(i, i <= steps.?between.?answer.orValue(0))
         as: number
         steps:
           - id: read

@@ -120,97 +120,108 @@ tests:
       failures: [{ step: snapshot, reason: refused }]
       outcome: aborted
 
-  - name: a second node is lost while the first is away, which stops it with the arithmetic
+  - name: a second node dies while the first is stopped; both are started, and the same run finishes
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
     changes:
-      - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { stop: vault-2 }] }
+      - { when: "rolling[0].swap", after: 4s, do: [{ stop: [vault-1, vault-2] }] }
+      - {
+          when: "rolling[0].recovery.start_node",
+          after: 4s,
+          do: [{ upgrade: { vault-1: 2.7.2 } }, { start: vault-2 }, { lead: vault-0 }],
+        }
+      - { when: "rolling[1].swap", after: 4s, do: [{ upgrade: { vault-2: 2.7.2 } }] }
+      - { when: "rolling[2].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
     people: *prepared
     expect:
-      reaches: ["rolling[0].swap"]
-      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      outcome: stopped
-      says:
-        - "lost vault-2 during the upgrade of `vault-1`: 3 voters, 1 healthy, 2 needed. It is down until 1 more voter is back."
-      cluster: { leader: none }
+      outcome: resolved
+      says: [prod is down, "Run this on vault-1, vault-2", even if it is not 2.7.2, Keep `before-2.7.2.snap`]
+      saysNot: [this runbook again]
 
-  - name: of five, one more may be lost, and it stops all the same
-    cluster: { nodes: 5 }
+  - name: of five, one more may be lost, and the turn begins again after the recovery
+    inputs: { stable: 2s }
+    cluster: { nodes: 5, seal: awskms }
     changes:
-      - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { seal: vault-2 }] }
-    people: *prepared
+      - { when: "rolling[0].swap", after: 4s, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: [vault-1, vault-2] }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap", after: 1m, abort: enough for tonight }
     expect:
-      reaches: ["rolling[0].swap"]
-      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      outcome: stopped
-      says: ["5 voters, 3 healthy, 3 needed. One more failure takes it down."]
-      cluster: { leader: vault-0 }
+      outcome: aborted
+      reaches: ["rolling[0].stays_healthy"]
+      neverReaches: ["rolling[1].swap"]
+      saysNot: [prod is down]
 
-  - name: a node that only we cannot reach is not lost, and is waited for
+  - name: a node that only we cannot reach is waited for
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ isolate: vault-2 }, { upgrade: { vault-1: 2.7.2 } }] }
-      - { when: "rolling[0].unseal", after: 4s, do: [{ unseal: vault-1 }] }
-      - { when: "rolling[0].back", after: 4s, do: [{ reconnect: vault-2 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ reconnect: vault-2 }] }
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
-      reaches: ["rolling[0].swap", "rolling[0].unseal", "rolling[0].calm"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: aborted
-      says: ["Not ready: vault-2 is unreachable", "At 2.7.2: vault-1.", Versions are mixed]
+      says: ["At 2.7.2: vault-1.", Versions are mixed]
 
   - name: another node is lost while the new one is watched
+    inputs: { stable: 2s }
     cluster: { seal: awskms }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
-      - { when: "rolling[0].calm", after: 5s, do: [{ stop: vault-2 }] }
-    people: *prepared
+      - { when: "rolling[0].calm", do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
-      reaches: ["rolling[0].swap", "rolling[0].calm"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      outcome: stopped
-      says: ["lost vault-2 during the upgrade of `vault-1`: 3 voters, 2 healthy, 2 needed."]
+      outcome: aborted
+      says: [Run this on vault-2]
 
-  - name: a node stays behind, and no other is touched however long it takes
+  - name: a node stays behind, and no other is touched until it has caught up
+    inputs: { stable: 2s }
     cluster: { seal: awskms }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
       - { when: "rolling[0].calm", do: [{ lag: vault-1 }] }
+      - { when: "rolling[0].recovery.cause", after: 4s, do: [{ catchUp: vault-1 }] }
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
-      - { at: "rolling[0].calm", after: 6m, skip: it will catch up }
+      - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
-      reaches: ["rolling[0].swap"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      failures: [{ step: "rolling[0].calm", reason: timeout }, { step: "rolling[1].steady", reason: timeout }]
-      outcome: stopped
-      says: [Do not stop another node, "Not upgraded: vault-2, vault-0."]
+      outcome: aborted
+      reaches: ["rolling[0].recovery.cause"]
 
-  - name: an old node takes over from the leader, which is said loudly and waited for
+  - name: an old node takes over from the leader, and gets its turn in a second pass
+    inputs: { stable: 2s }
     cluster: *leaderIsLeft
     changes:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }, { stop: vault-0 }] }
-    people:
-      - { at: rehearsed, confirm: true }
-      - { at: snapshot, approve: true }
-      - { at: "rolling[0].new_leads", after: 6m, skip: it is looked after }
-      - { at: "rolling[0].swap_leader", abort: an old node leads }
+      - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+      - { when: "proof", do: [{ lead: vault-2 }] }
+      - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
+    people: *prepared
     expect:
-      reaches: ["rolling[0].stop_leader"]
-      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      failures: [{ step: "rolling[0].new_leads", reason: timeout }]
-      outcome: aborted
-      says: [An old node took over, Do not stop it now, sealwatch has not seen one]
+      outcome: resolved
+      says: [An old node took over, Do not stop it now]
 
   - name: people do not stop the active node, so nothing is installed on it
     cluster: *leaderIsLeft
@@ -251,20 +262,20 @@ tests:
       outcome: resolved
 
   - name: nobody unseals the new standby, so nothing else is touched
+    inputs: { stable: 2s }
+    cluster: {}
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
-      - { at: "rolling[0].unseal", after: 1m, skip: nobody wakes up }
-      - { at: "rolling[0].back", after: 6m, abort: tomorrow }
+      - { at: "rolling[0].unseal", skip: nobody wakes up }
+      - { at: "rolling[0].recovery.each[0].key_shares", abort: enough for tonight }
     expect:
-      reaches: ["rolling[0].swap"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
-      says: ["Not ready: vault-1 is sealed", Versions are mixed]
+      says: [Versions are mixed]
       cluster: { sealed: [vault-1] }
 
   - name: a standby that nobody upgraded is not taken for one
@@ -301,65 +312,104 @@ tests:
     cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
     expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
 
-  - name: the old leader stays while a problem forbids a change of the leader
-    cluster: *leaderIsLeft
-    changes: [{ when: "rolling[0].can_lead", do: [{ audit: fails }] }]
-    people: *prepared
-    expect:
-      reaches: ["rolling[0].can_lead"]
-      neverReaches: [rolling.swap]
-      calls: [vault.snapshot-save on vault-0]
-      gates: [{ step: snapshot, outcome: agreed }]
-      outcome: stopped
-      says: ["Do not upgrade `vault-0` now."]
-
-  - name: no new node leads, and one that was recovered goes on alone
+  - name: the old leader stays until a problem that forbids a change of the leader is fixed
+    inputs: { stable: 2s }
     cluster: *leaderIsLeft
     changes:
-      - &noneLeads { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-2 }, { stop: vault-0 }] }
-      - { when: "rolling[0].rescue", after: 4s, do: [{ recover: vault-1 }] }
+      - { when: "rolling[0].can_lead", do: [{ audit: fails }] }
+      - { when: "rolling[0].recovery.cause", after: 4s, do: [{ audit: works }] }
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
     people: *prepared
     expect:
-      reaches: ["rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+      reaches: ["rolling[0].recovery.cause"]
+
+  - name: a standby dies with the old leader, which is started only with the new version
+    inputs: { stable: 2s }
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: [vault-2, vault-0] }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }, { upgrade: { vault-0: 2.7.2 } }] }
+    people: *prepared
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+      says: [Do not start any version but 2.7.2]
+      neverReaches: [rolling.rescue]
+
+  - name: leadership moves before the leader is stopped, so it is upgraded as a standby
+    inputs: { stable: 2s }
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ lead: vault-1 }] }
+      - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+    people: *prepared
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
       neverReaches: [rolling.swap_leader]
+
+  - name: the standby whose turn it is becomes active, so another goes first
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
+    changes:
+      - { when: "rolling[0].swap", after: 4s, do: [{ lead: vault-1 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap", after: 1m, abort: enough for tonight }
+    expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      failures: &late [{ step: "rolling[0].elected", reason: timeout }]
-      outcome: stopped
-      says: [as the only member, Do not start a node on its old data]
+      outcome: aborted
+      says: [on the standby `vault-0`]
 
-  - name: a new node leads late, and the upgrade goes on
+  - name: nodes are down at the start, and before the backup, the plan and a turn
+    inputs: { stable: 2s }
+    cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }, { stop: vault-2 }] }
+    changes:
+      - { when: "first_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "saving_stop", do: [{ stop: vault-2 }] }
+      - { when: "backup_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "planning_stop", do: [{ stop: vault-2 }] }
+      - { when: "last_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].queue_stop", do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+    people: *prepared
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+
+  - name: a node dies before the checklist, and again before the proof
+    inputs: { stable: 2s }
     cluster: *leaderIsLeft
     changes:
-      - *noneLeads
-      - { when: "rolling[0].rescue", after: 4s, do: [{ start: vault-2 }] }
-    people:
-      - { at: rehearsed, confirm: true }
-      - { at: snapshot, approve: true }
-      - { at: "rolling[0].swap_leader", abort: enough for tonight }
+      - { when: "checklist_stop", do: [{ stop: vault-2 }] }
+      - { when: "first_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+      - { when: "verification_stop", do: [{ stop: vault-2 }] }
+      - { when: "last_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+    people: *prepared
     expect:
-      reaches: ["rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
-      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
-      failures: *late
-      outcome: aborted
+      outcome: resolved
+      reaches: [mounts]
 
-  - name: people leave the rescue out, and the run stops for the node that is lost
-    cluster: *leaderIsLeft
-    changes: [*noneLeads]
-    people:
-      - { at: rehearsed, confirm: true }
-      - { at: snapshot, approve: true }
-      - { at: "rolling[0].rescue", skip: later }
-      - { at: "rolling[0].in_storage", answer: no }
-    expect:
-      neverReaches: [rolling.halt_all, rolling.swap_leader]
-      says: [The cluster lost vault-2]
-      calls: [vault.snapshot-save on vault-0]
-      gates: [{ step: snapshot, outcome: agreed }]
-      failures: *late
-      outcome: stopped
+  - name: a dry run ends by itself while a node is down
+    dryRun: true
+    cluster: { faults: [{ stop: vault-2 }] }
+    expect: { outcome: planned, says: [vault-2] }
+
+  - name: a dry run plans every node
+    dryRun: true
+    expect: { outcome: planned, reaches: ["rolling[0].swap"] }
 
   - name: on Kubernetes the rollout is paused, again after helm put it back, and the pods are evicted, the leader last
     cluster: { faults: [{ upgrade: { vault-1: 2.7.2 } }, { unseal: vault-1 }], kubernetes: { strategy: RollingUpdate } }
@@ -474,16 +524,18 @@ tests:
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", skip: it is refused }
+      - { at: "rolling[1].restart", abort: enough for tonight }
     expect:
       reaches: ["rolling[0].same_pod"]
-      neverReaches: [rolling.can_lead, rolling.swap]
+      neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
         - { step: "rolling[0].restart", outcome: voided }
+        - { step: "rolling[1].restart", outcome: voided }
       failures:
         - { step: "rolling[0].restart", reason: refused }
-      outcome: stopped
+      outcome: aborted
       says:
         - "Do not restart it again."
 
@@ -494,12 +546,14 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[1].restart", abort: enough for tonight }
     expect:
       neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
-      outcome: stopped
+        - { step: "rolling[1].restart", outcome: voided }
+      outcome: aborted
       says:
         - "has the StatefulSet's image already"
 
@@ -513,6 +567,7 @@ tests:
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].budget", after: 3m, skip: the budget is wrong }
       - { at: "rolling[0].restart", skip: we delete it }
+      - { at: "rolling[0].template", abort: the API server is unreachable }
     expect:
       reaches: ["rolling[0].same_turn"]
       neverReaches: [rolling.swap]
@@ -523,7 +578,8 @@ tests:
         - { step: "rolling[0].budget", reason: timeout }
         - { step: "rolling[0].restart", reason: refused }
         - { step: "rolling[0].same_pod", reason: unreachable }
-      outcome: stopped
+        - { step: "rolling[0].template", reason: unreachable }
+      outcome: aborted
       says:
         - "forbids the eviction"
         - "Do not restart `vault-2` now."
@@ -577,7 +633,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
-      - { at: "rolling[0].back", abort: we go back }
+      - { at: "rolling[0].recovery.start_node", abort: we go back }
     expect:
       neverReaches: [rolling.same_pod]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
@@ -590,59 +646,6 @@ tests:
       says:
         - "CrashLoopBackOff"
         - "unknown setting"
-
-  - name: its state is shown also if the Role lacks the log
-    cluster:
-      {
-        seal: awskms,
-        faults: [{ upgrade: { vault-1: 2.7.2 } }],
-        kubernetes: { version: 2.7.2, broken: [vault-2], log: [unknown setting] },
-      }
-    changes:
-      - { when: "rolling[0].log", do: [{ kubernetes: { deny: [get pods/log] } }] }
-    people:
-      - { at: rehearsed, confirm: true }
-      - { at: snapshot, by: approver, approve: true }
-      - { at: "rolling[0].restart", by: approver, approve: true }
-      - { at: "rolling[0].back", abort: we go back }
-    expect:
-      calls: [vault.snapshot-save on vault-0, evict vault-2]
-      gates:
-        - { step: snapshot, outcome: agreed }
-        - { step: "rolling[0].restart", outcome: agreed }
-      failures:
-        - { step: "rolling[0].started", reason: timeout }
-        - { step: "rolling[0].log", reason: denied }
-      outcome: aborted
-      says:
-        - "CrashLoopBackOff"
-
-  - name: the run goes on waiting for it if the API server is away
-    cluster:
-      {
-        seal: awskms,
-        faults: [{ upgrade: { vault-1: 2.7.2 } }],
-        kubernetes: { version: 2.7.2, broken: [vault-2], log: [unknown setting] },
-      }
-    changes:
-      - { when: "rolling[0].new_pod", do: [{ kubernetes: { api: down } }] }
-    people:
-      - { at: rehearsed, confirm: true }
-      - { at: snapshot, by: approver, approve: true }
-      - { at: "rolling[0].restart", by: approver, approve: true }
-      - { at: "rolling[0].back", abort: we go back }
-    expect:
-      neverReaches: [rolling.log]
-      calls: [vault.snapshot-save on vault-0, evict vault-2]
-      gates:
-        - { step: snapshot, outcome: agreed }
-        - { step: "rolling[0].restart", outcome: agreed }
-      failures:
-        - { step: "rolling[0].started", reason: timeout }
-        - { step: "rolling[0].new_pod", reason: unreachable }
-      outcome: aborted
-      says:
-        - "Not ready: vault-2 is unreachable"
 
   - name: on PostgreSQL the storage is backed up, then the standby is upgraded, then the leader
     cluster: { storage: postgresql, nodes: 2 }
@@ -682,17 +685,34 @@ tests:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
-      commands: [systemctl stop openbao, systemctl stop openbao]
-      says: [Point of no return, "Do not stop vault-0: prod would have no quorum, because vault-2 is down."]
+      says: [Point of no return, Run this on vault-2]
       saysNot: [An old node took over]
 
-  - name: the former leader is left stopped, so the upgrade is not finished
+  - name: the former leader does not start at first
+    inputs: { stable: 2s }
     cluster: *leaderIsLeft
-    changes: [{ when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }]
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
-      - { at: "rolling[0].swap_leader", skip: later }
+      - { at: "rolling[0].swap_leader", skip: It does not start }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+      says: [Do not start any version but 2.7.2]
+
+  - name: people skip the last standby, so the upgrade is not finished
+    inputs: { stable: 2s }
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "plan", do: [{ lead: vault-1 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap", skip: later }
       - { at: "rolling[0].back", skip: later }
     expect:
       calls: [vault.snapshot-save on vault-0]

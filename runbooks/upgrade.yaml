@@ -56,10 +56,33 @@ names:
   has_snapshot: has(steps.snapshot) || has(steps.saved_by_hand)
   k8s: steps.kubernetes
   image_tag: 'inputs.version.contains("+") ? "TAG" : inputs.version'
+  image_is_set: has(steps.image) || steps.?pass.?image.orValue("") == "set" || steps.?set.?version.orValue("") == inputs.version
+  rolls_by_itself: has(steps.rollout_before) && steps.rollout_before.rolling && steps.rollout_before.outdated_names.size() > 0
+  # Of a reading of cluster.next-step:
+  is_down: attended && result.leader == ""
+  needs_recovery: is_down || (attended && !(result.kind in ["done", "wait"]))
   # In each round of `rolling`:
-  node: steps.order.next
-  node_is_leader: steps.order.next_is_leader
+  node: steps.?order.?next.orValue("")
+  node_is_leader: steps.?order.?next_is_leader.orValue(false)
   pod_name: steps.?pod.?name.orValue(node)
+  shamir: has(steps.seal) && !steps.seal.auto_unseal
+  is_tight: has(steps.order) && (!steps.order.settled || steps.order.margin < 1)
+  objection: steps.?can_lead.?forbids.?step_down.orValue("")
+  has_turn: node != "" && !is_tight
+  was_called_off: steps.?approach_stop.?stopped.orValue(false) || has(steps.pod_changed)
+  may_stop: has_turn && objection == "" && !was_called_off
+  # Leadership has moved, although nobody stopped the node.
+  is_standby_now: has(steps.former_leader) && steps.former_leader.reachable && !steps.former_leader.sealed
+  is_replaced_next: may_stop && (!node_is_leader || has(steps.took_over))
+  was_interrupted: >-
+    was_called_off || has(steps.recovery) || true in [steps.?strategy_stop.?stopped.orValue(false), steps.?queue_stop.?stopped.orValue(false),
+    steps.?handover_stop.?stopped.orValue(false), steps.?replacement_stop.?stopped.orValue(false)]
+  is_upgraded: has(steps.installed) && node in steps.installed.target_names
+  is_turn_over: is_upgraded || !was_interrupted
+  # After `rolling`:
+  is_proven: has(steps.proof) && steps.proof.settled && steps.proof.done_names.size() == nodes.expected
+  has_advanced: has(steps.proof) && has(steps.plan) && steps.proof.remaining_names != steps.plan.remaining_names
+  is_pass_cut: has(steps.last_recovery) || steps.?planning_stop.?stopped.orValue(false) || steps.?verification_stop.?stopped.orValue(false)
 goal:
   - check: vault.versions
     with: &target { target: "${inputs.version}" }
@@ -85,185 +108,310 @@ goal:
     expect: result.failed.size() == 0
     shows: { yes: "${result.summary}", no: "${result.summary}" }
 steps:
-  - use: upgrade-prepare
+  - id: preparation
     phase: Prepare
-    with: { version: "${inputs.version}", snapshot: true }
-  - point: before-upgrade
-  - id: snapshot
-    phase: Back up
-    title: Take a snapshot
-    when: on_raft && !steps.ready.leader_done && !saves_by_hand
-    do: vault.snapshot-save
-    with: { name: "${snapshot_name}" }
-    fold: true
-  - { use: manual-snapshot, when: saves_by_hand, with: { name: "${snapshot_name}" } }
-  - id: storage_backup
-    title: Back up ${nodes.storage}
-    when: "!on_raft && !steps.ready.leader_done"
-    manual: Use the storage's own tool, and verify the backup.
-    commands:
-      - when: nodes.storage == "consul"
-        run: consul snapshot save ${snapshot_name}
-      - when: nodes.storage == "postgresql"
-        run: pg_dump --format=custom --file=${snapshot_name} DATABASE
-    labels: { done: Backup verified }
-  - id: plan
-    title: Plan the order
-    check: vault.upgrade-order
-    with: *target
-    shows: "Still to upgrade, the active node last: ${result.remaining_names}."
-  - id: kept
-    title: What a rollback needs
-    when: "!has_snapshot || steps.plan.leader_done"
-    say:
-      - when: steps.plan.leader_done
-        say: >-
-          `${steps.plan.leader}` is already active with ${inputs.version}, and the old version may not read what it
-          wrote. A rollback needs a backup from before that.
-      - elseWhen: "!on_raft"
-        say: A rollback needs a backup of ${nodes.storage}, restored while all nodes are down.
-      - else: "*This run took no backup.* Without one, you cannot roll back once ${inputs.version} has been active."
-        warning: true
-  - id: image
-    phase: Upgrade
-    title: Set the StatefulSet's image to ${inputs.version}
-    when: has(steps.set) && steps.set.version != inputs.version
-    manual:
-      - >-
-        *Set `OnDelete` in the same change.* Helm, Argo CD and Flux overwrite a pause, and `RollingUpdate` replaces pods
-        at once. Do not delete a pod yet.
-      - when: steps.set.version == ""
-        say: The tag of `${steps.set.image}` names no version. Skip this step if that is the new image.
-    commands:
-      - >-
-        helm upgrade RELEASE CHART -n ${k8s.namespace} --version CHART_VERSION --reuse-values --set
-        server.updateStrategyType=OnDelete --set server.image.tag=${image_tag}
-    watch:
-      check: kubernetes.stateful-set
-      every: 2s
-      until: result.version == inputs.version || (result.version == "" && result.image != steps.set.image)
-  - id: rolling
-    title: Upgrade one node at a time
-    forEach: steps.plan.remaining_names
-    as: turn
+    repeat: { until: "!steps.?checklist_stop.?stopped.orValue(false)", max: 20 }
     steps:
-      # Read in every round, because the chart's values may be applied again at any time.
-      - id: template
-        title: Would a new pod run ${inputs.version}?
-        when: k8s.reads
-        check: kubernetes.stateful-set
-        expect: result.version in [inputs.version, ""]
-        shows:
-          both:
-            - ${result.summary}.
-            - when: result.rolling && result.outdated_names.size() > 0
-              warning: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever node is active."
-        otherwise:
-          finish: stopped
-          say: "Do not delete a pod: it would come back with ${result.version}. Start this runbook again to set the image."
-          offer: self
-      - id: pause_again
-        title: Pause the rolling update
-        when: k8s.acts && has(steps.template) && steps.template.rolling
-        do: kubernetes.pause-rollout
-      - id: on_delete
-        title: Set the update strategy to `OnDelete`
-        when: has(steps.template) && steps.template.rolling && !has(steps.pause_again)
-        manual: Until then, Kubernetes replaces pods by itself, and may take the active node before a standby.
-        commands:
-          - >-
-            kubectl patch statefulset ${k8s.stateful_set} -n ${k8s.namespace} -p
-            '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
-        watch: { check: kubernetes.stateful-set, every: 2s, until: "!result.rolling" }
-      - id: steady
-        title: Wait for the cluster to settle
-        wait: vault.upgrade-order
-        with: *target
-        until: result.settled || result.lost_names.size() > 0
-        timeout: 5m
-        onFailure: continue
-      - id: order
-        title: Can the cluster spare the next node?
-        check: vault.upgrade-order
-        with: *target
-        expect: result.settled && result.margin >= 1
-        otherwise:
-          finish: stopped
-          say:
-            - "Do not stop another node: ${result.health}, ${result.quorum} needed."
-            - &not_ready { when: "!result.settled", say: "Not ready: ${result.waits_for}." }
-            - &remaining { when: result.remaining_names.size() > 0, say: "Not upgraded: ${result.remaining_names}." }
-            - when: result.lost_names.size() > 0
-              say: Bring back ${result.lost_names}, with the same address and data.
-            - say: &resume "Do not leave the versions mixed: start this runbook again when every node is healthy."
-              offer: self
-      - id: one_node
-        when: node != ""
+      - {
+          id: health_before,
+          title: &is_healthy Does the cluster need a recovery?,
+          when: attended,
+          check: cluster.next-step,
+        }
+      - id: first_recovery
+        title: &recover Recover the cluster
+        when: has(steps.health_before) && steps.health_before.is_unfinished
+        include: recover-cluster
+      - { id: access, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+      - { id: rollout_before, title: Has a rollout begun?, when: steps.access.reads, check: kubernetes.stateful-set }
+      - id: checklist
+        stop:
+          check: cluster.next-step
+          # A rollout takes one pod down after the other, so pausing it comes before their recovery.
+          when: "rolls_by_itself ? is_down : needs_recovery"
+          say: &paused
+            - { when: is_down, say: "*${inputs.cluster} is down.* Do not stop another node." }
+            - else: ${result.summary}
+            - The upgrade to ${inputs.version} continues when every node is healthy.
+          ends: block
+        steps: [{ use: upgrade-prepare, with: { version: "${inputs.version}", snapshot: true } }]
+  - point: before-upgrade
+  - id: backup
+    phase: Back up
+    repeat: { until: "!has(steps.backup_recovery)", max: 20 }
+    steps:
+      - id: saving
+        stop: &on_fault { check: cluster.next-step, when: needs_recovery, say: *paused, ends: block }
         steps:
-          - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: { node: "${node}" } }
-          - point: before-node
-          - id: can_lead
-            title: Can an upgraded node take over?
-            when: node_is_leader
-            check: cluster.problems
-            expect: result.forbids.step_down == ""
+          - id: snapshot
+            title: Take a snapshot
+            when: on_raft && !steps.ready.leader_done && !saves_by_hand
+            do: vault.snapshot-save
+            with: { name: "${snapshot_name}" }
+            fold: true
+          - { use: manual-snapshot, when: saves_by_hand, with: { name: "${snapshot_name}" } }
+          - id: storage_backup
+            title: Back up ${nodes.storage}
+            when: "!on_raft && !steps.ready.leader_done"
+            manual: Use the storage's own tool, and verify the backup.
+            commands:
+              - when: nodes.storage == "consul"
+                run: consul snapshot save ${snapshot_name}
+              - when: nodes.storage == "postgresql"
+                run: pg_dump --format=custom --file=${snapshot_name} DATABASE
+            labels: { done: Backup verified }
+      - {
+          id: backup_recovery,
+          title: *recover,
+          when: "steps.?saving_stop.?stopped.orValue(false)",
+          include: recover-cluster,
+        }
+  # A second pass finds a node that came back with the old version.
+  - id: pass
+    repeat:
+      until: "!is_pass_cut && (is_proven || !has_advanced)"
+      max: 20
+      remember: { image: 'image_is_set ? "set" : ""' }
+    steps:
+      - id: planning
+        stop: *on_fault
+        steps:
+          - id: plan
+            title: Plan the order
+            check: vault.upgrade-order
+            with: *target
+            shows: "Still to upgrade, the active node last: ${result.remaining_names}."
+          - id: kept
+            title: What a rollback needs
+            when: steps.pass.round == 1 && (!has_snapshot || steps.plan.leader_done)
+            say:
+              - when: steps.plan.leader_done
+                say: >-
+                  `${steps.plan.leader}` is already active with ${inputs.version}, and the old version may not read what it
+                  wrote. A rollback needs a backup from before that.
+              - elseWhen: "!on_raft"
+                say: A rollback needs a backup of ${nodes.storage}, restored while all nodes are down.
+              - else: "*This run took no backup.* Without an earlier one, you cannot roll back once ${inputs.version} has been active."
+                warning: true
+          - id: image
+            phase: Upgrade
+            title: Set the StatefulSet's image to ${inputs.version}
+            when: has(steps.set) && steps.set.version != inputs.version && steps.pass.image == ""
+            manual:
+              - >-
+                *Set `OnDelete` in the same change.* Helm, Argo CD and Flux overwrite a pause, and `RollingUpdate` replaces pods
+                at once. Do not delete a pod yet.
+              - when: steps.set.version == ""
+                say: The tag of `${steps.set.image}` names no version. Skip this step if that is the new image.
+            commands:
+              - >-
+                helm upgrade RELEASE CHART -n ${k8s.namespace} --version CHART_VERSION --reuse-values --set
+                server.updateStrategyType=OnDelete --set server.image.tag=${image_tag}
+            watch:
+              check: kubernetes.stateful-set
+              every: 2s
+              until: result.version == inputs.version || (result.version == "" && result.image != steps.set.image)
+      - id: rolling
+        title: Upgrade one node at a time
+        when: "!steps.?planning_stop.?stopped.orValue(false)"
+        forEach: steps.plan.remaining_names
+        as: turn
+        steps:
+          - id: attempt
+            repeat: { until: is_turn_over, max: 20 }
+            steps:
+              - id: strategy
+                when: k8s.reads
+                stop: { check: cluster.next-step, when: is_down, say: *paused, ends: block }
+                steps:
+                  # Read in every round, because the chart's values may be applied again at any time.
+                  - id: template
+                    title: Would a new pod run ${inputs.version}?
+                    check: kubernetes.stateful-set
+                    expect: result.version in [inputs.version, ""]
+                    shows:
+                      both:
+                        - ${result.summary}.
+                        - when: result.rolling && result.outdated_names.size() > 0
+                          warning: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever node is active."
+                    otherwise:
+                      finish: stopped
+                      say: "Do not delete a pod: it would come back with ${result.version}. Start this runbook again to set the image."
+                      offer: self
+                  - id: pause_again
+                    title: Pause the rolling update
+                    when: k8s.acts && has(steps.template) && steps.template.rolling
+                    do: kubernetes.pause-rollout
+                  - id: on_delete
+                    title: Set the update strategy to `OnDelete`
+                    when: has(steps.template) && steps.template.rolling && !has(steps.pause_again)
+                    manual: Until then, Kubernetes replaces pods by itself, and may take the active node before a standby.
+                    commands:
+                      - >-
+                        kubectl patch statefulset ${k8s.stateful_set} -n ${k8s.namespace} -p
+                        '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
+                    watch: { check: kubernetes.stateful-set, every: 2s, until: "!result.rolling" }
+              - id: queue
+                when: "!steps.?strategy_stop.?stopped.orValue(false)"
+                stop: *on_fault
+                steps:
+                  - id: steady
+                    title: Wait for the cluster to settle
+                    wait: vault.upgrade-order
+                    with: *target
+                    until: result.settled || result.lost_names.size() > 0
+                    timeout: 5m
+                    onFailure: continue
+                  - { id: order, title: Which node is next?, check: vault.upgrade-order, with: *target }
+              - id: approach
+                when: has_turn
+                stop:
+                  check: cluster.next-step
+                  with: { spare: '${k8s.reads ? "" : node}' }
+                  when: needs_recovery || (result.leader == node) != node_is_leader
+                  say: *paused
+                  ends: block
+                steps:
+                  - {
+                      id: seal,
+                      title: "Read the seal of `${node}`",
+                      check: vault.seal-status,
+                      with: { node: "${node}" },
+                    }
+                  - point: before-node
+                  - { id: can_lead, title: Look for problems, when: node_is_leader, check: cluster.problems }
+                  - use: upgrade-pod
+                    when: k8s.reads && objection == ""
+                    with:
+                      node: ${node}
+                      version: ${inputs.version}
+                      leader: ${node_is_leader}
+                      image: ${steps.?template.?image.orValue("")}
+                      evict: ${k8s.acts}
+                      shamir: ${shamir}
+                      resumes: ${attended}
+              - use: upgrade-leader
+                when: may_stop && node_is_leader
+                with:
+                  node: ${node}
+                  version: ${inputs.version}
+                  pod: ${pod_name}
+                  evicted: ${has(steps.restart)}
+                  raft: ${on_raft}
+                  resumes: ${attended}
+              - id: former_leader
+                title: Is `${node}` still running?
+                when: has(steps.took_over) && node in steps.took_over.remaining_names && !has(steps.restart)
+                check: vault.health
+                with: { node: "${node}" }
+              - id: replacement
+                when: is_replaced_next
+                stop:
+                  check: cluster.next-step
+                  with: { spare: "${node}" }
+                  when: needs_recovery || (result.leader == node && !has(steps.restart))
+                  say: *paused
+                  every: 3s
+                  ends: block
+                steps:
+                  - use: upgrade-node
+                    with:
+                      node: ${node}
+                      version: ${inputs.version}
+                      leader: ${node_is_leader && !is_standby_now}
+                      pod: ${pod_name}
+                      evicted: ${has(steps.restart)}
+                      shamir: ${shamir}
+                      threshold: ${steps.?seal.?threshold.orValue(0)}
+                      address: ${steps.order.next_address}
+                      voters: ${steps.order.voters}
+                      stable: ${inputs.stable}
+                      resumes: ${attended}
+              - { id: health, title: *is_healthy, when: attended && !has(steps.calm), check: cluster.next-step }
+              - {
+                  id: recovery,
+                  title: *recover,
+                  when: has(steps.health) && steps.health.is_unfinished,
+                  include: recover-cluster,
+                }
+              - id: after_recovery
+                when: was_interrupted
+                stop: *on_fault
+                steps:
+                  - id: stays_healthy
+                    title: Watch the cluster for ${formatDuration(inputs.stable)}
+                    wait: vault.upgrade-order
+                    with: *target
+                    until: result.settled && result.stable_seconds >= inputs.stable
+                    every: 2s
+                    timeout: 5m
+              - {
+                  id: installed,
+                  title: Which versions run now?,
+                  when: was_interrupted,
+                  check: vault.versions,
+                  with: *target,
+                }
+              - id: blocked
+                title: No node may be stopped
+                when: (is_tight || objection != "") && !was_interrupted
+                say:
+                  - { when: objection != "", say: "Do not upgrade `${node}` now. ${objection} ${steps.can_lead.helps}" }
+                  - else: "Do not stop another node: ${steps.order.health}, ${steps.order.quorum} needed."
+                  - { when: "!steps.order.settled", say: "Not ready: ${steps.order.waits_for}." }
+                  - "Not upgraded: ${steps.order.remaining_names}."
+                  - &resume {
+                      say: "Do not leave the versions mixed: fix that, and start this runbook again.",
+                      offer: self,
+                    }
+                finish: stopped
+              - id: wrong_image
+                title: The image has another version
+                when: has(steps.pod) && steps.pod.image == steps.?template.?image.orValue("-") && !is_upgraded
+                say: ["`${node}` runs `${steps.pod.image}`, and does not report ${inputs.version}.", *resume]
+                finish: stopped
+          - { point: after-node, when: has_turn }
+      - id: verification
+        phase: Verify
+        when: "!steps.?planning_stop.?stopped.orValue(false)"
+        stop: *on_fault
+        steps:
+          - { id: proof, title: Check every node's version and health, check: vault.upgrade-order, with: *target }
+          - {
+              id: rollout,
+              title: Is the rolling update paused?,
+              when: is_proven && k8s.acts,
+              check: kubernetes.stateful-set,
+            }
+          - id: resume
+            title: Restore the strategy `RollingUpdate`
+            when: has(steps.rollout) && steps.rollout.paused
+            do: kubernetes.resume-rollout
+            meanwhile: If the chart's values now say `OnDelete`, reject this and skip the step.
+          - id: mounts
+            title: Did every mount load?
+            when: is_proven
+            check: vault.mounts
+            expect: result.failed.size() == 0
             otherwise:
               finish: stopped
-              say: Do not upgrade `${node}` now. ${result.forbids.step_down} ${result.helps} Then start this runbook again.
-              offer: self
-          - use: upgrade-pod
-            when: k8s.reads
-            with:
-              node: ${node}
-              version: ${inputs.version}
-              leader: ${node_is_leader}
-              image: ${steps.?template.?image.orValue("")}
-              evict: ${k8s.acts}
-              shamir: ${has(steps.seal) && !steps.seal.auto_unseal}
-          - use: upgrade-leader
-            when: node_is_leader
-            with:
-              node: ${node}
-              version: ${inputs.version}
-              pod: ${pod_name}
-              evicted: ${has(steps.restart)}
-              raft: ${on_raft}
-          - use: upgrade-node
-            with:
-              node: ${node}
-              version: ${inputs.version}
-              leader: ${node_is_leader}
-              pod: ${pod_name}
-              evicted: ${has(steps.restart)}
-              shamir: ${has(steps.seal) && !steps.seal.auto_unseal}
-              threshold: ${steps.?seal.?threshold.orValue(0)}
-              address: ${steps.order.next_address}
-              voters: ${steps.ready.voters}
-              stable: ${inputs.stable}
-          - point: after-node
-  - id: proof
-    phase: Verify
-    title: Is every node upgraded and healthy?
-    check: vault.upgrade-order
-    with: *target
-    expect: result.settled && result.leader_done && result.done_names.size() == nodes.expected
-    otherwise:
-      { finish: stopped, say: [The upgrade is not finished., *remaining, *not_ready, { say: *resume, offer: self }] }
-  - { id: rollout, title: Is the rolling update paused?, when: k8s.acts, check: kubernetes.stateful-set }
-  - id: resume
-    title: Restore the strategy `RollingUpdate`
-    when: has(steps.rollout) && steps.rollout.paused
-    do: kubernetes.resume-rollout
-    meanwhile: If the chart's values now say `OnDelete`, reject this and skip the step.
-  - id: mounts
-    title: Did every mount load?
-    check: vault.mounts
-    expect: result.failed.size() == 0
-    otherwise:
-      finish: stopped
-      say: >-
-        ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
-        every node; the active node's log names it. Do not disable the mount: that deletes its data.
+              say: >-
+                ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
+                every node; the active node's log names it. Do not disable the mount: that deletes its data.
+      - { id: health_after, title: *is_healthy, when: attended, check: cluster.next-step }
+      - id: last_recovery
+        title: *recover
+        when: has(steps.health_after) && steps.health_after.is_unfinished
+        include: recover-cluster
+  - id: not_finished
+    title: The upgrade is not finished
+    when: has(steps.proof) && !is_proven
+    say:
+      - The upgrade is not finished.
+      - { when: steps.proof.remaining_names.size() > 0, say: "Not upgraded: ${steps.proof.remaining_names}." }
+      - { when: "!steps.proof.settled", say: "Not ready: ${steps.proof.waits_for}." }
+      - *resume
+    finish: stopped
   - point: after-upgrade
   - id: done
     title: Next steps
@@ -289,7 +437,7 @@ onCancel:
           say: All nodes run the same version.
         - else: Versions may be mixed. Do not restart the active node until you know the version of every node.
           warning: true
-        - when: has(steps.set) && (has(steps.image) || steps.set.version == inputs.version)
+        - when: image_is_set
           say: "The StatefulSet has the new image: any pod that is recreated is upgraded."
-        - when: has(steps.pause)
+        - when: has(steps.pause) || steps.?set.?paused.orValue(false)
           say: The update strategy stays `OnDelete` until a run finishes the upgrade.

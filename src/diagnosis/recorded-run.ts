@@ -11,8 +11,10 @@ export type RecordedRun = {
   readonly entered: readonly { readonly runbook: string; readonly at: Timestamp }[];
   /** The names of the checks that it has made. */
   readonly checks: readonly string[];
-  /** Its input `version`. */
+  /** Its input `version`, or that of a runbook that it includes. */
   readonly version?: string | undefined;
+  /** That version has been active, or is on every standby. */
+  readonly isVersionRequired?: boolean | undefined;
   /** The last `session` of a recovery that it leads. */
   readonly recovery?: { readonly session: string; readonly at: Timestamp } | undefined;
   /** Without those that certainly had no effect. */

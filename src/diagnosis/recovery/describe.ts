@@ -15,7 +15,7 @@ export type DescribedStep = RecoveryStep & {
   readonly advice: string;
   /** The one prohibition that matters most; may be empty. */
   readonly warning: string;
-  /** The version to install before a start, because it has been active. */
+  /** The version to install before a start, because an older one must not run again. */
   readonly version: string | undefined;
 };
 
@@ -81,8 +81,13 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
     advice: problem?.helps ?? generalAdvice(evaluation, step),
     warning: warningOf(context, step),
-    version: version === evaluation.layout?.activeVersion ? version : undefined,
+    version: isRequired(evaluation, version) ? version : undefined,
   };
+}
+
+function isRequired({ layout, operations }: Evaluation, version: string | undefined): boolean {
+  const { upgrade } = operations ?? {};
+  return version === layout?.activeVersion || (upgrade?.isVersionRequired === true && version === upgrade.version);
 }
 
 function findProblem(evaluation: Evaluation, { kind, nodes: [node], problem }: RecoveryStep): FoundProblem | undefined {

@@ -39,7 +39,8 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
   const [first] = events;
   if (first?.type !== "RunStarted" || first.dryRun === true) return undefined;
   const { runbook, included = {} } = first;
-  const { version } = first.inputs;
+  const version = events.map((event) => ("inputs" in event ? event.inputs["version"] : undefined)).find(Boolean);
+  const results = events.flatMap((event) => (event.type === "StepSucceeded" ? [event.result] : []));
   const includes = events.flatMap((event) => {
     const step = event.type === "IncludeBegun" ? stepAtPath({ runbook, included }, event.step) : undefined;
     return step !== undefined && "include" in step ? [{ runbook: step.include, at: event.at }] : [];
@@ -51,12 +52,16 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
     outcome: summary.finishedAt === undefined ? "" : summary.state,
     entered: [{ runbook: runbook.id, at: first.at }, ...includes],
     checks: [...new Set(events.flatMap((event) => (event.type === "CheckRequested" ? [event.call.name] : [])))],
-    ...(typeof version === "string" && { version }),
+    ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),
   };
+}
+
+function requiresVersion(upgradeOrder: Readonly<Record<string, unknown>>): boolean {
+  return upgradeOrder["leader_done"] === true || upgradeOrder["next_is_leader"] === true;
 }
 
 /** A run that only reads the next step leads nobody. One that leads passes the session on, to watch its step. */

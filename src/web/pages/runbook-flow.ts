@@ -51,9 +51,13 @@ function stepItem(step: FlowStep): Html {
 function innerSteps(step: FlowStep): readonly FlowStep[] {
   if (step.includes !== undefined) return step.steps.map(withoutDetails);
   if (!isFolded(step)) return step.steps;
-  return flatten(step.steps)
-    .filter(({ kind }) => kind === "manual" || kind === "ask" || kind === "do")
-    .map(({ onlyIf: _onlyIf, ...each }) => ({ ...each, does: [], meanings: [] }));
+  return step.steps.flatMap(workIn).map(({ onlyIf: _onlyIf, ...each }) => ({ ...each, does: [], meanings: [] }));
+}
+
+/** An included runbook is only a link here. */
+function workIn(step: FlowStep): readonly FlowStep[] {
+  if (step.includes !== undefined) return [{ ...step, steps: [] }];
+  return ["manual", "ask", "do"].includes(step.kind) ? [step] : step.steps.flatMap(workIn);
 }
 
 /** An included runbook has its details on its own page. Here they would make a page too large for a phone. */

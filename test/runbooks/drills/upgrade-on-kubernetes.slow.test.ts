@@ -7,12 +7,12 @@ import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { approvedBy, runDrill, inSequence, fixedBy, waitForRun, skippedBy, retriedBy } from "./run-drill.ts";
+import { approvedBy, runDrill, inSequence, fixedBy, waitForRun, retriedBy } from "./run-drill.ts";
 import type { DrillResult, StepContext, StepHandler, Script } from "./run-drill.ts";
 import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
 import { versionsOf } from "./rollback-steps.ts";
-import { preparedBy, saidIn, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
+import { preparedBy, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
 import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
@@ -46,29 +46,23 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
 });
 
 describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
-  it("stops, and evicts nothing, when somebody else makes the pod anew while its gate is open", async () => {
+  it("goes on without evicting a pod that somebody else recreates while its gate is open", async () => {
     await using fixture = await startOldPods("vault");
-    const overtaken: StepHandler = async (moment) => {
-      await recreatePod(fixture, currentNode(moment));
-      await approvedBy("bob")(moment);
-    };
 
     const carried = await upgrade(fixture, {
-      "rolling.restart": inSequence(overtaken, skippedBy("alice", "it is refused")),
+      "rolling[0].restart": async (moment) => await recreatePod(fixture, currentNode(moment)),
+      "rolling.recovery.start_node": async () => {},
+      "rolling.recovery.each.key_shares": async () => {},
     });
 
-    expect(carried.ended.run).toMatchObject({
-      result: "stopped",
-      text: expect.stringContaining("Do not restart it again"),
-    });
-    expect(await saidIn(fixture, carried)).toContain("was replaced since this run checked it, and not by this run");
-    expect(await countEvictions(fixture)).toBe(0);
+    expect(carried.ended.run).toMatchObject({ result: "resolved" });
+    expect(await countEvictions(fixture)).toBe(2);
     await endDrill(fixture, carried, {
       name: "upgrade-pod-recreated",
       fault: "somebody else deleted the first standby's pod while the gate of its eviction was open",
       cluster: SEALS.vault.cluster,
       begun: BEGUN,
-      verified: "the API server counted no eviction",
+      verified: "the API server counted two evictions",
     });
   });
 

@@ -10,7 +10,7 @@ import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
 import { standbysOf } from "./inspect.ts";
-import { OFFERED, preparedBy, saidIn, currentNode, unsealed } from "./upgrade-steps.ts";
+import { OFFERED, onRecoveredNodes, preparedBy, saidIn, currentNode, unsealed } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
 
@@ -86,24 +86,16 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
           await repairAuditTable(cluster, survivor, (table) => table.replaceAll('"0755"', '"0600"'));
           await restart(survivor);
         },
-        "rolling.others.join_empty": async (moment) => {
-          const node = cluster.nodes.find((each) => each.pid === undefined) ?? survivor;
-          expect(moment.loaded.run).toMatchObject({
-            phase: { text: expect.stringContaining(`data of \`${node.name}\``) },
-          });
+        "rolling.recovery.replace": answeredBy("alice", "replace"),
+        "rolling.recovery.joined": onRecoveredNodes(async (node) => {
           node.useBinary(requireBinary("vault"));
           await joinAnew(node);
-        },
-        // The handler above has unsealed it, which the run may not have seen yet.
-        "rolling.others.key_shares": async () => {},
-        "rolling.others.join_empty withdrawn": async () => {},
+        }),
+        "rolling.recovery.joined withdrawn": async () => {},
       },
     );
 
-    expect(carried.ended.run).toMatchObject({
-      result: "stopped",
-      text: expect.stringContaining("was recovered as the only member"),
-    });
+    expect(carried.ended.run).toMatchObject({ result: "resolved" });
     await waitUntilSettled(cluster);
     expect((await cluster.call(survivor, "GET", "cubbyhole/kept")).body).toMatchObject({
       data: { word: "still here" },

@@ -45,6 +45,15 @@ export async function startedNew(product: ServerProduct, node: OpenBaoNode, note
 /** The holders enter their shares at the node of this iteration. */
 export const unsealed: StepHandler = async (moment) => await currentNode(moment).unseal();
 
+/** Does this on each node that the recovery's step names. */
+export function onRecoveredNodes(work: (node: OpenBaoNode) => Promise<unknown>): StepHandler {
+  return async ({ fixture, loaded: { run } }) => {
+    if (run.status !== "open" || !("step" in run.phase)) throw new Error("the run stands at no step");
+    const names = run.results[run.phase.step.replace(/(?<=recovery[.]).*/u, "next")]?.["nodes"] as string[];
+    await Promise.all(names.map(async (name) => await work(fixture.cluster.node(name))));
+  };
+}
+
 /** Everything that people read of a run, in order, with white space joined. */
 export async function saidIn(fixture: DrillFixture, { ended }: DrillResult): Promise<string> {
   const stored = await fixture.app.core.store.runs.read(ended.run.id);

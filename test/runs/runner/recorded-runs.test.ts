@@ -52,3 +52,16 @@ it("counts an included runbook once the run has reached it", async () => {
     { entered: [{ runbook: "acme" }, { runbook: "upgrade", at: 5 }] },
   ]);
 });
+
+it.each([
+  [{ leader_done: false, next_is_leader: false }, false],
+  [{ leader_done: false, next_is_leader: true }, true],
+  [{ leader_done: true, next_is_leader: false }, true],
+])("knows after %j whether an included upgrade's version is required", async (result, isVersionRequired) => {
+  const included = { type: "IncludeBegun", step: "shipped", inputs: { version: "2.7.2" } };
+  const outage = { type: "StepSucceeded", result: { leader_done: false, next_is_leader: false } };
+
+  expect(await recorded(STARTED, included, { ...outage, result }, outage)).toMatchObject([
+    { version: "2.7.2", isVersionRequired },
+  ]);
+});
