@@ -576,7 +576,7 @@ tests:
     changes:
       - { when: host, do: [{ kubernetes: { deny: [get pods, list events] } }] }
       - { when: wipe, is: gate, do: [{ kubernetes: { deny: [get pods, delete persistentvolumeclaims] } }] }
-      - { when: claims_now, do: [{ kubernetes: { deny: [list persistentvolumeclaims] } }] }
+      - { when: pod_now, is: ended, do: [{ kubernetes: { deny: [list persistentvolumeclaims] } }] }
     people:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }

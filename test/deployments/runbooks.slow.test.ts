@@ -5,6 +5,7 @@ import type { Script } from "../runbooks/drills/run-drill.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
+import { nodesOf, RECOVERING } from "../runbooks/drills/recovering.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
 import {
   preparedBy,
@@ -136,17 +137,15 @@ describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
     const { node } = fixture.cluster;
     await node("vault-1").seal();
     await node("vault-2").kill();
-    expect(await run(fixture, "no-leader prod", "stopped")).toContain(
-      "1 more unsealed node. Start the runbook sealed-node for vault-1.",
-    );
+    await run(fixture, "no-leader prod", "resolved", RECOVERING);
 
     await node("vault-1").kill();
-    const bringBack = fixedBy(async () => await node("vault-1").start().then(node("vault-1").unseal));
-    const said = await run(fixture, "no-leader prod", "resolved", {
-      way: answeredBy("alice", "yes"),
-      bring_back: bringBack,
-    });
-    expect(said).toContain("1 of 3 voters left");
+    await node("vault-2").kill();
+    await eventually("the outage", async () =>
+      expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*majority-lost/mu),
+    );
+    const said = await run(fixture, "no-leader prod", "resolved", { ...RECOVERING, way: answeredBy("alice", "yes") });
+    expect(said).toContain("Can 1 of them come back");
   });
 });
 
@@ -154,7 +153,7 @@ describeWith(
   ["openbao", "openssl", "kube-apiserver", "etcd"],
   "an OrderedReady StatefulSet after a full restart",
   () => {
-    it.each([true, false])("with discovery %s: each pod is named in turn until one leads", async (discovery) => {
+    it.each([true, false])("with discovery %s: each pod is named in turn", async (discovery) => {
       await using fixture = await startKubernetesDrill(
         { nodes: 3 },
         { discovery, pods: { podManagement: "OrderedReady" } },
@@ -166,14 +165,22 @@ describeWith(
       await eventually("the pods gone", async () => expect((await fixture.pods.read()).pods).toEqual([]));
       await scale(3);
 
-      for (const pod of ["vault-0", "vault-1"]) {
-        await eventually(pod, async () => {
-          expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
-          expect(await fixture.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
-        });
-        expect(await run(fixture, "no-leader prod", "stopped")).toContain(`Start the runbook sealed-node for ${pod}.`);
-        await fixture.cluster.node(pod).unseal();
-      }
+      await eventually("the first pod", async () => {
+        expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
+        expect(await fixture.terminal("status", "--json")).toContain("unseal vault-0; missing:");
+      });
+      const named: string[] = [];
+      // Kubernetes starts each pod by itself.
+      const waiting = async (): Promise<void> => undefined;
+      await run(fixture, "no-leader prod", "resolved", {
+        way: waiting,
+        start_node: waiting,
+        "each.key_shares": async (moment) => {
+          named.push(...nodesOf(moment).map(({ name }) => name));
+          await RECOVERING["each.key_shares"]?.(moment);
+        },
+      });
+      expect(named).toEqual(["vault-0", "vault-1", "vault-2"]);
       await fixture.cluster.activeNode();
     });
   },

@@ -3,6 +3,7 @@ import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
+import { isHiddenEvent } from "../../runs/engine/rounds.ts";
 import { createMemoryStore } from "../../runs/store/sqlite/open.ts";
 import type { LocalStore } from "../../runs/store/store.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
@@ -128,6 +129,7 @@ class InMemoryEnvironment implements TestEnvironment {
   readonly events: RunEvent[] = [];
   readonly calls: RecordedCall[] = [];
   readonly #actions: PreparedTest["actions"];
+  readonly #entry: PreparedTest["entry"];
   readonly #crash: CrashPoint | undefined;
   #waiting: readonly ChangeAt[];
   #pending = 0;
@@ -141,6 +143,7 @@ class InMemoryEnvironment implements TestEnvironment {
   #attempt: AttemptEvent | undefined;
 
   constructor({ prepared, crash, time, store, cluster }: EnvironmentOptions) {
+    this.#entry = prepared.entry;
     this.time = time;
     this.store = store;
     this.cluster = cluster;
@@ -170,6 +173,8 @@ class InMemoryEnvironment implements TestEnvironment {
     for (const event of events) {
       if (event.type === "StepAttempted") this.#attempt = event;
       this.script.follow(event);
+      // A step that one round leaves out may still come in the next.
+      if (event.type === "StepSkipped" && isHiddenEvent(this.#entry, event)) continue;
       await this.#react(triggersOf(event, this.events));
     }
     return this.#diesAt("append", this.#appends.length) !== undefined;

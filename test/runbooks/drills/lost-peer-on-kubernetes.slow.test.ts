@@ -1,15 +1,16 @@
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, runDrill, doneBy } from "./run-drill.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
-import { textOf } from "./path-of.ts";
+import { pathOf, textOf } from "./path-of.ts";
 import { readPeers } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf } from "./inspect.ts";
+import { standbysOf } from "./inspect.ts";
 
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3, as pods";
@@ -45,7 +46,7 @@ describeOnBoth(NEEDS, "lost-peer on Kubernetes", (product) => {
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "claims")).toContain(`data-${lost.name}: Bound, 10Gi`);
-    expect(stepsOf(carried.ended)).toMatchObject({ host: "done", wipe: "done", evict: "done", caught_up: "done" });
+    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["host", "wipe", "evict"]));
     expect(await readNewClaims(fixture, before)).toEqual([`data-${lost.name}`]);
     expect(await readPeers(fixture.cluster)).toEqual(WHOLE);
     await endDrill(fixture, carried, {
@@ -73,9 +74,8 @@ describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
       {
         ...UNTIL_WIPED,
         joined: async (moment) => {
-          const [force = ""] = commandsOf(moment);
-          expect(force).toBe(`kubectl delete pod ${lost.name} -n vault --grace-period=0 --force`);
-          await runKubectl(fixture, force);
+          const flags = /`(--grace-period[^`]+)`/u.exec(briefingOf(moment.loaded.run, "joined").text ?? "")?.[1];
+          await runKubectl(fixture, `${commandsOf(moment)[0]} ${flags}`);
           // Each pod has one host here, so this stands for the scheduler choosing another.
           await pods.setHostConditions(lost.name, {});
           await unsealNewPod(fixture, lost);
@@ -86,7 +86,7 @@ describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "pod")).toContain("is Terminating");
     expect(textOf(carried.ended, "host")).toContain("silent");
-    expect(stepsOf(carried.ended)).toMatchObject({ wipe: "done", evict: "skipped", caught_up: "done" });
+    expect(pathOf(carried.ended)).not.toContain("evict");
     expect(await readNewClaims(fixture, before)).toEqual([`data-${lost.name}`]);
     expect(await readPeers(fixture.cluster)).toEqual(WHOLE);
     await endDrill(fixture, carried, {

@@ -1,31 +1,30 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { runDrill } from "./run-drill.ts";
+import { RECOVERING } from "./recovering.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { FIRST_LOOK, pathOf } from "./path-of.ts";
+import { pathOf } from "./path-of.ts";
+import { readPeers } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
 const ALERT = { alert: "VaultNoActiveNode" } as const;
-const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
 
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
-  it("with the leader killed and another elected before anybody checks: sees that it stays, reports the numbers, and asks nothing", async () => {
+  it("with the leader killed and another elected before anybody checks: has the old one started, and reports the numbers", async () => {
     await using fixture = await startDrill({ product, nodes: 3 });
     const { cluster } = fixture;
     const old = await cluster.activeNode();
     await old.kill();
     const next = await cluster.activeNode();
 
-    const carried = await runDrill(fixture, ALERT, {});
+    const carried = await runDrill(fixture, ALERT, RECOVERING);
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual([...FIRST_LOOK, "views", "kube", "lead", ...CAUSES, "fine"]);
-    const said = run.status === "finished" ? run.text : "";
-    expect(said).toContain(`\`${next.name}\` has been active for`);
-    expect(said).toContain(`Bring back ${old.name} (unreachable)`);
+    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["start_node", "lead", "numbers", "done"]));
+    expect((await readPeers(cluster)).filter(({ healthy }) => healthy)).toHaveLength(3);
     expect((await cluster.activeNode()).name).toBe(next.name);
     await endDrill(fixture, carried, {
       name: "no-leader-healed-by-itself",

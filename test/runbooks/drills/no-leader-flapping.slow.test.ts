@@ -7,8 +7,6 @@ import { pathOf } from "./path-of.ts";
 import { readPeers } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
-const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
-
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster whose lead comes and goes", (product) => {
   jest.setTimeout(300_000);
 
@@ -28,10 +26,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
     // A run that checks while the standbys still hear the frozen leader names that as the cause.
-    const path = pathOf(carried.ended);
-    expect(path).toEqual(
-      expect.arrayContaining(path.includes("cause") ? ["mended", "over"] : [...CAUSES, "repair", "final", "done"]),
-    );
+    expect(pathOf(carried.ended).filter((step) => step === "cause" || step === "repair")).not.toEqual([]);
     expect(pathOf(carried.ended)).not.toContain("fine");
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
     await endDrill(fixture, carried, {

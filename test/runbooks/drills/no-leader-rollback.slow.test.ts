@@ -1,10 +1,10 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "./run-drill.ts";
+import { RECOVERING } from "./recovering.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
@@ -31,10 +31,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
     for (const node of lost) await node.kill();
     await waitForNoLeader(cluster, [survivor]);
 
+    let rollback = "false";
     const { ended } = await runDrill(
       fixture,
       { alert: "VaultNoActiveNode" },
       {
+        ...RECOVERING,
+        replace: answeredBy("alice", "finish"),
         way: answeredBy("alice", "yes"),
         bring_back: skippedBy("alice", "The data is gone"),
         copies: async (moment) => {
@@ -42,10 +45,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
           await doneBy("alice")(moment);
         },
         stop: fixedBy(async () => await survivor.kill()),
-        peers: async ({ loaded }) => {
-          await writeFile(join(data, "raft", "peers.json"), codeBlockOf(briefingOf(loaded.run, "peers").text));
+        peers: async (moment) => {
+          await runPrinted(commandsOf(moment)[0] ?? "false");
+          rollback = codeBlockOf(briefingOf(moment.loaded.run, "peers").rollback);
           await survivor.start();
-          await survivor.unseal();
         },
       },
     );
@@ -54,7 +57,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
     expect((await cluster.call(survivor, "POST", "secret/since", { word: "lost" })).statusCode).toBe(204);
 
     await survivor.kill();
-    await runPrinted(codeBlockOf(briefingOf(ended.run, "peers").rollback));
+    await runPrinted(rollback);
     // One lost node has a quorum only with the survivor, so the copy must count as the old voter.
     for (const node of [survivor, ...lost.slice(0, 1)]) {
       await node.start();

@@ -122,6 +122,7 @@ describe("a recovery with peers.json", () => {
         { at: "fix.way", answer: "yes" },
         { at: "fix.bring_back", skip: "The data is gone" },
         { at: "fix.stop", answer: "continue", refused: "phrase" },
+        { at: "fix.replace", answer: "finish" },
       ],
     });
     const until = (step: string) =>
@@ -132,8 +133,8 @@ describe("a recovery with peers.json", () => {
     for (const screen of screensOf(until("fix.bring_back"))) expect(screen).toContain("You give up vault-1, vault-2");
     expect(helpAt("fix.peers")).toContain("tar -C RAFT_PATH -xzpf");
     expect(helpAt("fix.peers") + helpAt("fix.copies")).not.toMatch(/step-down|Xyzzy/u);
-    for (const screen of screensOf(events)) expect(screen).toMatch(/Never start vault-1, vault-2.*rejoin empty/u);
-    expect(undone).toContain("rejoin empty");
+    for (const screen of screensOf(events)) expect(screen).toMatch(/Do not start or unseal vault-1, vault-2 with old data/u);
+    expect(undone).toContain("with old data");
     expect(undone).not.toContain("Bring back");
   });
 });
