@@ -472,8 +472,8 @@ steps:
         say: "`bao operator seal -address=NODE_URL` needs no leader, only a token that may update sys/seal."
       - when: "!k8s.configured"
         say: >-
-          Kubernetes restarts a pod that exits or fails its liveness probe, until its StatefulSet has 0 replicas. Do not
-          scale it while `persistentVolumeClaimRetentionPolicy.whenScaled` is `Delete`: that deletes the data.
+          If the nodes are pods: Kubernetes restarts one that exits or fails its liveness probe, until its StatefulSet has 0
+          replicas. Do not scale it while `persistentVolumeClaimRetentionPolicy.whenScaled` is `Delete`: that deletes the data.
     watch: { check: vault.open-nodes, until: "!result.open", every: 1s, progress: *state }
   - id: restarted
     title: Wait until they are back, sealed

@@ -7,7 +7,8 @@ import type { RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { usualRunbooks } from "../../runbook/request/search.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Gate } from "../../runs/engine/run.ts";
-import { viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
+import { viewGate, type GateView } from "../../runs/engine/view.ts";
+import { stateSentence } from "../../runs/screen/screen.ts";
 import type { Catalog } from "../bot.ts";
 import { nextFix } from "../current-fixes.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
@@ -140,7 +141,7 @@ function waitingLines(waiting: readonly WaitingRun[], actor: Actor): readonly st
     .filter(({ run }) => couldMoveOn(actor, run))
     .map(({ run, cardLink }) => {
       const open = link(cardLink, "open");
-      const stateText = line(viewRun(run).stateText, TEXT);
+      const stateText = line(stateSentence(run), TEXT);
       return `:raised_hand: ${bold(run.runbook.title)} on ${code(run.cluster)}: ${stateText}${open === undefined ? "" : ` · ${open}`}`;
     });
 }

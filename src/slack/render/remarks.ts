@@ -16,6 +16,8 @@ import { needsOwnMessage } from "./step-message.ts";
 export type RemarkAssignment = {
   /** Keyed by the step whose request shows them. */
   readonly before: ReadonlyMap<string, readonly StepRecord[]>;
+  /** Keyed by the step whose gate shows them. A failure after that gate does not repeat them. */
+  readonly atGate: ReadonlyMap<string, readonly StepRecord[]>;
   /** Those since the last request: on the card, and in the end on the last message. */
   readonly rest: readonly StepRecord[];
   /** Those with a message of their own. */
@@ -32,6 +34,7 @@ const MOST = { remarks: 20, charts: 3 };
  */
 export function assignRemarks(run: AnyRun, isPosted: (key: string) => boolean): RemarkAssignment {
   const before = new Map<string, readonly StepRecord[]>();
+  const atGate = new Map<string, readonly StepRecord[]>();
   const alone: StepRecord[] = [];
   const waiting: StepRecord[] = [];
   const take = (room: number): readonly StepRecord[] => {
@@ -44,7 +47,7 @@ export function assignRemarks(run: AnyRun, isPosted: (key: string) => boolean): 
   };
   const said = new Set(run.notes.map(({ text }) => text));
   for (const step of run.steps.filter(({ attempts }) => attempts > 0)) {
-    if (hasGate(run, step)) before.set(step.id, take(MAX_REMARK_CHARACTERS.gate));
+    if (hasGate(run, step)) atGate.set(step.id, take(MAX_REMARK_CHARACTERS.gate));
     else if (hasRequest(run, step, isPosted)) {
       before.set(step.id, take(MAX_REMARK_CHARACTERS.other));
       // The closed request says why it was withdrawn.
@@ -55,7 +58,7 @@ export function assignRemarks(run: AnyRun, isPosted: (key: string) => boolean): 
     if (isAlone) alone.push(...take(-1), step);
     else waiting.push(step);
   }
-  return { before, rest: take(MAX_REMARK_CHARACTERS.other), alone };
+  return { before, atGate, rest: take(MAX_REMARK_CHARACTERS.other), alone };
 }
 
 function isShown(run: AnyRun, step: StepRecord): boolean {

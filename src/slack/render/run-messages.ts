@@ -61,13 +61,13 @@ function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | unde
 function historyMessages(
   run: AnyRun,
   runContext: RunContext,
-  { before, alone }: RemarkAssignment,
+  { atGate, alone }: RemarkAssignment,
 ): readonly DesiredMessage[] {
   const page = pageOf(run, runContext.externalUrl);
   const steps = alone.map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
   const gates = run.gates.map((record) => ({
     at: record.gate.openedAt,
-    message: withRemarks(run, before.get(recordIdOf(run, record.gate)), gateOf(run, record, runContext)),
+    message: withRemarks(run, atGate.get(recordIdOf(run, record.gate)), gateOf(run, record, runContext)),
   }));
   const notes = run.notes.flatMap((note, index) =>
     isDetailNote(run, note) || noteKind(run, note) === "confirmed"

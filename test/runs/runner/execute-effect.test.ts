@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { stepDown } from "../../../src/actions/changes/step-down.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { Effect } from "../../../src/runs/engine/effects.ts";
 import type { Plan } from "../../../src/runs/engine/run.ts";
@@ -191,3 +192,34 @@ async function carry(effect: Effect, outside: Partial<ExternalSystem> = {}, give
   const registries = registriesOf({ ...healthySystem(), ...outside }, (what) => given.asked?.push(what));
   return await executeEffect(effect, { ...around, ...registries, context: contextOf(given) });
 }
+
+it.each([true, false])("a call that times out counts as unsent only before its change: %s", async (isEarly) => {
+  const timeOut = async (): Promise<never> =>
+    await Promise.reject(new FailureError({ reason: "timeout", message: "late", retryable: true }));
+  const node = { name: "a", change: timeOut };
+  const slow = {
+    ...cluster,
+    node: () => node,
+    activeNode: isEarly ? timeOut : async () => node,
+  } as unknown as VaultCluster;
+  const open = async () => ({ cluster: slow, end: async () => ({ text: "", revoked: "not-needed" as const }) });
+  const result = await executeEffect(
+    { ...perform, plan: { ...plan, call: { name: stepDown.name, with: { node: "a" } } } },
+    {
+      checks: new Map(),
+      actions: new Map([[stepDown.name, stepDown]]),
+      context: {
+        cluster: { ...slow, operator: { ...cluster.operator, open } },
+        clock: { now: () => T0 },
+        signal: new AbortController().signal,
+        services: {},
+      },
+      holder: attempt.holder,
+      run: { id: "R1", epoch: 0, cluster: "prod" },
+      locks: { acquire: rejects },
+      authorizeCall: async () => {},
+    },
+  );
+  expect(result).toMatchObject({ outcome: { failure: { reason: isEarly ? "refused" : "timeout" } } });
+  expect("isUnsent" in result).toBe(isEarly);
+});

@@ -7,7 +7,7 @@ import { detailsOf } from "../../slack/render/details.ts";
 import { loaded } from "../../slack/render/render.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { bookOf, known, playBook } from "../engine/nested-specification.ts";
-import { actor, MINUTE, T0 } from "../engine/run-specification.ts";
+import { actor, MINUTE, reading, T0 } from "../engine/run-specification.ts";
 import { firstScreens } from "./first-screens.ts";
 
 const alice = { by: actor("alice"), at: T0 + 5 };
@@ -30,6 +30,18 @@ describe("a failed step", () => {
     await expectOnlyInDetails(play.events(), "Xyzzy");
     // The card in the channel repeats how a run ended.
     expect(countOnScreens(play.events(), "denied")).toEqual([onFailure === "stop" ? 2 : 1, 1, 1]);
+  });
+
+  it("does not repeat what was said above its gate", () => {
+    const steps = [
+      { id: "tell", say: "Plugh." },
+      { id: "call", do: "test.remove-peer" },
+    ];
+    const play = playBook(bookOf(steps));
+    play.send({ type: "record-lock", step: "call", at: T0, outcome: { ok: true, value: { runId: "R1", since: T0 } } });
+    play.send({ type: "record-preconditions", step: "call", at: T0, holder: "host:1:a", outcome: reading() });
+    play.send({ type: "reject", gateId: "call.1", reason: "no", ...alice });
+    expect(countOnScreens(play.events(), "Plugh")).toEqual([1, 1, 1]);
   });
 
   it("shows what a check found, and not its expression", async () => {

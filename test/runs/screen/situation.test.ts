@@ -4,6 +4,7 @@ import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { situationOf } from "../../../src/runs/screen/situation.ts";
 import { loaded } from "../../slack/render/render.ts";
 import { started, T0 } from "../../slack/timeline.ts";
+import { bookOf, playBook } from "../engine/nested-specification.ts";
 import { SEALED, problemView } from "../../slack/status-views.ts";
 
 const run = loaded([started("R1")]).run as OpenRun;
@@ -38,4 +39,13 @@ it("a stopped run keeps the cluster's state, but no reading from before its end"
   expect(situationOf(stopped, SEALED, T0)?.condition).toBe(SEALED.condition);
   expect(situationOf({ ...stopped, finishedAt: SEALED.at + 1 }, SEALED, T0)).toBeUndefined();
   expect(situationOf({ ...stopped, result: "resolved" }, SEALED, T0)).toBeUndefined();
+});
+
+it.each([
+  ["Degraded", 1],
+  ["Down", 2],
+] as const)("a card above a task with its own warning is %s in %i sentences", (condition, length) => {
+  const task = playBook(bookOf([{ id: "work", manual: [{ warning: "Do not restart." }] }])).open();
+  const view = { ...SEALED, condition, at: task.startedAt, problems: [own] };
+  expect(situationOf(task, view, view.at)?.sentences).toHaveLength(length);
 });
