@@ -51,16 +51,20 @@ tests:
   - name: the majority is lost, and comes back with its data
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
-      - { when: bring_back, after: 20s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+      - { when: bring_back, after: 20s, do: [{ start: vault-1 }] }
+      - { when: bring_back, after: 40s, do: [{ unseal: vault-1 }] }
       - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
     people: [{ at: way, answer: "yes" }]
     expect:
       reaches: [way, bring_back, start_node, done]
-      neverReaches: [stop, peers, numbers, step_down]
+      neverReaches: [each, stop, peers, numbers, step_down]
       outcome: resolved
       says: ["Do not wipe, initialize, remove or upgrade vault-0", "Failure tolerance: 1."]
       saysNot: [peers.json]
-      commands: [systemctl start openbao]
+      commands:
+        - systemctl start openbao
+        - bao operator unseal -address=https://vault-1.prod.example:8200
+        - bao operator unseal -address=https://vault-2.prod.example:8200
 
   - name: nodes that hang are not lost, and one that goes on is all that it takes
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
@@ -490,6 +494,8 @@ tests:
       outcome: stopped
       commands:
         - kubectl get pods -n vault -o wide
+        - kubectl exec -it -n vault vault-1 -- bao operator unseal
+        - kubectl exec -it -n vault vault-2 -- bao operator unseal
         - kubectl exec -it -n vault vault-0 -- bao status
         - tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
         - 'kubectl patch statefulset -n vault vault --type merge --patch ''{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'' && kubectl scale statefulset -n vault vault --replicas=0'

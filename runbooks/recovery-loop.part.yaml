@@ -22,6 +22,9 @@ names:
   # A dry run has one round, and would otherwise never show the call.
   removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
   needs_shares: "!next.auto_unseal"
+  # On the usual way out of a lost quorum, one task starts the nodes and unseals them.
+  also_unseals: inputs.suspects == "quorum" && for_quorum && needs_shares
+  awaits_shares: also_unseals && result.awaits_shares
   kms_test: kmsTestCommand("", next.seal)
   install_first: next.version != "" && !in_pods
   # Only its kubelet ends a pod, so an eviction on such a host never finishes.
@@ -72,7 +75,7 @@ steps:
           title: Does the step still apply?
           check: cluster.next-step
           with: &session { session: "${next.session}" }
-          when: result.progress != "pending" || (result.version != next.version && kind == "start")
+          when: result.progress != "pending" && !awaits_shares || (result.version != next.version && kind == "start")
           say: ${result.summary}
           every: 3s
           ends: block
@@ -184,6 +187,7 @@ steps:
               - elseWhen: next.node_state == "stopped"
                 say: Run this on ${next.nodes}.
               - else: Stop `${next.node}`, which runs without its data, and mount the right volume. Then run this on ${next.nodes}.
+              - { when: also_unseals, say: Then the key holders unseal each node. }
               - { when: install_first, warning: "Do not start any version but ${next.version}." }
               - elseWhen: next.target_version != "" && !in_pods
                 say: Keep the version that is installed there, even if it is not ${next.target_version}.
@@ -192,6 +196,7 @@ steps:
               - { when: install_first, run: "${installCommand(next.nodes, next.version)}" }
               - { when: in_pods, run: "kubectl get pods -n ${steps.k8s.namespace} -o wide" }
               - else: ${startCommand(next.nodes)}
+              - { when: also_unseals, run: "${unsealCommand(next.nodes)}" }
             labels: { skip: It does not start }
             ifSkipped: Nothing changes yet. The run helps you find out why.
             help: &start_help
@@ -436,7 +441,13 @@ steps:
               You give up ${next.nodes}. Next is a recovery without them, which may lose the newest writes. Nothing
               changes until you type the cluster's name.
             help: *start_help
-            watch: *effect
+            watch:
+              {
+                check: cluster.next-step,
+                with: *session,
+                until: result.progress == "done" && !awaits_shares,
+                every: 2s,
+              }
           - { point: before-recovery, when: kind == "copy-data" }
           - id: copies
             title: ${next.title}

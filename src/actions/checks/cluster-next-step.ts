@@ -59,6 +59,7 @@ const Output = z.object({
   following: z.string().describe("At `ask-continue`, the title of the step that a yes leads to."),
   was_started: z.boolean().describe("A start of `node` has failed."),
   remaining_names: Names.describe("Those of `nodes` that do not show the step's effect yet."),
+  awaits_shares: z.boolean().describe("The step has started some of `nodes`, and the next is to unseal only those."),
   is_unfinished: z.boolean().describe("The goal is not reached, or a snapshot is due."),
   is_final: z.boolean().describe("No further step follows."),
   progress: z.enum(PROGRESS).describe("`superseded`: the step's effect is not there, but another step is next now."),
@@ -123,6 +124,7 @@ export const clusterNextStep = defineCheck({
       ...aboutSurvivors(evaluation, context),
       target_version: intent.version ?? "",
       remaining_names: [...remainingNodes(state, step)],
+      awaits_shares: step.kind === "start" && unsealsOnly(nextStep(state, intent, history), step.nodes),
       is_unfinished: nextStep(state, intent, { ...history, left: [], isAbandoned: false }).kind !== "done",
       following: following === undefined ? "" : titleOf(following, cluster.name),
       progress: watched ? progressOf(state, intent, history) : "pending",
@@ -131,6 +133,10 @@ export const clusterNextStep = defineCheck({
     };
   },
 });
+
+function unsealsOnly({ kind, nodes }: RecoveryStep, started: readonly string[]): boolean {
+  return kind === "unseal" && without(nodes, started).length === 0;
+}
 
 function sessionOf(input: z.infer<typeof Input>, evaluation: Evaluation): Session {
   const { goal, node, suspects, spare, version, reopening } = input;

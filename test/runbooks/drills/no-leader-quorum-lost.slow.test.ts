@@ -28,9 +28,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     const carried = await runDrill(fixture, ALERT, {
       ...RECOVERING,
       way: answeredBy("alice", "yes"),
-      "each.key_shares": async (moment) => {
-        for (const share of cluster.unsealKeys.slice(0, 2))
-          expect((await shell(commandsOf(moment).join("\n"), share)).code).toBe(0);
+      bring_back: async (moment) => {
+        for (const node of lost) await node.start();
+        for (const unseal of commandsOf(moment).slice(1))
+          for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
       },
     });
 

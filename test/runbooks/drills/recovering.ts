@@ -19,7 +19,10 @@ async function unseal(moment: StepContext): Promise<void> {
 /** People do the recovery loop's tasks on a Shamir cluster. */
 export const RECOVERING: Script = {
   start_node: start,
-  bring_back: start,
+  bring_back: async (moment) => {
+    await start(moment);
+    await unseal(moment);
+  },
   "each.key_shares": unseal,
   replace: answeredBy("alice", "replace"),
   joined: async (moment) => {
