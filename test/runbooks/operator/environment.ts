@@ -11,7 +11,7 @@ import { startKms } from "../drills/auto-unsealed.ts";
 import { answeredBy, doneBy, runDrill, skippedBy } from "../drills/run-drill.ts";
 import { closedByHand, sealedByTwo } from "../drills/sealed-by-two.ts";
 import { startedNew, VERSIONS } from "../drills/upgrade-steps.ts";
-import { LAST_CONTACT_SECONDS, prepareFaults, type Faults } from "./faults.ts";
+import { prepareFaults, type Faults } from "./faults.ts";
 import { raftDirectoryOf, startHosts, type Hosts } from "./hosts.ts";
 import { openPhone, type Phone } from "./phone.ts";
 import type { Scenario } from "./scenario.ts";
@@ -60,7 +60,6 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
   transcript.add("the cluster is up", cluster.nodes.map(({ name, address }) => `${name} ${address}`).join("\n"));
   await post(cluster, "sys/storage/raft/autopilot/configuration", {
     server_stabilization_time: "1s",
-    last_contact_threshold: `${LAST_CONTACT_SECONDS}s`,
   });
   const writer = stack.use(await startWriter(cluster));
   await reconfigureFromInit(fixture, (config) => ({

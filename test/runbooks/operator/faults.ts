@@ -26,8 +26,8 @@ export type Faults = GroundTruth & {
   readonly pending: () => readonly Fault[];
 };
 
-/** Autopilot calls a silent node healthy for this long. */
-export const LAST_CONTACT_SECONDS = 3;
+/** Autopilot calls a silent node healthy for this long. With a much lower threshold, healthy standbys flap. */
+const LAST_CONTACT_MS = 10_000;
 
 export async function prepareFaults(
   scenario: Scenario,
@@ -112,7 +112,7 @@ export async function prepareFaults(
       case "cut":
         node.link?.cut();
         cut.add(node);
-        await delay(LAST_CONTACT_SECONDS * 1000);
+        await delay(LAST_CONTACT_MS);
     }
     return true;
   };
