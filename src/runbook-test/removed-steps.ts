@@ -1,7 +1,7 @@
 import { definitionPath, parentOf, stepAtPath, type RunbookWithIncludes } from "../runbook/steps.ts";
 
-/** The ids of released steps that the recovery loop has replaced, by runbook. Any other unknown id is a mistake. */
-const REMOVED: Readonly<Record<string, string>> = {
+/** The step ids that runbooks had before they shared the recovery loop. Any other unknown id is a mistake. */
+const RELEASED_IDS: Readonly<Record<string, string>> = {
   "sealed-node":
     "look deliberate balancer answers left_out neighbour kube pod host events crash log pod_trouble silent has_data spare member seal leaderless already membership summary tolerance migration queue several each now platform its_pod key_shares kms unsealed after election led listed caught_up others caught done",
   "no-leader":
@@ -26,7 +26,9 @@ export function wasRemoved(book: RunbookWithIncludes, path: string): boolean {
   const parent = parentOf(path)?.path;
   if (stepAtPath(book, path) !== undefined) return false;
   if (parent !== undefined && stepAtPath(book, parent) === undefined) return wasRemoved(book, parent);
-  return REMOVED[runbookOf(book, parent)]?.split(" ").includes(definitionPath(path).split(".").at(-1) ?? "") === true;
+  return (
+    RELEASED_IDS[runbookOf(book, parent)]?.split(" ").includes(definitionPath(path).split(".").at(-1) ?? "") === true
+  );
 }
 
 function runbookOf(book: RunbookWithIncludes, block: string | undefined): string {
@@ -37,5 +39,5 @@ function runbookOf(book: RunbookWithIncludes, block: string | undefined): string
 
 /** Whether the recovery loop has changed this shipped runbook's steps. */
 export function wasRewritten(id: string): boolean {
-  return Object.hasOwn(REMOVED, id);
+  return Object.hasOwn(RELEASED_IDS, id);
 }

@@ -1,11 +1,11 @@
 import { formatDuration } from "../lib/duration.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
-import { describeCrash, evaluateCrash, oneLine, textsOf, type Difference } from "./evaluate.ts";
+import { describeCrash, evaluateCrash, oneLine, textsOf, type Difference, evaluateExecution } from "./evaluate.ts";
 import type { TestSuite } from "./load-tests.ts";
 import { executeTest, type TestExecution } from "./execute.ts";
 import { crashPoints, type CrashPoint } from "./environment/test-environment.ts";
-import { evaluateTest } from "./shipped-steps.ts";
+import { isInShipped, isUnknownRecovery, withoutShippedSteps } from "./shipped-steps.ts";
 import type { PreparedTest } from "./test-file.ts";
 
 /** A failed execution, with everything needed to see why it failed. */
@@ -61,6 +61,21 @@ export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise
     whole.map(({ events }) => events),
   );
   return { file, runbook: entry.runbook.id, tests, coverage };
+}
+
+/** Leaves out what differs between the releases of shipped runbooks. */
+function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonly Difference[] {
+  const { entry, test } = prepared;
+  const events = execution.events.filter((event) => !("failure" in event && isUnknownRecovery(prepared, event.step)));
+  const run = execution.run && {
+    ...execution.run,
+    gates: execution.run.gates.filter(({ gate }) => !isUnknownRecovery(prepared, gate.step)),
+  };
+  return evaluateExecution(
+    { ...execution, events, run },
+    withoutShippedSteps(test.expect, entry),
+    (step) => !isInShipped(entry, step),
+  );
 }
 
 async function resultOf(

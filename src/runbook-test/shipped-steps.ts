@@ -1,8 +1,6 @@
 import { marksOf } from "../runbook/assembly/marks.ts";
 import { isShipped, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { definitionPath, parentOf, stepAtPath, isRepeated } from "../runbook/steps.ts";
-import { evaluateExecution, type Difference } from "./evaluate.ts";
-import type { TestExecution } from "./execute.ts";
 import { wasRemoved, wasRewritten } from "./removed-steps.ts";
 import type { Expectation, Interaction, PreparedTest } from "./test-file.ts";
 
@@ -103,7 +101,7 @@ export function isShippedPrompt(entry: CatalogEntry, path: string): boolean {
 }
 
 /** Drops a test's expected path through shipped runbooks. Their calls, gates and outcome still count. */
-function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expectation {
+export function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expectation {
   return {
     ...expected,
     ...(expected.path && { path: expected.path.filter((step) => !isInShipped(entry, step)) }),
@@ -111,19 +109,4 @@ function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expect
     gates: expected.gates.filter(({ step }) => !isRemoved(entry, step)),
     failures: expected.failures.filter(({ step }) => !isGone(entry, step)),
   };
-}
-
-/** Leaves out what differs between the releases of shipped runbooks. */
-export function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonly Difference[] {
-  const { entry, test } = prepared;
-  const events = execution.events.filter((event) => !("failure" in event && isUnknownRecovery(prepared, event.step)));
-  const run = execution.run && {
-    ...execution.run,
-    gates: execution.run.gates.filter(({ gate }) => !isUnknownRecovery(prepared, gate.step)),
-  };
-  return evaluateExecution(
-    { ...execution, events, run },
-    withoutShippedSteps(test.expect, entry),
-    (step) => !isInShipped(entry, step),
-  );
 }

@@ -9,6 +9,7 @@ import type { LocalStore } from "../../runs/store/store.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import type { Change } from "../change.ts";
 import { roundAt } from "../rounds.ts";
+import { isRemoved, isShippedRecovery } from "../shipped-steps.ts";
 import type { ChangeAt, PreparedTest } from "../test-file.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
@@ -175,7 +176,7 @@ class InMemoryEnvironment implements TestEnvironment {
       this.script.follow(event);
       // A step that one round leaves out may still come in the next.
       if (event.type === "StepSkipped" && isHiddenEvent(this.#entry, event)) continue;
-      await this.#react(triggersOf(event, this.events));
+      await this.#react([...triggersOf(event, this.events), ...this.#orphanedTriggers(event)]);
     }
     return this.#diesAt("append", this.#appends.length) !== undefined;
   };
@@ -241,6 +242,13 @@ class InMemoryEnvironment implements TestEnvironment {
     if (inCall && (this.#isOnce(this.#attempt) || this.script.currentCall() !== undefined))
       this.#diedInCallOf = this.#attempt?.step;
     return this.#crash;
+  }
+
+  /** A change at a step that a shipped runbook has lost happens at the next task of the recovery loop. */
+  #orphanedTriggers(event: RunEvent): readonly ChangeTrigger[] {
+    if (event.type !== "ManualBegun" || !isShippedRecovery(this.#entry, event.step)) return [];
+    const [next] = this.#waiting;
+    return next !== undefined && isRemoved(this.#entry, next.when) ? [{ step: next.when, is: next.is }] : [];
   }
 
   async #react(moments: readonly ChangeTrigger[]): Promise<void> {

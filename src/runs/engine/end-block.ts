@@ -24,13 +24,16 @@ export function endBlock(
     return !isRepeatMarker(stepOf(run, id)) && (!due.ok || due.value);
   };
   const stopped = left.some((record) => record.status === "running" || isDue(record));
-  const skipped = left.map(({ id, status }): RunEvent => ({
+  const skipped = left.map(({ id, status, title }): RunEvent => ({
     type: "StepSkipped",
     at,
     step: id,
     by: undefined,
     ...("step" in phase && phase.step === id ? say : { text: "not needed any more" }),
-    ...(status === "running" && { withdrawn: true }),
+    ...(status === "running" && {
+      withdrawn: true,
+      title: `Withdrawn: ${("guard" in phase && phase.step === id && phase.guard?.title) || title}`,
+    }),
   }));
   const voided: readonly RunEvent[] =
     "gate" in phase ? [{ type: "GateVoided", at, gate: phase.gate.id, differences: ["it is no longer needed"] }] : [];

@@ -113,6 +113,8 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly by: Person | undefined;
         /** The `stop` of its block ended it. */
         readonly withdrawn?: true;
+        /** Replaces a title that would still read as an order. */
+        readonly title?: string;
       }
     | { readonly type: "StepStuck"; readonly step: string; readonly failure: Failure }
     /** Ends a step that a dry run leaves out. */

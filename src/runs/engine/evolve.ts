@@ -135,11 +135,19 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   },
   StepFailed: (run, { step, failure: { message: text }, annotations, at }, own) =>
     stepEnded(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),
-  StepSkipped: (run, { step, text, by, at, annotations, withdrawn }, own) =>
+  StepSkipped: (run, { step, text, by, at, annotations, withdrawn, title }, own) =>
     stepEnded(
       run,
       step,
-      { status: "skipped", text, by, endedAt: at, annotations, ...(withdrawn && { withdrawn }) },
+      {
+        status: "skipped",
+        text,
+        by,
+        endedAt: at,
+        annotations,
+        ...(withdrawn && { withdrawn }),
+        ...(title && { title }),
+      },
       own,
     ),
   StepStuck: (run, { step, failure, annotations }) =>

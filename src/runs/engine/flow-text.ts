@@ -13,7 +13,7 @@ import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { GateTerms } from "./gate-terms.ts";
-import type { FlowStep } from "./flow-model.ts";
+import { isFolded, type FlowStep } from "./flow-model.ts";
 
 type CallSummary = {
   readonly summary: string;
@@ -182,7 +182,9 @@ export function nestRepeats(
       const does = [
         `Repeats until ${describeCondition(repeat.until, vocabularyAt(position))}. Fails after round ${repeat.max}.`,
       ];
-      nested.push({ ...first, does, texts: [], repeats: true, steps: inside });
+      const loop: FlowStep = { ...first, does, texts: [], repeats: true, steps: inside };
+      const brief = `Repeats up to ${repeat.max} times, each time with the steps that apply.`;
+      nested.push(isFolded(loop) ? { ...loop, does: [brief], meanings: does } : loop);
     }
   }
   return nested;

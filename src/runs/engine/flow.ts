@@ -125,7 +125,7 @@ function describeSteps(steps: readonly NumberedStep[], around: Context): readonl
     number,
     path: `${context.path}${step.id}`,
     kind: stepKind(step),
-    title: step.title === undefined ? step.id.replaceAll("_", " ") : preview(step.title, context),
+    title: titleOf(step, context),
     ...(step.when !== undefined && { onlyIf: condition(step.when, context) }),
     onFailure: step.onFailure,
     texts: [],
@@ -134,6 +134,11 @@ function describeSteps(steps: readonly NumberedStep[], around: Context): readonl
     ...withFailure(step, describeKind({ number, step }, context)),
   }));
   return nestRepeats(described, steps, context);
+}
+
+/** A title that is only a value says nothing before a run. */
+function titleOf({ id, title = "" }: Step, context: Context): string {
+  return preview(title, context).replace(/^<[^<>]*>$/u, "") || id.replaceAll("_", " ");
 }
 
 type StepDescription = Pick<FlowStep, "does"> &

@@ -39,7 +39,10 @@ export function withGuardedTitle(before: OpenRun, after: OpenRun | FinishedRun):
   const withdrawn = now ?? then;
   if (withdrawn === undefined) return after;
   const title = now === undefined ? withdrawn.title : prohibitionOf(now.remedy);
-  return { ...after, steps: after.steps.map((step) => (step.id === withdrawn.step ? { ...step, title } : step)) };
+  return {
+    ...after,
+    steps: after.steps.map((step) => (step.id === withdrawn.step && !step.withdrawn ? { ...step, title } : step)),
+  };
 }
 
 function withdrawnIn(phase: Phase): (Guard & { readonly step: string }) | undefined {

@@ -162,8 +162,8 @@ const MILESTONES: ReadonlySet<RunEvent["type"]> = new Set([
   "RunFinished",
 ] satisfies RunEvent["type"][]);
 
-function isMilestone({ type }: RunEvent, { who }: Entry): boolean {
-  return who !== undefined || MILESTONES.has(type);
+function isMilestone(event: RunEvent, { who }: Entry): boolean {
+  return who !== undefined || MILESTONES.has(event.type) || "withdrawn" in event;
 }
 
 function entries({ run, file, events }: PostmortemFacts, isWanted: (event: RunEvent, entry: Entry) => boolean): string {

@@ -6,7 +6,6 @@ import type { Logger } from "../../lib/logger.ts";
 import { withSamples, type ExposedFamily, type OwnFamily, type Sample } from "../../lib/metrics/family.ts";
 import { openRegistry, readRegistry } from "../../lib/metrics/registry.ts";
 import type { StepKind } from "../../runbook/schema.ts";
-import { plainPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { RunResult } from "../engine/run.ts";
 import type { ClusterLocks, ListedRun, RunStore } from "../runner/ports.ts";
@@ -176,8 +175,9 @@ function countStep(
   { steps, runbook }: AppendedEvents["after"],
   { stepDuration }: RunInstruments,
 ): void {
+  // The step may have ended its round, and its record is then named like `way~2`.
   const record = steps.findLast(
-    ({ id, endedAt, attempts }) => endedAt === at && attempts > 0 && plainPath(id) === step,
+    ({ id, endedAt, attempts }) => endedAt === at && attempts > 0 && id.replaceAll(/~\d+/gu, "") === step,
   );
   if (record?.startedAt === undefined || !TIMED.has(record.kind)) return;
   stepDuration.observe({ runbook: runbook.id, kind: record.kind }, (at - record.startedAt) / 1000);

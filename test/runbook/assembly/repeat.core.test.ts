@@ -167,6 +167,20 @@ describe("a point in a part", () => {
 
 describe("a team's test that does not know the recovery loop", () => {
   it.each([
+    ["deliberate", []],
+    ["misspelt", expect.arrayContaining(["not loaded"])],
+  ])("may name a missing step only if it was released: %s", async (id, found) => {
+    const [at, nodes] = [`fix.${id}`, ["vault-1", "vault-2"]];
+    const test = {
+      cluster: { faults: [{ seal: nodes }] },
+      changes: [{ when: at, do: [{ unseal: nodes }] }],
+      people: [{ at, confirm: true }],
+      expect: { outcome: "resolved", reaches: [at] },
+    };
+    expect(await differences(own("steps: [{ id: fix, include: no-leader }]"), test)).toEqual(found);
+  });
+
+  it.each([
     ["a watched task", { faults: [{ stop: ["vault-1", "vault-2"] }] }, []],
     ["a gate", { faults: [{ stop: "vault-2" }] }, [{ at: "fix.gone", confirm: true }]],
   ])("is led out of %s", async (name, cluster, people) => {

@@ -96,12 +96,17 @@ describe("a thousand steps that end at one moment", () => {
     expect(playBook(loop(27, 37)).run()).toMatchObject({ status: "finished", result: "resolved" });
   });
 
-  it("are the most: a loop that would make more does not begin, and says so", () => {
-    const run = playBook(loop(20, 50)).open();
+  it("have a limit: a loop that would make more does not begin, and says so", () => {
+    const steps = [
+      ...loop(60, 50).steps,
+      ...Array.from({ length: 49 }, (_, index) => ({ id: `later${index}`, say: "x" })),
+    ];
+    const all = { list: () => Array.from({ length: 100 }, () => 1) };
+    const run = playBook(bookOf([{ id: "all", forEach: "[1]", steps }]), {}, {}, { all }).open();
     expect(run.phase).toMatchObject({
       name: "stuck",
       failure: {
-        message: textLike("... 1001 steps, and 1000 ..."),
+        message: textLike("... 8001 steps, and 8000 ..."),
       },
     });
   });

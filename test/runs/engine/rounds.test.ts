@@ -84,7 +84,10 @@ describe("the rounds of a repeat", () => {
     expect(closedMessage(play.open(), "manual", recordIdAt(play.open(), "work", 1)).text).toContain("Overtaken.");
     expect(thread((key) => (key === posted ? T0 : undefined))).not.toContain("Overtaken.");
     expect(thread(() => undefined)).toContain("Overtaken.");
-    expect(JSON.stringify(renderRun(play.open())).match(/Overtaken|✔|still needed|passed/gu)).toEqual(["Overtaken"]);
+    expect(JSON.stringify(renderRun(play.open())).match(/Withdrawn|Overtaken|✔|still needed|passed/gu)).toEqual([
+      "Withdrawn",
+      "Overtaken",
+    ]);
   });
 
   it("end at the limit, which people are told", () => {
