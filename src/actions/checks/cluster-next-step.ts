@@ -109,6 +109,8 @@ export const clusterNextStep = defineCheck({
       lack: "this sealwatch process does not diagnose",
       advice: "run sealwatch status",
     });
+    // Later, discovery may have dropped it.
+    if (input.session === "" && input.node !== "") cluster.node(input.node);
     const evaluation = await diagnose(cluster, { signal });
     const state = recoveryStateOf(evaluation);
     const { intent, history: before } = sessionOf(input, evaluation);
