@@ -26,11 +26,14 @@ names:
   also_unseals: inputs.suspects == "quorum" && for_quorum && needs_shares
   awaits_shares: also_unseals && result.awaits_shares
   kms_test: kmsTestCommand("", next.seal)
-  install_first: next.version != "" && !in_pods
+  has_version: next.version != ""
+  install_first: has_version && !in_pods
   # Only its kubelet ends a pod, so an eviction on such a host never finishes.
   host_is_down: has(steps.pod_host) && steps.pod_host.troubles.exists(trouble, trouble in ["silent", "gone"])
   pod_runs: has(steps.old_pod) && steps.old_pod.found && !steps.old_pod.terminating
-  may_evict: steps.k8s.acts && pod_runs && !host_is_down
+  # That takes two approvers, and the eviction here has one.
+  lifts_seal: inputs.reopening && inputs.goal == "leader" && next.leader == ""
+  may_evict: steps.k8s.acts && pod_runs && !host_is_down && !lifts_seal
   pod_is_new: has(steps.old_pod) && has(steps.pod_now) && steps.pod_now.uid != steps.old_pod.uid
   pod_is_stranded: (host_is_down && !pod_is_new) || steps.?pod_now.?terminating.orValue(false)
   claim_seen: has(steps.claims) && steps.claims.data_uid != ""
@@ -243,7 +246,7 @@ steps:
                 title: Restart the pod of `${next.node}`
                 when: has(steps.budget) && steps.budget.allows
                 do: kubernetes.restart-pod
-                with: &eviction { node: "${next.node}", uid: "${steps.old_pod.uid}", unsealed: false }
+                with: { node: "${next.node}", uid: "${steps.old_pod.uid}", unsealed: false }
               - id: again
                 title: ${next.title}
                 remedy: { kind: restart, node: "${next.node}", outage: next.leader == "", despite: [hanging-takeover] }
@@ -368,7 +371,7 @@ steps:
                 title: Restart its pod with an empty volume
                 when: has(steps.wipe) && may_evict
                 do: kubernetes.restart-pod
-                with: *eviction
+                with: { node: "${next.node}", uid: "${steps.old_pod.uid}", unsealed: false, update: "${has_version}" }
               - id: not_evicted
                 when: steps.k8s.reads && !has(steps.evict)
                 steps:

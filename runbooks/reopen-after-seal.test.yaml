@@ -251,20 +251,16 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: rotate, skip: by hand }
       - { at: "rest[0].open", skip: it stays closed as evidence }
-      - { at: "rest[0].caught_up", after: 4m, skip: it stays closed as evidence }
+      - { at: "full_each[0].full_key_shares", skip: it stays closed as evidence }
+      - { at: full_go_on, answer: false }
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
       reaches: [proof]
       neverReaches: [first.seal, first.shares, revoke_prefix]
-      failures:
-        [
-          { step: revoke_list, reason: refused },
-          { step: rotate, reason: refused },
-          { step: "rest[0].caught_up", reason: timeout },
-        ]
+      failures: [{ step: revoke_list, reason: refused }, { step: rotate, reason: refused }]
       outcome: stopped
-      says: ["For vault-2, start the runbook sealed-node"]
+      says: ["Still sealed: vault-2"]
 
   - name: nobody comes with shares, so no node leads
     people:
@@ -274,11 +270,10 @@ tests:
       - { at: "first[0].shares", skip: they are asleep }
       - { at: "first[1].shares", skip: they are asleep }
       - { at: "first[2].shares", skip: they are asleep }
-      - { at: led, after: 4m, abort: not tonight }
+      - { at: "quorum_each[0].quorum_key_shares", abort: not tonight }
     expect:
       reaches: ["first[0].seal", "first[1].seal", "first[2].seal", $cancel.left]
       neverReaches: [by_hand]
-      failures: [{ step: led, reason: timeout }]
       outcome: aborted
       says: ["No node reports unsealed"]
 
@@ -300,12 +295,13 @@ tests:
       - { at: prefix, answer: none }
       - { at: by_hand, confirm: true }
       - { at: "rest[1].open", skip: its disk is evidence }
-      - { at: "rest[1].caught_up", after: 4m, skip: its disk is evidence }
+      - { at: full_start_node, skip: its disk is evidence }
+      - { at: full_works, skip: its disk is evidence }
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
       reaches: ["first[1].start", proof]
-      failures: [{ step: "rest[1].its_seal", reason: unreachable }, { step: "rest[1].caught_up", reason: timeout }]
+      failures: [{ step: "rest[1].its_seal", reason: unreachable }]
       outcome: stopped
       says: ["Unreachable: vault-4"]
 
@@ -324,6 +320,7 @@ tests:
 
   - name: a load balancer hides a node that is still sealed
     cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: vault-2 }] }
+    changes: [{ when: full_inspect, after: 5s, do: [{ unseal: vault-2 }] }]
     people:
       - { at: findings, confirm: true }
       - { at: storage, answer: "no" }
@@ -593,3 +590,113 @@ tests:
         - { step: "rest[1].its_pod_now", reason: unreachable }
       outcome: aborted
       says: ["Restart only `vault-1`", "Restart only `vault-4`"]
+
+  - name: nodes that exit while key holders are asked are started, before and after the first leader
+    cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
+    changes:
+      - { when: "first[0].shares", after: 5s, do: [{ stop: vault-0 }] }
+      - { when: "first[1].shares", after: 5s, do: [{ stop: vault-1 }] }
+      - { when: "first[2].shares", after: 5s, do: [{ unseal: vault-2 }] }
+      - { when: quorum_start_node, after: 5s, do: [{ start: [vault-0, vault-1] }] }
+      - { when: "quorum_each[0].quorum_key_shares", after: 5s, do: [{ unseal: vault-0 }] }
+      - { when: "rest[0].open", after: 5s, do: [{ stop: vault-1 }] }
+      - { when: full_start_node, after: 5s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+    people:
+      - &findings { at: findings, confirm: true }
+      - &storage { at: storage, answer: "no" }
+      - &cut_off { at: cut_off, confirm: true }
+      - &no_list { at: which_list, answer: none }
+      - &no_prefix { at: prefix, answer: none }
+      - &by_hand { at: by_hand, confirm: true }
+      - &credentials { at: credentials, confirm: true }
+      - &let_in { at: let_in, confirm: true }
+    expect: { reaches: [quorum_start_node, by_hand, "rest[0].open", full_start_node], outcome: resolved }
+
+  - name: a failing KMS is restored before the first leader
+    cluster: { seal: awskms, nodes: 1, faults: [{ seal: vault-0 }, { kms: down }] }
+    changes:
+      - { when: quorum_restore_kms, do: [{ kms: up }] }
+      - { when: "quorum_restart[0].quorum_again", after: 5s, do: [{ stop: vault-0 }, { start: vault-0 }] }
+    people:
+      - *findings
+      - *storage
+      - *cut_off
+      - { at: "first[0].start", skip: it stays sealed }
+      - { at: quorum_works, answer: false }
+      - { at: quorum_restore_kms, confirm: true }
+      - *no_list
+      - *no_prefix
+      - *by_hand
+      - *credentials
+      - *let_in
+    expect: { failures: [{ step: quorum_settle, reason: timeout }], outcome: resolved }
+
+  - name: an empty node is replaced after the revocations, and before clients return
+    cluster: { faults: [{ empty: vault-2 }, { seal: [vault-0, vault-1] }] }
+    changes:
+      - { when: "first[0].shares", after: 5s, do: [{ unseal: [vault-0, vault-1] }] }
+      - { when: full_joined, after: 5s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
+    people:
+      - *findings
+      - *storage
+      - *cut_off
+      - *no_list
+      - *no_prefix
+      - *by_hand
+      - { at: full_gone, confirm: true }
+      - { at: full_remove, by: [approver, second], approve: prod }
+      - { at: full_replace, answer: replace }
+      - *credentials
+      - *let_in
+    expect:
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: full_remove, outcome: agreed }]
+      failures: [{ step: full_settle, reason: timeout }]
+      outcome: resolved
+
+  - name: what was answered and revoked is not asked for again after a recovery
+    cluster: { seal: awskms, faults: [] }
+    changes:
+      - { when: revoke_prefix, is: ended, nth: 1, do: &outage [{ stop: [vault-1, vault-2] }] }
+      - { when: quorum_start_node, after: 5s, do: &back [{ start: [vault-1, vault-2] }] }
+      - { when: let_in, is: ended, nth: 1, do: *outage }
+      - { when: full_start_node, after: 5s, do: *back }
+    people:
+      - *findings
+      - *storage
+      - *cut_off
+      - *no_list
+      - { at: prefix, answer: database/creds/readonly }
+      - { at: revoke_prefix, by: [approver, second], approve: prod }
+      - *by_hand
+      - *credentials
+      - *let_in
+    expect:
+      calls: [vault.revoke-prefix on vault-0]
+      gates: [{ step: revoke_prefix, outcome: agreed }]
+      outcome: resolved
+      saysNot: [has revoked nothing]
+
+  - name: a quorum that is lost during the election is recovered
+    cluster: { faults: [] }
+    changes: [{ when: led, do: *outage }]
+    people: [*findings, *storage, *cut_off, { at: quorum_start_node, abort: not tonight }]
+    expect: { failures: [{ step: led, reason: timeout }], outcome: aborted }
+
+  - name: no standby is restarted without a leader
+    cluster: { faults: *lost }
+    changes: [{ when: "standbys[0].reload", after: 5s, do: *outage }]
+    people:
+      - *findings
+      - { at: storage, answer: "yes" }
+      - *cut_off
+      - *no_list
+      - *no_prefix
+      - *by_hand
+      - { at: rotate, by: approver, approve: true }
+      - { at: full_start_node, abort: not tonight }
+    expect:
+      calls: [vault.rotate-keyring on vault-0]
+      gates: [{ step: rotate, outcome: agreed }]
+      neverReaches: ["standbys[1].reload"]
+      outcome: aborted

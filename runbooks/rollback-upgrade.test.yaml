@@ -193,7 +193,6 @@ tests:
         [
           standbys.template,
           standbys.remove,
-          standbys.still_safe,
           standbys.volumes,
           standbys.delete,
           standbys.pod,
@@ -217,27 +216,94 @@ tests:
       outcome: stopped
       says: ["Still newer: vault-1."]
 
-  - name: the new standby does not come back, and the other is not touched
+  - name: a rebuilt standby that stays sealed is recovered before the other is touched
     cluster:
       { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }, { unseal: [vault-1, vault-2] }] }
     changes:
-      - { when: "standbys[0].replace", after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }] }
-    people:
-      - { at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }
-      - { at: "standbys[0].back", after: 6m, skip: later }
+      - { when: "standbys[0].replace", nth: 1, after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }] }
+      - { when: "recovery.each[0].key_shares", after: 4s, do: [{ unseal: vault-1 }] }
+      - { when: "standbys[0].replace", nth: 2, after: 4s, do: [{ upgrade: { vault-2: 2.6.2 } }, { unseal: vault-2 }] }
+    people: [{ at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }]
     expect:
-      reaches: ["standbys[0].replace", "standbys[1].safe"]
-      neverReaches: [stop_all]
+      neverReaches: [stop_all, "standbys[1].replace"]
       failures: [{ step: "standbys[0].back", reason: timeout }]
-      outcome: stopped
-      says: [Do not wipe `vault-2`, Bring back vault-1 first]
+      outcome: resolved
 
-  - name: an old node leads and a node is away, so there is nothing to empty yet
-    cluster: { version: 2.6.2, faults: [{ stop: vault-2 }] }
-    expect:
-      neverReaches: [standbys.replace, stop_all]
-      outcome: stopped
-      says: ["no restore is needed. Not ready: vault-2 is unreachable."]
+  - name: a stopped standby, which may have newer data, is started with the version that it has
+    cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }, { stop: vault-1 }] }
+    changes:
+      - { when: recovery.start_node, after: 4s, do: [{ start: vault-1 }] }
+      - {
+          when: "standbys[0].replace",
+          after: 4s,
+          do: &rebuilt [{ upgrade: { vault-1: 2.6.2 } }, { empty: vault-1 }, { join: vault-1 }],
+        }
+    expect: { reaches: ["standbys[0].replace"], outcome: resolved, says: [Keep the version that is installed] }
+
+  - name: an old node without a quorum needs no restore
+    cluster: { seal: awskms, version: 2.6.2, faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: recovery.start_node, after: 4s, do: [{ start: [vault-1, vault-2] }] }]
+    expect: { neverReaches: [loss], outcome: resolved }
+
+  - name: a rebuilt standby that exits is started again
+    cluster: { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
+    changes:
+      - { when: "standbys[0].replace", after: 4s, do: *rebuilt }
+      - { when: "standbys[0].unseal", after: 4s, do: [{ stop: vault-1 }] }
+      - { when: recovery.start_node, after: 4s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+    expect: { outcome: resolved }
+
+  - name: one of two voters is not wiped
+    cluster: { nodes: 2, seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }, { lead: vault-0 }] }
+    expect: { neverReaches: [standbys.replace], outcome: stopped, says: [cannot spare a voter] }
+
+  - name: a lost quorum withdraws the change of the image
+    cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: { version: 2.7.2 } }
+    changes: [{ when: image, after: 4s, do: [{ stop: [vault-0, vault-2] }] }]
+    people: [{ at: recovery.start_node, abort: tomorrow }]
+    expect: { neverReaches: [standbys.remove], outcome: aborted, says: [without its claim] }
+
+  - name: the restored node exits twice, and the run still ends at full strength
+    changes:
+      - { when: stop_all, after: 4s, do: [{ stop: [vault-0, vault-1, vault-2] }] }
+      - { when: first, after: 4s, do: [{ upgrade: { vault-0: 2.6.2 } }, { empty: vault-0 }] }
+      - { when: throw_away, after: 4s, do: [{ initialize: vault-0 }] }
+      - { when: restore, after: 4s, do: [{ restore: vault-0 }] }
+      - { when: reopen, nth: 1, after: 4s, do: [{ stop: vault-0 }, { start: vault-0 }, { unseal: vault-0 }] }
+      - { when: led, nth: 1, do: [{ stop: vault-0 }] }
+      - { when: reopen, nth: 2, after: 4s, do: &back [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: join, after: 4s, do: [{ stop: vault-0 }] }
+      - { when: last_recovery.start_node, after: 4s, do: *back }
+      - when: last_recovery.joined
+        nth: 1
+        after: 4s
+        do: [{ upgrade: { vault-1: 2.6.2 } }, { empty: vault-1 }, { join: vault-1 }, { unseal: vault-1 }]
+      - when: last_recovery.joined
+        nth: 2
+        after: 4s
+        do: [{ upgrade: { vault-2: 2.6.2 } }, { empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }]
+    people:
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, confirm: true }
+      - { at: data, confirm: true }
+      - { at: last_recovery.replace, answer: replace }
+    expect: { outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2], sealed: [] } }
+
+  - name: pods that do not join after a restore keep the data that was moved aside
+    cluster: { kubernetes: { version: 2.6.2, readOnly: true } }
+    changes:
+      - { when: stop_all, after: 4s, do: [{ kubernetes: { replicas: 0 } }] }
+      - { when: first, do: [{ kubernetes: { replicas: 1 } }, { empty: vault-0 }] }
+      - { when: throw_away, after: 4s, do: [{ initialize: vault-0 }] }
+      - { when: restore, after: 4s, do: [{ restore: vault-0 }] }
+      - { when: reopen, after: 4s, do: [{ kubernetes: { recreate: [vault-0] } }, { unseal: vault-0 }] }
+    people:
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, confirm: true }
+      - { at: data, confirm: true }
+      - { at: join, skip: they do not join }
+      - { at: last_recovery.replace, answer: finish }
+    expect: { outcome: stopped, says: [until you have copied out] }
 
   - name: a single server without raft
     cluster: { storage: file, snapshots: [] }
@@ -301,7 +367,6 @@ tests:
       - { at: "standbys[0].remove", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", skip: tomorrow }
     expect:
-      reaches: ["standbys[0].still_safe"]
       neverReaches: [standbys.replace, stop_all, "standbys[0].same_pod"]
       gates:
         - { step: "standbys[0].remove", outcome: rejected }
@@ -322,9 +387,8 @@ tests:
     changes:
       - { when: "standbys[0].remove", do: [{ lead: vault-1 }] }
     people:
-      - { at: "standbys[0].remove", skip: it is refused }
+      - { at: loss, skip: the owner decides }
     expect:
-      reaches: ["standbys[0].still_safe"]
       neverReaches: [image, stop_all]
       failures:
         - { step: "standbys[0].remove", reason: refused }
@@ -347,7 +411,7 @@ tests:
       - { at: "standbys[0].delete", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
-      neverReaches: [standbys.still_safe, stop_all]
+      neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -403,6 +467,7 @@ tests:
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: {} }
     changes:
       - { when: "standbys[0].restart", do: [{ kubernetes: { recreate: [vault-1] } }] }
+      - { when: "standbys[0].rejoin", after: 4s, do: [{ join: vault-1 }] }
     people:
       - { at: "standbys[0].remove", by: [approver, second], approve: prod }
       - { at: "standbys[0].delete", by: [approver, second], approve: prod }
@@ -416,7 +481,7 @@ tests:
         - { step: "standbys[0].delete", outcome: agreed }
       failures:
         - { step: "standbys[0].restart", reason: refused }
-      outcome: stopped
+      outcome: resolved
       says:
         - "Do not restart it again"
 
@@ -740,15 +805,19 @@ tests:
       - { at: first, skip: it runs }
     expect: { neverReaches: [restore], outcome: stopped }
 
-  - name: the loss of another node withdraws the order to wipe a standby
+  - name: the loss of another node withdraws the order to wipe a standby, until that node is back
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
-    changes: [{ when: "standbys[0].replace", after: 4s, do: [{ stop: vault-2 }] }]
-    expect: { neverReaches: [standbys.back, loss], outcome: stopped, says: [The cluster lost vault-2] }
+    changes:
+      - { when: "standbys[0].replace", nth: 1, after: 4s, do: [{ stop: vault-2 }] }
+      - { when: recovery.start_node, after: 4s, do: [{ start: vault-2 }] }
+      - { when: "standbys[0].replace", nth: 2, after: 4s, do: *rebuilt }
+    expect: { neverReaches: [loss], outcome: resolved, says: [Do not wipe `vault-1`] }
 
-  - name: so does an upgraded node that becomes active
+  - name: once an upgraded node becomes active, only a restore is left
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }] }
     changes: [{ when: "standbys[0].replace", after: 4s, do: [{ lead: vault-2 }] }]
-    expect: { outcome: stopped, says: ["`vault-2` has become active with 2.7.2"] }
+    people: [{ at: loss, skip: the owner decides }]
+    expect: { outcome: stopped, says: [Do not wipe `vault-1`] }
 
   - name: on PostgreSQL a standby's pod is replaced, and no claim is deleted
     cluster:
@@ -756,9 +825,10 @@ tests:
     changes: [{ when: "standbys[0].replace_pod", after: 4s, do: [{ kubernetes: { recreate: [vault-1] } }] }]
     expect: { outcome: resolved, commands: [kubectl delete pod vault-1 -n vault] }
 
-  - name: a sealed node is not resolved, although none is newer
+  - name: a sealed node is unsealed, although none is newer
     cluster: { version: 2.6.2, faults: [{ seal: vault-2 }] }
-    expect: { outcome: stopped, says: [only 2 of 3 nodes are unsealed] }
+    changes: [{ when: "recovery.each[0].key_shares", after: 4s, do: [{ unseal: vault-2 }] }]
+    expect: { outcome: resolved }
 
   - name: the loss on a replication primary names its secondaries
     inputs: &enterprise { version: 2.1.0+ent }

@@ -48,7 +48,15 @@ names:
   old_node_leads: result.leader_done
   old_nodes: result.done_names
   left: steps.restore_needed
-  another_is_lost: result.lost_names.size() > 0
+  leads_on: attended && !dry_run
+  # Without a leader, these are the signs that no restore is needed.
+  old_node_waits: steps.order.leader == "" && steps.order.done_names.exists(name, name in nodes.unsealed_nodes)
+  keeps_data: steps.order.leader_done || old_node_waits || steps.order.done_names.size() == nodes.expected || steps.pass.round > 1
+  has_advanced: has(left) && left.newer_names.size() < steps.order.newer_names.size()
+  has_new_leader: has(steps.health) && steps.health.leader != steps.order.leader
+  # Of a reading of cluster.next-step:
+  is_catching_up: result.kind == "wait" && result.subject == "health"
+  another_fails: result.kind == "fix-kms" || (!is_catching_up && result.unhealthy_names.exists(name, name != standby))
   on_kubernetes: steps.kubernetes.configured
   reads: steps.kubernetes.reads
   acts: steps.kubernetes.acts
@@ -60,10 +68,16 @@ names:
   moved_aside: all_emptied || (!acts && has(steps.aside))
   # In each round of `standbys`:
   standby_pod: steps.?pod.?name.orValue(standby)
+  was_removed: standby in steps.members.non_member_names
+  may_delete: acts && on_raft && has(steps.template) && has(steps.safe)
+  is_member: on_raft && !was_removed && !has(steps.remove)
+  pod_is_new: has(steps.restart) || (has(steps.same_pod) && (steps.same_pod.uid != steps.pod.uid || steps.same_pod.terminating))
   # Of the node that the snapshot is restored into:
   first_pod: stateful_set + "-0"
   address: steps.empty.address
+  others: nodes.api.endpoints.map(each, each.name).filter(name, name != inputs.node)
   unseals_itself: steps.empty.auto_unseal
+  key_kind: 'unseals_itself ? "recovery" : "key"'
 goal:
   - check: vault.versions
     with: &target { target: "${inputs.version}" }
@@ -92,242 +106,233 @@ steps:
     title: Is a node newer than ${inputs.version}?
     check: vault.versions
     with: *target
-    expect: result.target_older || result.unknown_names.size() > 0
+    expect: result.target_older || result.unknown_names.size() > 0 || (leads_on && nodes.unsealed < nodes.expected)
     otherwise: { finish: resolved, say: There is nothing to roll back. }
   # Only a warning: the upgrade itself may be the cause of the problem.
   - id: risky
     title: The KMS is unavailable
     when: has(steps.look.problems) && steps.look.problems.is.key_service_away == "there"
-    say: >-
-      *A rollback restarts nodes, and they cannot unseal without the KMS.* Unless the upgrade caused this, abort and
-      start the runbook kms-unavailable.
+    say: "*A rollback restarts nodes, and they cannot unseal without the KMS.* Unless the upgrade caused this, fix it first."
     offer: kms-unavailable
     warning: true
-  - { id: order, title: Which version is active?, check: vault.upgrade-order, with: *target }
   - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
-  - { id: set, title: Read the StatefulSet, when: reads, check: kubernetes.stateful-set }
-  - id: image
-    phase: Standbys
-    title: Set the StatefulSet's image to ${inputs.version}
-    when: steps.order.leader_done && steps.order.newer_names.size() > 0 && lacks_old_image
-    manual: &set_old_image
-      - "*Set `OnDelete` in the same change*: `RollingUpdate` starts the old version on the newer data at once."
-      - With Argo CD or Flux, change the values at their source. Do not delete a pod yet.
-      - when: steps.set.version == ""
-        say: The tag of `${steps.set.image}` names no version. Skip this step if that is the old image.
-    commands: &apply_values
-      - >-
-        helm upgrade RELEASE CHART -n ${space} --version CHART_VERSION --reuse-values --set
-        server.updateStrategyType=OnDelete --set server.image.tag=OLD_TAG
-    watch: &has_old_image
-      check: kubernetes.stateful-set
-      until: >-
-        !result.rolling && (result.version == inputs.version || (result.version == "" && result.image !=
-        steps.set.image))
-      every: 2s
-  - id: standbys
-    title: Rebuild the upgraded standbys
-    when: steps.order.leader_done
-    forEach: steps.order.newer_names
-    as: standby
+  # A failure ends the work on the standbys. After the recovery, the next round sees which are still newer.
+  - id: pass
+    repeat: { until: "!has(steps.recovery) && !has_advanced && !has_new_leader", max: 20 }
     steps:
-      - id: safe
-        title: Can the cluster spare `${standby}`?
-        check: vault.upgrade-order
-        with: &turn { target: "${inputs.version}", node: "${standby}" }
-        expect: &can_be_spared old_node_leads && !another_is_lost && result.voters - 1 >= result.quorum
-        otherwise: &keep_it
-          finish: stopped
-          say:
-            - Do not wipe `${standby}` or any other node now.
-            - when: "!old_node_leads"
-              say: No node with ${inputs.version} is active to copy the data from.
-            - elseWhen: another_is_lost
-              say: "Bring back ${result.lost_names} first: ${result.health}, ${result.quorum} needed."
-            - else: "The cluster cannot spare a voter: ${result.health}, ${result.quorum} needed."
-            - when: on_kubernetes && old_node_leads && !another_is_lost
-              say: >-
-                If an earlier run removed `${standby}` from raft, it no longer counts, and can only rejoin with a new
-                data claim and then a new pod.
-            - { say: "When every node is back, start this runbook again.", offer: self }
-      - id: template
-        title: Would a new pod run ${inputs.version}?
-        when: reads
-        check: kubernetes.stateful-set
-        expect: result.version in [inputs.version, ""] && !result.rolling
-        otherwise:
-          finish: stopped
-          say: >-
-            `${standby}` was not wiped: the StatefulSet needs the image of ${inputs.version} and the update strategy
-            `OnDelete`. Start this runbook again to set both.
-          offer: self
-      # Raft first, so that the empty node joins as a new member, and has no vote until it has the data. The claim
-      # before the pod, so that the old version never starts on the newer data.
-      - id: remove
-        title: Remove `${standby}` from raft
-        when: acts && on_raft && has(steps.template) && has(steps.safe)
-        do: vault.raft-remove-peer
-        with: { node: "${standby}", running: true }
-      - id: still_safe
-        title: Can the cluster still spare `${standby}`?
-        when: acts && !has(steps.remove)
-        check: vault.upgrade-order
-        with: *turn
-        expect: *can_be_spared
-        otherwise: *keep_it
-      - id: volumes
-        title: Read its volumes
-        when: reads && on_raft
-        check: kubernetes.volumes
-        with: &standby { node: "${standby}" }
-      - id: delete
-        title: Delete the data of `${standby}`
-        when: has(steps.remove) && has(steps.volumes)
-        do: kubernetes.delete-volume
-        with: { node: "${standby}", uid: "${steps.volumes.data_uid}" }
-      - { id: pod, title: Read its pod, when: reads, check: kubernetes.pod, with: *standby }
-      - id: restart
-        title: Replace the pod of `${standby}`
-        when: has(steps.delete) && has(steps.pod)
-        do: kubernetes.restart-pod
-        with: { node: "${standby}", uid: "${steps.pod.uid}", update: true }
-      - id: same_pod
-        title: Is it still the same pod?
-        when: has(steps.delete) && has(steps.pod) && !has(steps.restart)
-        check: kubernetes.pod
-        with: *standby
-        expect: result.uid == steps.pod.uid && !result.terminating
-        otherwise:
-          finish: stopped
-          say: >-
-            The pod of `${standby}` was deleted meanwhile. Do not restart it again: it comes back empty, with the old
-            version. When it has joined and is unsealed, start this runbook again.
-          offer: self
-        onFailure: continue
-      - id: by_hand
-        when: has(steps.safe) && !has(steps.restart)
+      - { id: order, title: Which version is active?, check: vault.upgrade-order, with: *target }
+      - { id: set, title: Read the StatefulSet, when: reads, check: kubernetes.stateful-set }
+      - id: preparation
+        phase: Standbys
+        when: steps.order.leader_done && steps.order.newer_names.size() > 0 && lacks_old_image
         stop:
-          check: vault.upgrade-order
-          with: *turn
-          when: another_is_lost || result.leader in result.newer_names
-          say:
-            - Do not wipe `${standby}` or any other node now, and keep any data that you moved aside.
-            - when: another_is_lost
-              say: "The cluster lost ${result.lost_names}: ${result.health}, ${result.quorum} needed."
-            - else: "`${result.leader}` has become active with ${result.leader_version}."
-            - { say: "When every node is back, start this runbook again.", offer: self }
+          { check: cluster.next-step, when: result.leader != steps.order.leader, say: "${result.summary}", ends: block }
         steps:
-          - id: replace_pod
-            title: Rebuild `${standby}` with ${inputs.version}
-            when: on_kubernetes
-            remedy: { kind: wipe, node: "${standby}", typed: "on_raft && !has(steps.delete)" }
-            rollback: A deleted volume does not come back, and the other nodes have all of its data.
-            manual:
-              - when: "!has(steps.template)"
-                say: First give the StatefulSet the image of ${inputs.version} and the update strategy `OnDelete`.
-              - Run each command once, in order.
-              - when: on_raft && !has(steps.remove)
-                say: Use your own token; `raft list-peers` shows the ID of `${standby}`.
-              - when: on_raft && !has(steps.delete)
-                say: The claim stays until the pod is gone.
-              - warning: Do not touch other nodes.
-            textFirst: "!has(steps.template)"
-            secrets: on_raft && !has(steps.remove)
-            commands:
-              - when: on_raft && !has(steps.remove)
-                run: ${program} operator raft remove-peer RAFT_ID
-              - when: on_raft && !has(steps.delete)
-                run: kubectl delete pvc ${steps.?volumes.?data_name.orValue("DATA_CLAIM")} -n ${space} --wait=false
-              - kubectl delete pod ${standby_pod} -n ${space}
-            watch: &is_old { check: vault.upgrade-order, with: *turn, until: standby in old_nodes, every: 2s }
-          - id: replace
-            title: Rebuild `${standby}` with ${inputs.version}
-            when: "!on_kubernetes"
-            remedy:
-              kind: wipe
-              node: ${standby}
-              typed: on_raft
-              irreversible: You empty the raft directory of `${standby}`. It gets a new copy from the active node.
-            rollback:
-              - when: on_raft
-                say: Until it has rejoined, stop it, and put back RAFT_PATH.after-upgrade and the newer binary. Later, upgrade it again.
-              - else: Install the newer binary again. Its data is in the shared storage.
-            manual:
-              - Run these on the standby `${standby}` only.
-              - { when: verify != "", say: "First put the binary of ${inputs.version} there as `./${program}`." }
-              - else: First check that your install command can get ${inputs.version}.
-              - when: on_raft
-                say: >-
-                  Before you start it, create an empty RAFT_PATH with the same owner. It rejoins through `retry_join`,
-                  and copies the data from `${steps.safe.leader}`.
-                warning: Do not delete the data that you move aside.
+          - id: image
+            title: Set the StatefulSet's image to ${inputs.version}
+            manual: &set_old_image
+              - "*Set `OnDelete` in the same change*: `RollingUpdate` starts the old version on the newer data at once."
+              - With Argo CD or Flux, change the values at their source. Do not delete a pod yet.
+              - when: steps.set.version == ""
+                say: The tag of `${steps.set.image}` names no version. Skip this step if that is the old image.
+            commands: &apply_values
+              - >-
+                helm upgrade RELEASE CHART -n ${space} --version CHART_VERSION --reuse-values --set
+                server.updateStrategyType=OnDelete --set server.image.tag=OLD_TAG
+            watch: &has_old_image
+              check: kubernetes.stateful-set
+              until: >-
+                !result.rolling && (result.version == inputs.version || (result.version == "" && result.image !=
+                steps.set.image))
+              every: 2s
+      - id: standbys
+        title: Rebuild the upgraded standbys
+        when: steps.order.leader_done
+        forEach: steps.order.newer_names
+        as: standby
+        stop:
+          check: cluster.next-step
+          with: &spare { spare: "${standby}" }
+          when: another_fails || result.leader != steps.order.leader
+          say: ${result.summary} Do not wipe `${standby}` or any other node now, and keep any data that you moved aside.
+          ends: block
+        steps:
+          - { id: members, title: Is it a raft member?, check: vault.cluster-nodes }
+          - id: safe
+            title: Can the cluster spare `${standby}`?
+            check: vault.upgrade-order
+            with: &turn { target: "${inputs.version}", node: "${standby}" }
+            expect: old_node_leads && (result.voters > result.quorum || was_removed)
+            otherwise:
+              finish: stopped
+              say:
+                - Do not wipe `${standby}` or any other node now.
+                - { when: "!old_node_leads", say: "No node with ${inputs.version} is active to copy the data from." }
+                - else: "The cluster cannot spare a voter: ${result.health}, ${result.quorum} needed."
+              offer: recover-cluster
+          - id: template
+            title: Would a new pod run ${inputs.version}?
+            when: reads
+            check: kubernetes.stateful-set
+            expect: result.version in [inputs.version, ""] && !result.rolling
+            otherwise:
+              finish: stopped
+              say: >-
+                `${standby}` was not wiped: the StatefulSet needs the image of ${inputs.version} and the update strategy
+                `OnDelete`. Start this runbook again to set both.
+              offer: self
+          # Raft first, so that the empty node joins as a new member, and has no vote until it has the data. The claim
+          # before the pod, so that the old version never starts on the newer data.
+          - id: remove
+            title: Remove `${standby}` from raft
+            when: may_delete && !was_removed
+            do: vault.raft-remove-peer
+            with: { node: "${standby}", running: true }
+          - id: volumes
+            title: Read its volumes
+            when: reads && on_raft
+            check: kubernetes.volumes
+            with: &standby { node: "${standby}" }
+          - id: delete
+            title: Delete the data of `${standby}`
+            when: may_delete && !is_member && has(steps.volumes)
+            do: kubernetes.delete-volume
+            with: { node: "${standby}", uid: "${steps.volumes.data_uid}" }
+          - { id: pod, title: Read its pod, when: reads, check: kubernetes.pod, with: *standby }
+          - id: restart
+            title: Replace the pod of `${standby}`
+            when: has(steps.delete) && has(steps.pod)
+            do: kubernetes.restart-pod
+            with: { node: "${standby}", uid: "${steps.pod.uid}", update: true }
+          - id: same_pod
+            title: Is it still the same pod?
+            when: has(steps.delete) && has(steps.pod) && !has(steps.restart)
+            check: kubernetes.pod
+            with: *standby
+            onFailure: continue
+          - id: by_hand
+            when: has(steps.safe) && !pod_is_new
+            steps:
+              - id: replace_pod
+                title: Rebuild `${standby}` with ${inputs.version}
+                when: on_kubernetes
+                remedy: { kind: wipe, node: "${standby}", typed: "on_raft && !has(steps.delete)" }
+                rollback: A deleted volume does not come back, and the other nodes have all of its data.
+                manual:
+                  - when: "!has(steps.template)"
+                    say: First give the StatefulSet the image of ${inputs.version} and the update strategy `OnDelete`.
+                  - Run each command once, in order.
+                  - when: is_member
+                    say: Use your own token; `raft list-peers` shows the ID of `${standby}`.
+                  - when: on_raft && !has(steps.delete)
+                    say: The claim stays until the pod is gone.
+                  - warning: Do not touch other nodes.
+                textFirst: "!has(steps.template)"
+                secrets: is_member
+                commands:
+                  - { when: is_member, run: "${program} operator raft remove-peer RAFT_ID" }
+                  - when: on_raft && !has(steps.delete)
+                    run: kubectl delete pvc ${steps.?volumes.?data_name.orValue("DATA_CLAIM")} -n ${space} --wait=false
+                  - ${deletePodCommand(standby)}
+                watch: &is_old { check: vault.upgrade-order, with: *turn, until: standby in old_nodes, every: 2s }
+              - id: replace
+                title: Rebuild `${standby}` with ${inputs.version}
+                when: "!on_kubernetes"
+                remedy:
+                  kind: wipe
+                  node: ${standby}
+                  typed: on_raft
+                  irreversible: You empty the raft directory of `${standby}`. It gets a new copy from the active node.
+                rollback:
+                  - when: on_raft
+                    say: Until it has rejoined, stop it, and put back the data from its `old-…` folder and the newer binary. Later, upgrade it again.
+                  - else: Install the newer binary again. Its data is in the shared storage.
+                manual:
+                  - Run this on the standby `${standby}` only.
+                  - { when: verify != "", say: "First put the binary of ${inputs.version} there as `./${program}`." }
+                  - else: First check that your install command can get ${inputs.version}.
+                  - when: on_raft
+                    say: It rejoins through `retry_join`, and copies the data from `${steps.safe.leader}`.
+                    warning: Do not delete the data that you move aside.
+                  - when: on_raft && archiveCommand("").contains("RAFT_PATH")
+                    say: RAFT_PATH is `path` in `storage "raft"`.
+                textFirst: true
+                commands:
+                  - { when: on_raft, run: "${rejoinCommand(standby, inputs.version)}" }
+                  - elseWhen: guards_stop
+                    run: ${verifyCommand(standby, inputs.version)} && ${stopCommand(standby)} && ${installCommand(standby, inputs.version)}
+                  - else: ${stopCommand(standby)}
+                  - { when: "!on_raft && !guards_stop", run: "${installCommand(standby, inputs.version)}" }
+                  - { when: "!on_raft", run: "${startCommand(standby)}" }
+                help: &does_not_join
+                  - "- With mlock, a replaced binary needs the capability `cap_ipc_lock` again."
+                  - when: on_raft && product == "vault"
+                    say: "- Vault refuses the join under the old node ID: skip this step, and the run removes that member."
+                watch: *is_old
+          - id: rejoin
+            title: Let `${standby}` join
+            when: on_raft && (pod_is_new || has(steps.replace_pod))
+            manual: "`${standby}` comes back empty. Do not restart it again. Run this only if its configuration has no `retry_join`."
             textFirst: true
             commands:
-              - when: guards_stop && on_raft
-                run: >-
-                  ${verifyCommand(standby, inputs.version)} && ${stopCommand(standby)} &&
-                  mv RAFT_PATH RAFT_PATH.after-upgrade && ${installCommand(standby, inputs.version)}
-              - elseWhen: guards_stop
-                run: >-
-                  ${verifyCommand(standby, inputs.version)} && ${stopCommand(standby)} &&
-                  ${installCommand(standby, inputs.version)}
-              - else: ${stopCommand(standby)}
-              - { when: on_raft && !guards_stop, run: mv RAFT_PATH RAFT_PATH.after-upgrade }
-              - { when: "!guards_stop", run: "${installCommand(standby, inputs.version)}" }
-              - ${startCommand(standby)}
-            help: &does_not_join
-              - "- With mlock, a replaced binary needs the capability `cap_ipc_lock` again."
-              - when: on_raft && product == "vault"
-                say: "- Vault refuses the join under the old node ID: remove that member with the runbook lost-peer."
-            watch: *is_old
-      - id: rejoin
-        title: Let `${standby}` join
-        when: on_raft && (has(steps.restart) || has(steps.replace_pod))
-        manual: "`${standby}` comes back empty. Run this only if its configuration has no `retry_join`."
-        textFirst: true
-        commands:
-          - kubectl exec ${standby_pod} -n ${space} -- ${program} operator raft join LEADER_ADDRESS
-        watch:
-          check: vault.health
-          with: *standby
-          until: result.reachable && result.initialized && result.version == inputs.version
-          every: 2s
-          progress:
-            - &unreachable { when: "!result.reachable", say: It is unreachable. }
-            - &other_version { elseWhen: result.version != inputs.version, say: "It runs ${result.version}." }
-            - { elseWhen: result.initialized, say: It has found the cluster. }
-            - else: It is empty.
-      - { id: seal, title: Read its seal, check: vault.seal-status, with: *standby }
-      - id: unseal
-        title: Unseal `${standby}`
-        when: "!steps.seal.auto_unseal"
-        remedy: { kind: unseal, node: "${standby}" }
-        manual: The key holders each run this, and enter their share at the prompt, not on the command line.
-        commands:
-          - when: on_kubernetes
-            run: kubectl exec -it ${standby_pod} -n ${space} -- ${program} operator unseal
-          - else: ${program} operator unseal -address=${steps.seal.address}
-        help: *does_not_join
-        watch: { check: vault.seal-status, with: *standby, until: "!result.sealed", every: 2s }
-      - id: back
-        title: Wait for `${standby}` to catch up and vote
-        wait: vault.upgrade-order
-        with: *turn
-        until: (result.settled && result.voters >= steps.order.voters) || another_is_lost
-        every: 2s
-        timeout: 5m
-        help: *does_not_join
-  - id: restore_needed
-    title: Is anything left to roll back?
-    check: vault.upgrade-order
-    with: *target
-    expect: "!(old_node_leads && result.newer_names.size() == 0 && result.settled)"
-    otherwise:
-      finish: resolved
-      say:
-        - Nothing was lost.
-        - when: on_raft && !on_kubernetes
-          say: Keep the data that you moved aside for as long as you may need it.
+              - kubectl exec ${standby_pod} -n ${space} -- ${program} operator raft join LEADER_ADDRESS
+            watch:
+              check: vault.health
+              with: *standby
+              until: result.reachable && result.initialized && result.version == inputs.version
+              every: 2s
+              progress:
+                - &unreachable { when: "!result.reachable", say: It is unreachable. }
+                - &other_version { elseWhen: result.version != inputs.version, say: "It runs ${result.version}." }
+                - { elseWhen: result.initialized, say: It has found the cluster. }
+                - else: It is empty.
+          - id: joining
+            stop:
+              check: vault.health
+              with: *standby
+              when: "!result.reachable"
+              say: "`${standby}` is unreachable."
+              ends: block
+            steps:
+              - { id: seal, title: Read its seal, check: vault.seal-status, with: *standby }
+              - id: unseal
+                title: Unseal `${standby}`
+                when: "!steps.seal.auto_unseal"
+                remedy: { kind: unseal, node: "${standby}" }
+                manual: The key holders each run this, and enter their share at the prompt, not on the command line.
+                commands: ["${unsealCommand(standby)}"]
+                help: *does_not_join
+                watch: { check: vault.seal-status, with: *standby, until: "!result.sealed", every: 2s }
+              - id: back
+                title: Wait for `${standby}` to catch up and vote
+                wait: vault.upgrade-order
+                with: *turn
+                until: result.settled && result.voters >= steps.order.voters
+                every: 2s
+                timeout: 5m
+                onFailure: continue
+                help: *does_not_join
+      - { id: health, title: Does the cluster need a recovery?, when: leads_on && keeps_data, check: cluster.next-step }
+      - id: repair
+        when: has(steps.health) && steps.health.is_unfinished
+        steps:
+          - id: newer_pods
+            title: Upgraded pods
+            when: on_kubernetes && steps.order.newer_names.size() > 0
+            say: "Do not delete an upgraded pod without its claim: ${inputs.version} would start on the newer data."
+            warning: true
+          - { id: recovery, title: Recover the cluster, include: recover-cluster }
+      - id: restore_needed
+        title: Is anything left to roll back?
+        check: vault.upgrade-order
+        with: *target
+        expect: "!old_node_leads || result.newer_names.size() > 0 || !result.settled"
+        otherwise:
+          finish: resolved
+          say:
+            - Nothing was lost.
+            - when: on_raft && !on_kubernetes
+              say: Keep the data that you moved aside for as long as you may need it.
   - id: unfinished
     title: The rollback is not finished
     when: has(left) && left.leader_done
@@ -384,6 +389,8 @@ steps:
     title: Accept the loss of data
     ask:
       - No node with ${inputs.version} is active, so a rollback *loses every write since `${inputs.snapshot}`*.
+      - when: has(left) && left.leader == ""
+        say: "- If nodes are only stopped or sealed, the runbook recover-cluster brings them back without a loss."
       - "- Credentials issued since then stay valid in databases and clouds, and will not be revoked."
       - "- Leases that have expired since then are revoked."
       - when: "!has(steps.held)"
@@ -393,7 +400,7 @@ steps:
         say: "- *The loss replicates to ${steps.replication.secondaries}.*"
       - when: has(steps.replication) && steps.replication.is_secondary
         say: "- *Do not continue while its replication primary is newer than ${inputs.version}.* Roll that back first."
-      - when: inputs.version.contains("+ent") && !(has(steps.replication) && steps.replication.known)
+      - when: inputs.version.contains("+ent") && !steps.?replication.?known.orValue(false)
         say: "- Replication is unknown. A primary's loss reaches its secondaries, and none may be older than its primary."
       - "The cluster's owner decides. Have a second person read this, then type: everything since the snapshot is lost"
     answer: { type: string, pattern: "everything since the snapshot is lost" }
@@ -440,13 +447,8 @@ steps:
         say: "*sealwatch found no data claim.* Copy the data out of the pods first, or it is lost with them."
     textFirst: true
     commands:
-      - when: on_kubernetes
-        run: >-
-          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
-          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
-      - elseWhen: guards_stop
-        run: ${verifyCommand("", inputs.version)} && ${stopCommand("")}
+      - { when: on_kubernetes, run: "${scaleCommand(0)}" }
+      - { elseWhen: guards_stop, run: '${verifyCommand("", inputs.version)} && ${stopCommand("")}' }
       - else: ${stopCommand("")}
     watch: { check: vault.cluster-nodes, until: result.unreachable == result.expected, every: 2s }
   - id: aside
@@ -472,11 +474,9 @@ steps:
           2. Create an empty RAFT_PATH with the same owner.
       - 3. Put the external plugins of the snapshot's time into `plugin_directory`, or no node may become active.
     commands:
-      - when: on_kubernetes
-        run: kubectl get statefulset,pvc -n ${space} -o wide
+      - { when: on_kubernetes, run: "kubectl get statefulset,pvc -n ${space} -o wide" }
       - else: mv RAFT_PATH RAFT_PATH.after-upgrade
-      - when: "!on_kubernetes"
-        run: ${installCommand("", inputs.version)}
+      - { when: "!on_kubernetes", run: '${installCommand("", inputs.version)}' }
     labels: { done: Moved on every node }
   - id: emptied
     title: Are all volumes empty?
@@ -503,15 +503,9 @@ steps:
       - when: moved_aside
         say: "Cut it off from databases and clouds if you can: the restore revokes the leases that have expired since."
     commands:
-      - when: has(steps.scale_to_one)
-        run: kubectl get pod ${first_pod} -n ${space}
-      - elseWhen: moved_aside && on_kubernetes
-        run: >-
-          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
-          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
-      - elseWhen: moved_aside
-        run: ${startCommand(inputs.node)}
+      - { when: has(steps.scale_to_one), run: "kubectl get pod ${first_pod} -n ${space}" }
+      - { elseWhen: moved_aside && on_kubernetes, run: "${scaleCommand(1)}" }
+      - { elseWhen: moved_aside, run: "${startCommand(inputs.node)}" }
     watch:
       check: vault.health
       with: *node
@@ -531,19 +525,10 @@ steps:
       - Keep the output of `init` in your terminal only. Its key share and root token are void after the restore.
     secrets: true
     commands:
-      - when: on_kubernetes && unseals_itself
-        run: >-
-          kubectl exec -it ${first_pod} -n ${space} -- ${program}
-          operator init -recovery-shares=1 -recovery-threshold=1
-      - elseWhen: on_kubernetes
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator init -key-shares=1 -key-threshold=1
-      - elseWhen: unseals_itself
-        run: ${program} operator init -address=${address} -recovery-shares=1 -recovery-threshold=1
-      - else: ${program} operator init -address=${address} -key-shares=1 -key-threshold=1
-      - when: on_kubernetes && !unseals_itself
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator unseal
-      - elseWhen: "!unseals_itself"
-        run: ${program} operator unseal -address=${address}
+      - when: on_kubernetes
+        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator init -${key_kind}-shares=1 -${key_kind}-threshold=1
+      - else: ${program} operator init -address=${address} -${key_kind}-shares=1 -${key_kind}-threshold=1
+      - &unseal_first { when: "!unseals_itself", run: "${unsealCommand(inputs.node)}" }
     watch: { check: vault.health, with: *node, until: result.unsealed, every: 2s }
   - id: temporary
     title: Is `${inputs.node}` the temporary cluster?
@@ -568,15 +553,11 @@ steps:
     textFirst: true
     secrets: true
     commands:
-      - when: on_kubernetes
-        run: kubectl cp ${inputs.snapshot} ${first_pod}:/tmp/restore.snap -n ${space}
-      - when: on_kubernetes
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} login
+      - { when: on_kubernetes, run: "kubectl cp ${inputs.snapshot} ${first_pod}:/tmp/restore.snap -n ${space}" }
+      - { when: on_kubernetes, run: "kubectl exec -it ${first_pod} -n ${space} -- ${program} login" }
       - else: ${program} login -address=${address}
       - when: on_kubernetes
-        run: >-
-          kubectl exec -it ${first_pod} -n ${space} -- ${program}
-          operator raft snapshot restore -force /tmp/restore.snap
+        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator raft snapshot restore -force /tmp/restore.snap
       - else: ${program} operator raft snapshot restore -force -address=${address} ${inputs.snapshot}
     help:
       - "- `-force` is needed because the snapshot has other keys than the temporary cluster."
@@ -611,112 +592,134 @@ steps:
       - "`${inputs.node}` looks healthy, but nodes that join it stay sealed until it restarts."
       - warning: Do not touch its data.
     commands:
-      - when: on_kubernetes
-        run: kubectl delete pod ${first_pod} -n ${space}
+      - { when: on_kubernetes, run: "${deletePodCommand(inputs.node)}" }
       - else: ${stopCommand(inputs.node)}
     labels: { skip: It has restarted already }
     ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.
     watch: { check: vault.restore-target, with: *node, until: result.state == "silent", every: 1s }
-  - id: reopen
-    title: Bring `${inputs.node}` back with the old keys
-    when: has(steps.restore)
-    remedy: { kind: restart, node: "${inputs.node}", outage: true }
-    manual:
-      - when: has(steps.start_pod) || (on_kubernetes && has(steps.halt))
-        say: Kubernetes starts `${inputs.node}` again.
-      - elseWhen: unseals_itself || has(steps.halt_pod)
-        say: Start `${inputs.node}` again.
-      - else: Restart `${inputs.node}`, or it rejects the right key shares.
-      - when: unseals_itself
-        say: Auto-unseal needs access to the KMS key from the time of the snapshot.
-      - else: Then the holders of the key shares *from the time of the snapshot* each enter theirs at the prompt.
-    commands:
-      - when: "!on_kubernetes"
-        run: ${restartCommand(inputs.node)}
-      - elseWhen: has(steps.halt_pod) && !has(steps.start_pod)
-        run: >-
-          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
-          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
-      - elseWhen: has(steps.start_pod) || unseals_itself
-        run: kubectl get pod ${first_pod} -n ${space}
-      - else: kubectl delete pod ${first_pod} -n ${space}
-      - when: on_kubernetes && !unseals_itself
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator unseal
-      - elseWhen: "!unseals_itself"
-        run: ${program} operator unseal -address=${address}
-    watch: { check: vault.seal-status, with: *node, until: "!result.sealed", every: 2s }
-  - id: led
-    title: Wait for `${inputs.node}` to become active
-    wait: vault.leader
-    until: result.known
-    timeout: 2m
-    help: For a sealed node, see the runbook sealed-node. An unsealed one may lack an external plugin; read its log.
-  - id: same
-    title: Is it the same cluster?
-    check: vault.identity
-    expect: result.agrees
-    otherwise:
-      finish: stopped
-      say:
-        - when: result.said == 0
-          say: >-
-            `${inputs.node}` is sealed or unreachable again, so it is unknown whether the snapshot was the right one.
-            Keep clients away until its `status` shows the cluster ID ${result.cluster_id}.
-        - else: >-
-            *Wrong snapshot*: `${inputs.node}` reports another cluster ID than ${result.cluster_id}. Keep clients away.
-            Once that node is down, start this runbook again with the right snapshot. Do not overwrite the data that you
-            moved aside: it can still bring the new version back.
-          offer: self
-  - id: data
-    title: Check the data on `${inputs.node}`
-    manual:
-      - Use your own token, and abort if anything is wrong.
-      - "1. Audit devices: if they cannot write, every request fails."
-      - 2. Mounts, auth methods and policies.
-      - 3. A secret whose value you know.
-    secrets: true
-    commands:
-      - when: on_kubernetes
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} login
-      - when: on_kubernetes
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} secrets list
-      - else: ${program} secrets list -address=${address}
-      - when: on_kubernetes
-        run: kubectl exec -it ${first_pod} -n ${space} -- ${program} audit list
-      - else: ${program} audit list -address=${address}
-    labels: { done: The data is right }
-  - id: scale_to_all
-    phase: Rejoin
-    title: Start the other pods
-    when: all_emptied && nodes.expected > 1
-    do: kubernetes.scale-up
-    with: { replicas: "${nodes.expected}" }
-  - id: join
-    title: Join the other nodes
-    remedy: { kind: unseal, outage: true }
-    manual:
-      - when: "!moved_aside"
-        say: First make sure that each has ${inputs.version} and an *empty* data directory.
-      - when: has(steps.scale_to_all)
-        say: Kubernetes starts them, and they join through `retry_join`.
-      - elseWhen: on_kubernetes
-        say: Start their pods. They join through `retry_join`.
-      - else: Start them one at a time, and wait until each has joined through `retry_join`.
-      - { when: "!unseals_itself", say: Unseal each with the old key shares. }
-      - warning: Do not start a node on the data that you moved aside.
-    textFirst: "!moved_aside"
-    commands:
-      - when: has(steps.scale_to_all) || (on_kubernetes && !all_stopped)
-        run: kubectl get pods -n ${space}
-      - elseWhen: on_kubernetes
-        run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=${nodes.expected}
-      - else: ${startCommand("")}
-      - when: on_kubernetes && !unseals_itself
-        run: kubectl exec -it POD -n ${space} -- ${program} operator unseal
-    help: With auto-unseal, they stay sealed unless `${inputs.node}` has restarted since the restore.
-    watch:
-      { check: vault.upgrade-order, with: *target, until: result.settled && result.voters >= nodes.voters, every: 2s }
+  # Not the recovery loop, which may still take the other nodes for members.
+  - id: restored
+    repeat: { until: "!steps.?inspection_stop.?stopped.orValue(false)", max: 20 }
+    steps:
+      - id: reopen
+        title: Bring `${inputs.node}` back with the old keys
+        when: has(steps.restore)
+        remedy: { kind: restart, node: "${inputs.node}", outage: true }
+        manual:
+          - when: has(steps.start_pod) || (on_kubernetes && has(steps.halt))
+            say: Kubernetes starts `${inputs.node}` again.
+          - elseWhen: unseals_itself || has(steps.halt_pod)
+            say: Start `${inputs.node}` again.
+          - else: Restart `${inputs.node}`, or it rejects the right key shares.
+          - when: unseals_itself
+            say: Auto-unseal needs access to the KMS key from the time of the snapshot.
+          - else: Then the holders of the key shares *from the time of the snapshot* each enter theirs at the prompt.
+        commands:
+          - { when: "!on_kubernetes", run: "${restartCommand(inputs.node)}" }
+          - { elseWhen: has(steps.halt_pod) && !has(steps.start_pod), run: "${scaleCommand(1)}" }
+          - { elseWhen: has(steps.start_pod) || unseals_itself, run: "kubectl get pod ${first_pod} -n ${space}" }
+          - else: ${deletePodCommand(inputs.node)}
+          - *unseal_first
+        watch: { check: vault.seal-status, with: *node, until: "!result.sealed", every: 2s }
+      - id: inspection
+        stop:
+          check: vault.health
+          with: *node
+          when: leads_on && has(steps.reopen) && !result.unsealed
+          say: "`${inputs.node}` is sealed or unreachable again. Do not start another node."
+          ends: block
+        steps:
+          - id: led
+            title: Wait for `${inputs.node}` to become active
+            wait: vault.leader
+            until: result.known
+            timeout: 2m
+            help: "It must be unsealed, and may lack an external plugin: `${logCommand(inputs.node)}`"
+          - id: same
+            title: Is it the same cluster?
+            check: vault.identity
+            expect: result.agrees
+            otherwise:
+              finish: stopped
+              say:
+                - when: result.said == 0
+                  say: >-
+                    `${inputs.node}` is sealed or unreachable again, so it is unknown whether the snapshot was the right one.
+                    Keep clients away until its `status` shows the cluster ID ${result.cluster_id}.
+                - else: >-
+                    *Wrong snapshot*: `${inputs.node}` reports another cluster ID than ${result.cluster_id}. Keep clients away.
+                    Once that node is down, start this runbook again with the right snapshot. Do not overwrite the data that you
+                    moved aside: it can still bring the new version back.
+                  offer: self
+          - id: data
+            title: Check the data on `${inputs.node}`
+            manual:
+              - Use your own token, and abort if anything is wrong.
+              - "1. Audit devices: if they cannot write, every request fails."
+              - 2. Mounts, auth methods and policies.
+              - 3. A secret whose value you know.
+            secrets: true
+            commands:
+              - { when: on_kubernetes, run: "kubectl exec -it ${first_pod} -n ${space} -- ${program} login" }
+              - { when: on_kubernetes, run: "kubectl exec -it ${first_pod} -n ${space} -- ${program} secrets list" }
+              - else: ${program} secrets list -address=${address}
+              - { when: on_kubernetes, run: "kubectl exec -it ${first_pod} -n ${space} -- ${program} audit list" }
+              - else: ${program} audit list -address=${address}
+            labels: { done: The data is right }
+          - id: scale_to_all
+            phase: Rejoin
+            title: Start the other pods
+            when: all_emptied && nodes.expected > 1
+            do: kubernetes.scale-up
+            with: { replicas: "${nodes.expected}" }
+  - id: growth
+    stop:
+      check: cluster.next-step
+      when: leads_on && (result.leader == "" || result.kind == "fix-kms")
+      say: ${result.summary}
+      ends: block
+    steps:
+      - id: join
+        title: Join the other nodes
+        remedy: { kind: unseal, outage: true }
+        manual:
+          - when: "!moved_aside"
+            say: First make sure that each has ${inputs.version} and an *empty* data directory.
+          - when: has(steps.scale_to_all)
+            say: Kubernetes starts them, and they join through `retry_join`.
+          - elseWhen: on_kubernetes
+            say: Start their pods. They join through `retry_join`.
+          - else: Start them one at a time, and wait until each has joined through `retry_join`.
+          - { when: "!unseals_itself", say: Unseal each with the old key shares. }
+          - warning: Do not start a node on the data that you moved aside.
+        textFirst: "!moved_aside"
+        commands:
+          - { when: has(steps.scale_to_all) || (on_kubernetes && !all_stopped), run: "kubectl get pods -n ${space}" }
+          - { elseWhen: on_kubernetes, run: "${scaleCommand(nodes.expected)}" }
+          - else: ${startCommand(others)}
+          - { when: "!unseals_itself", run: "${unsealCommand(others)}" }
+        labels: { skip: A node does not join }
+        help: With auto-unseal, they stay sealed unless `${inputs.node}` has restarted since the restore.
+        watch:
+          {
+            check: vault.upgrade-order,
+            with: *target,
+            until: result.settled && result.voters >= nodes.voters,
+            every: 2s,
+          }
+  # A node whose data may not have been moved aside must not be started.
+  - { id: strength, title: Is every node back?, when: leads_on && moved_aside, check: cluster.next-step }
+  - id: completion
+    when: has(steps.strength) && steps.strength.is_unfinished
+    steps:
+      - id: keep_claims
+        title: Before the recovery
+        when: on_kubernetes
+        say:
+          - "The StatefulSet needs all its pods: `${scaleCommand(nodes.expected)}`"
+          - { when: has(steps.stop_healing), say: "If the run ends early, resume self-healing yourself." }
+          - warning: Do not delete a claim until you have copied out the data that you moved aside.
+      - { id: last_recovery, title: Recover the cluster, include: recover-cluster }
   - id: proof
     phase: Verify
     title: Is every node healthy, with ${inputs.version}?

@@ -160,12 +160,15 @@ describe("the runbooks", () => {
       ["recover-cluster", ...RECOVERY],
       [
         "reopen-after-seal",
+        "kubernetes.delete-volume",
         "kubernetes.restart-pod",
         "kubernetes.restore-self-healing",
         "kubernetes.scale-up",
+        "vault.raft-remove-peer",
         "vault.revoke-list",
         "vault.revoke-prefix",
         "vault.rotate-keyring",
+        "vault.snapshot-save",
       ],
       ["restore-drill", "backup.restore-drill"],
       [

@@ -25,7 +25,11 @@ export const Operations = z.object({
   seals: z.array(Seal),
   /** Seals that have ended and whose run is still being read. */
   lifted: z.array(z.string()),
-  upgrade: Operation.extend({ version: z.string().optional(), isVersionRequired: z.boolean().optional() }).optional(),
+  upgrade: Operation.extend({
+    version: z.string().optional(),
+    isVersionRequired: z.boolean().optional(),
+    isRollback: z.boolean().optional(),
+  }).optional(),
   /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
   recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
   /** Runs that had ended by then are accounted for. */
@@ -88,7 +92,12 @@ function updateOperations(
   return {
     seals,
     lifted,
-    upgrade: upgrade && { ...upgrade, version: upgrading?.version, isVersionRequired: upgrading?.isVersionRequired },
+    upgrade: upgrade && {
+      ...upgrade,
+      version: upgrading?.version,
+      isVersionRequired: upgrading?.isVersionRequired,
+      isRollback: upgrading?.entered.some(({ runbook }) => runbook === "rollback-upgrade"),
+    },
     recovery: updateRecovery(observation, runs, last.recovery),
     readAt: observation.at,
   };

@@ -81,12 +81,14 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
     advice: problem?.helps ?? generalAdvice(evaluation, step),
     warning: warningOf(context, step),
-    version: isRequired(evaluation, version) ? version : undefined,
+    version: isRequired(evaluation, step, version) ? version : undefined,
   };
 }
 
-function isRequired({ layout, operations }: Evaluation, version: string | undefined): boolean {
+function isRequired({ layout, operations }: Evaluation, { kind }: RecoveryStep, version: string | undefined): boolean {
   const { upgrade } = operations ?? {};
+  // SAFETY: the old version may misread what the new one wrote, so a rollback installs it only on an empty node.
+  if (upgrade?.isRollback === true) return kind === "rejoin" && version === layout?.activeVersion;
   return version === layout?.activeVersion || (upgrade?.isVersionRequired === true && version === upgrade.version);
 }
 

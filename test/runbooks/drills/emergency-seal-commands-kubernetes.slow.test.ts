@@ -1,6 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { selects } from "../../../src/lib/label-selector.ts";
+import { nodeCommand } from "../../../src/lib/node-command.ts";
 import { describeWith } from "../../support/real.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill } from "./on-kubernetes.ts";
@@ -18,6 +19,12 @@ const LINES = EMERGENCY_COMMANDS.filter((template) => /^kubectl (?!exec|logs)/u.
     .replaceAll(/\$\{[^}]+\}/gu, "vault-0"),
 );
 
+const CONTEXT = { product: "openbao" };
+const FUNCTION_LINES = [
+  nodeCommand("deletePod", ["vault-0"], CONTEXT),
+  ...["0", "1"].map((replicas) => nodeCommand("scale", [], CONTEXT, replicas)),
+].map((line) => fillIn(line, { NAMESPACE: "vault", STATEFUL_SET: "vault" }));
+
 describeWith(
   ["openbao", "openssl", "kube-apiserver", "etcd", "kubectl"],
   "OpenBao: the emergency runbooks' kubectl commands",
@@ -28,7 +35,7 @@ describeWith(
         { runbooks: ["emergency-seal"], pods: { whenScaled: "Delete" } },
       );
       const { api, pods } = fixture;
-      const left = new Set(LINES);
+      const left = new Set([...LINES, ...FUNCTION_LINES]);
       const run = async (part: string): Promise<string> => {
         const line = [...left].find((each) => each.includes(part)) ?? "";
         left.delete(line);

@@ -1,3 +1,4 @@
+import { marksOf } from "../../../src/runbook/assembly/marks.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 
 const COMMAND = /^(?:\$\{program\}|vault|bao|sealwatch|kubectl|sudo|printf|read|aws|gcloud|az) /u;
@@ -14,12 +15,12 @@ export function commandsIn(value: unknown, isCommand = false): readonly string[]
   );
 }
 
-/** Every command of both emergency runbooks, with its `${…}`. */
+/** Every command of both emergency runbooks, with its `${…}`. Parts have their own drills. */
 export const EMERGENCY_COMMANDS: readonly string[] = [
   ...new Set(
     ["emergency-seal", "reopen-after-seal"].flatMap((id) => {
       const { steps, onCancel } = readShipped(id).runbook;
-      return commandsIn([steps, onCancel]);
+      return commandsIn([steps.filter((step) => marksOf(step).part === undefined), onCancel]);
     }),
   ),
 ];

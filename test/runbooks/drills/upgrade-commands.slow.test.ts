@@ -15,7 +15,7 @@ import { OFFERED, startedNew, currentNode, unsealed, VERSIONS } from "./upgrade-
 jest.setTimeout(500_000);
 
 /** The nodes are no services and share one host, so these print their task, and the drill does it. */
-const HOST = `systemctl() { echo "did $1"; }; mv() { echo "did move"; }; setcap() { :; }
+const HOST = `systemctl() { echo "did $1"; }; flock() { echo "did move"; }; setcap() { :; }
 install() { test -x "$3" && echo "did install"; }`;
 
 describeOnBoth(
@@ -92,7 +92,7 @@ async function effectsOf(
   const { directory, cluster } = moment.fixture;
   const cwd = join(directory, "host");
   await rm(cwd, { recursive: true, force: true });
-  await mkdir(cwd);
+  await mkdir(join(cwd, "RAFT_PATH"), { recursive: true });
   if (binary !== undefined) await symlink(binary, join(cwd, cluster.product === "vault" ? "vault" : "bao"));
   const printed = await runLine(["set +e", HOST, ...commandsOf(moment), "true"].join("\n"), { ...account, cwd });
   return printed.match(/(?<=^did )\w+/gmu) ?? [];
