@@ -124,7 +124,7 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     nodes,
     problem: step.problem ?? null,
     title: title.endsWith("?") ? title : `${title}.`,
-    advice: advice || tailor(hintOf(evaluation, step), evaluation.setup),
+    advice: `${tailor(hintOf(evaluation, step), evaluation.setup)} ${advice}`.trim(),
     ...commandOf(evaluation, step),
     warning: [isSpecific && merged, warning].find(Boolean) || merged,
     run: null,
@@ -132,7 +132,10 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
   };
 }
 
-function hintOf({ nodes, site }: Evaluation, step: CurrentStep): string {
+/** Also names the step's problem if that is listed nowhere, because it only follows from another. */
+function hintOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
+  const hidden = consequences.find(({ name, node }) => name === step.problem && node === step.nodes[0]);
+  if (hidden !== undefined) return hidden.says;
   if (step.kind === "test-kms") return "No node unseals without it.";
   if (step.kind === "inspect") return "`vault status` on each machine shows which of the two it needs.";
   if (step.kind !== "start") return "";
@@ -146,7 +149,7 @@ function hintOf({ nodes, site }: Evaluation, step: CurrentStep): string {
 function mergeProhibitions(prohibitions: readonly Prohibition[]): string {
   const [first, second] = prohibitions;
   if (first === undefined) return "";
-  return `Do not ${second ? prohibitions.map(({ acts }) => acts).join(", or ") : `${first.acts}: ${first.why}`}.`;
+  return `Do not ${second ? prohibitions.map(({ acts }) => acts).join(", and do not ") : `${first.acts}: ${first.why}`}.`;
 }
 
 /** A pod cannot stay stopped, and its restart has a gate. */

@@ -1,5 +1,4 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
-import { leadProblem } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
@@ -198,7 +197,7 @@ function urgencyOf({ view }: HomeState["clusters"][number]): number {
 function clusterText({ name, view }: HomeState["clusters"][number]): string {
   if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
   const [first, ...others] = view.problems;
-  const worst = view.next?.problem ? (leadProblem(view) ?? first) : first;
+  const worst = view.next?.problem ? (view.problems.find(({ isLead }) => isLead) ?? first) : first;
   const leader = view.nodes.find(({ state }) => state === "active");
   return [
     `${bold(name)} ${clusterState(view)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,

@@ -31,8 +31,8 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }:
 }
 
 /** Such advice goes below Start, which it would push off a phone's screen. */
-export function isLong({ advice, warning }: NextAction): boolean {
-  return advice.length + warning.length > 250;
+export function isLong({ advice, warning, command }: NextAction): boolean {
+  return advice.length + warning.length > (command === "" ? 250 : 300);
 }
 
 function startsHere(next: NextAction, { runbook }: Subject): boolean {
