@@ -1,3 +1,4 @@
+import type { alertActionSelector } from "../diagnosis/alert-action.ts";
 import type { BackupFacts } from "../diagnosis/backup-view.ts";
 import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Timestamp } from "../lib/clock.ts";
@@ -39,6 +40,7 @@ export type Insight = {
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
   /** Whether an intentional seal has triggered the alert with these labels. */
   readonly isOfSeal?: (labels: Readonly<Record<string, string>>) => Promise<boolean>;
+  readonly alertActionSelector?: typeof alertActionSelector;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;

@@ -3,6 +3,7 @@ import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
 import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/intentional-seal.ts";
+import { alertActionSelector } from "../diagnosis/alert-action.ts";
 import { backupFacts } from "../diagnosis/backup-view.ts";
 import { buildStatusView } from "../diagnosis/status-view.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
@@ -70,6 +71,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   };
   return {
     cluster: async (name) => (await statusReaders(name)?.())?.view,
+    alertActionSelector,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>
       ALERTS_OF_A_SEAL.has(alertname) &&

@@ -3,6 +3,7 @@ import { READING_TOOLS } from "../../src/assistant/reading-tools.ts";
 import type { AssistantContext } from "../../src/assistant/tool.ts";
 import { summaryLines } from "../../src/cli/subcommands/doctor.ts";
 import { renderStatus, toReport } from "../../src/cli/subcommands/status.ts";
+import { alertActionSelector } from "../../src/diagnosis/alert-action.ts";
 import type { Evaluation } from "../../src/diagnosis/evaluate.ts";
 import type { Operations } from "../../src/diagnosis/facts/operations.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
@@ -42,7 +43,7 @@ function pages(evaluation: Evaluation, mayRead: boolean): Record<string, string>
 async function card(evaluation: Evaluation, runbook = "lost-peer"): Promise<string> {
   const group = alertGroup();
   const read = createAlertActionReader(
-    async () => buildStatusView(evaluation),
+    { cluster: async () => buildStatusView(evaluation), alertActionSelector },
     () => ({ runbook, inputs: {} }),
     { now: () => NOW },
   );

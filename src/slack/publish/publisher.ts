@@ -62,7 +62,7 @@ export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
   readonly records: RecordStore;
   readonly outbox: Outbox;
   readonly lock: TimedLock;
-  readonly insight: Pick<Insight, "cluster" | "notices" | "isOfSeal">;
+  readonly insight: Pick<Insight, "cluster" | "notices" | "isOfSeal" | "alertActionSelector">;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
   readonly offered: (group: AlertGroup) => Required<Pick<AlertCard, "runbook" | "others">>;
@@ -163,7 +163,7 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
       const ledger = createLedger(options.messages, recent, options.clock);
       const outgoing = watchRefusals(options);
       const sender = { ...options, outgoing, attachments: options.attachments, recent, ledger, isOurs };
-      const readAction = createAlertActionReader(facts, options.match, options.clock);
+      const readAction = createAlertActionReader({ ...options.insight, cluster: facts }, options.match, options.clock);
       const planOf = createPlanner({ ...options, rendering, sender, groups, readAction });
       dispatcher = createDispatcher({ ...options, clock, planOf, lanes, probe, onIdle, signal });
       await dispatcher.run();

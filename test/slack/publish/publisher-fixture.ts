@@ -1,3 +1,4 @@
+import { alertActionSelector } from "../../../src/diagnosis/alert-action.ts";
 import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
 import type { Timestamp } from "../../../src/lib/clock.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
@@ -100,7 +101,7 @@ export async function openPublisherFixture(change: PressOptions = {}): Promise<P
       records: createMemoryStore().records,
       ...stores,
       outgoing,
-      insight: littleInsight,
+      insight: { ...littleInsight, alertActionSelector },
       match: matchSealed,
       offered: (group) => ({
         runbook: matchSealed(group) === undefined ? undefined : { id: runbook.id, title: runbook.title },

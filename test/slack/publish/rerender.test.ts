@@ -1,4 +1,5 @@
 import { expect, it } from "@jest/globals";
+import { alertActionSelector } from "../../../src/diagnosis/alert-action.ts";
 import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import { textOf as rendered } from "../render/render.ts";
 import { alertGroup, attempted, manualBegun, started, T0 } from "../timeline.ts";
@@ -27,7 +28,7 @@ it("takes the command off an alert's card once it no longer applies, without a n
   await using fixture = await openPublisherFixture({ still: true });
   let view = SEALED;
   fixture.publisher = fixture.another({
-    insight: { cluster: async () => ({ ...view, at: fixture.time.clock.now() }) },
+    insight: { alertActionSelector, cluster: async () => ({ ...view, at: fixture.time.clock.now() }) },
   });
   fixture.publisher.start();
   await fixture.alerts.put(alertGroup());
