@@ -439,3 +439,13 @@ tests:
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       reaches: [next, done]
+
+  - name: a scheduled run names the next step, and ends by itself
+    cluster: { seal: shamir, faults: [{ stop: [vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: ["Next: Start vault-"] }
+    attended: false
+
+  - name: a dry run with a stopped node ends by itself
+    cluster: { faults: [{ slow: disk }, { stop: vault-2 }] }
+    expect: { outcome: planned }
+    dryRun: true

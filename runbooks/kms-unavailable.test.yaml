@@ -529,3 +529,12 @@ tests:
     expect:
       failures: [{ step: "logs[0].log", reason: denied }, { step: "logs[1].log", reason: denied }]
       outcome: aborted
+
+  - name: a scheduled run names the next step, and ends by itself
+    cluster: { seal: shamir, faults: [{ stop: [vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: ["Next: Start vault-"] }
+    attended: false
+
+  - name: a dry run ends by itself
+    expect: { outcome: planned, saysNot: [Restart vault-2] }
+    dryRun: true

@@ -60,8 +60,8 @@ names:
   report: 'steps.?watched_stop.?stopped.orValue(false) ? steps.watched_stop.is.key_service_away : ""'
   needs_leader: all_unsealed || key_works
   nothing_to_watch: (all_unsealed && !leader_misses_key) || report == "unknown"
-  node_came_back: has(steps.still) && steps.still.unsealed_nodes.exists(n, n in nodes.sealed_nodes)
-  was_proven: has(steps.returns) || has(steps.heals) || report == "not-there" || node_came_back
+  node_came_back: has(steps.still) && steps.still.unsealed_nodes.exists(n, !(n in nodes.unsealed_nodes))
+  was_proven: has(steps.heals) || report == "not-there" || node_came_back
   was_tested: key_works || has(steps.told)
   # People have skipped `returns`. Their word is enough for a start, which harms nothing.
   was_called_fixed: is_broken && !all_unsealed && nodes.sealed == 0
@@ -351,10 +351,11 @@ steps:
     help: *help
   - id: retries
     phase: Unseal
-    when: "!is_shamir && nodes.sealed > 0"
+    when: "!is_shamir && !all_unsealed"
     steps:
       - id: back
         title: Wait for auto-unseal
+        when: nodes.sealed > 0
         wait: vault.cluster-nodes
         until: result.sealed == 0
         every: 2s

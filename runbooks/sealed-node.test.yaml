@@ -463,3 +463,12 @@ tests:
       says: [The KMS works.]
       saysNot: [they retry]
       commands: [systemctl start openbao]
+
+  - name: a scheduled run names the next step, and ends by itself
+    cluster: { seal: shamir, faults: [{ stop: [vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: ["Next: Start vault-"] }
+    attended: false
+
+  - name: a dry run ends by itself
+    expect: { outcome: planned }
+    dryRun: true

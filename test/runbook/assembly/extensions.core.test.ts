@@ -47,7 +47,7 @@ describe("an extension", () => {
   it.each([
     [
       adding("before-unsael"),
-      ':3 unknown-point: cannot add steps to sealed-node: there is no point "before-unsael"; it has before-unseal, after-unseal',
+      ':3 unknown-point: cannot add steps to sealed-node: there is no point "before-unsael"; it has before-unseal',
     ],
     [adding("before-unseal", "{ id: key_shares, say: x }"), ":4 duplicate-step-id"],
     [adding("before-unseal", "{ id: a, check: vault.nothing }"), ":4 unknown-action"],
