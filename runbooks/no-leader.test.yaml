@@ -234,7 +234,7 @@ tests:
       failures:
         - { step: election, reason: timeout }
         - { step: host, reason: denied }
-        - { step: members, reason: denied }
+        - { step: members, reason: timeout }
       outcome: resolved
       says: ["CPU and memory: unknown", "Not every voter is known to be healthy"]
 

@@ -234,9 +234,12 @@ steps:
     finish: resolved
   - id: members
     phase: Verify
-    title: Read the failure tolerance
-    when: found_leader
-    check: vault.raft-peers
+    title: Are the voters healthy?
+    when: found_leader && has(steps.after)
+    wait: vault.raft-peers
+    until: result.unhealthy_names.all(name, name in steps.after.unhealthy_names)
+    timeout: 30s
+    fold: true
     onFailure: continue
   - point: after-recovery
   - id: done

@@ -48,7 +48,7 @@ describe("createReloadable", () => {
     await using fixture = await begin();
     const { files, reloadable, entries } = fixture;
     const runbook = files.runbook.replace("sealed-node", "lost-peer");
-    const gated = "{ id: rotate, do: vault.rotate-keyring, gate: { groups: [dba] } }";
+    const gated = "{ id: own, do: vault.raft-remove-peer, with: { node: vault-0 }, gate: { groups: [dba] } }";
     await edit(runbook, "\nsteps:\n", `\nsteps:\n  - ${gated}\n`);
     expect(await reloadable.reload()).toBe(false);
     expect(JSON.stringify(entries)).toContain('there is no group \\"dba\\" in the configuration');

@@ -177,10 +177,20 @@ function entries({ run, file, events }: PostmortemFacts, isWanted: (event: RunEv
   );
 }
 
-const AFTER_PEERS_JSON = [
-  "Take a snapshot once peers.json has restored a leader.",
-  "Replace the nodes that peers.json leaves out. Never start them with their old data: they may only rejoin empty.",
-];
+const REPLACE_NODES =
+  "Replace the nodes that peers.json leaves out. Never start them with their old data: they may only rejoin empty.";
+
+/** Leaves out what a resolved run's last reading of its recovery shows as done. */
+function afterPeersJson({ steps, results }: PostmortemFacts["run"], isCutOff: boolean): readonly string[] {
+  const last = isCutOff
+    ? undefined
+    : steps.map(({ id }) => results[id]).findLast((result) => result?.["needs_snapshot"] !== undefined);
+  const hasSnapshot = last?.["needs_snapshot"] === false;
+  return [
+    ...(hasSnapshot ? [] : ["Take a snapshot once peers.json has restored a leader."]),
+    ...(last?.["full_strength"] === true ? [] : [REPLACE_NODES]),
+  ];
+}
 
 /**
  * Set once people were told to recover with peers.json. `replaced` has the work on nodes that they gave up before it,
@@ -206,7 +216,7 @@ function leftUndone({ steps, gates, state, alert }: Report, run: PostmortemFacts
   );
   const items = [
     ...(shownState(run) === "sealed" ? [`Reopen ${run.cluster}: it was left sealed.`] : []),
-    ...(recovery === undefined ? [] : AFTER_PEERS_JSON),
+    ...(recovery === undefined ? [] : afterPeersJson(run, isCutOff)),
     ...steps
       // A later round may have made up for it.
       .filter((step) => steps.findLast(({ id, title }) => id === step.id && title === step.title) === step)

@@ -33,6 +33,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     const network = product === "vault" ? [open, "- Network: unknown"] : [open];
     expect(network.filter((row) => numbersText.includes(row))).toHaveLength(1);
     expect(numbersText).toContain("These nodes name another leader, or none:");
+    expect(textOf(carried.ended, "done")).toContain("Failure tolerance: 1.");
     expect(othersThan(cluster, await cluster.activeNode())).toHaveLength(2);
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
     await endDrill(fixture, carried, {

@@ -123,6 +123,7 @@ describe("a recovery with peers.json", () => {
         { at: "fix.bring_back", skip: "The data is gone" },
         { at: "fix.stop", answer: "continue", refused: "phrase" },
         { at: "fix.replace", answer: "finish" },
+        { at: "fix.saved_by_hand", confirm: true },
       ],
     });
     const until = (step: string) =>
@@ -133,8 +134,9 @@ describe("a recovery with peers.json", () => {
     for (const screen of screensOf(until("fix.bring_back"))) expect(screen).toContain("You give up vault-1, vault-2");
     expect(helpAt("fix.peers")).toContain("tar -C RAFT_PATH -xzpf");
     expect(helpAt("fix.peers") + helpAt("fix.copies")).not.toMatch(/step-down|Xyzzy/u);
-    for (const screen of screensOf(events)) expect(screen).toMatch(/Do not start or unseal vault-1, vault-2 with old data/u);
-    expect(undone).toContain("with old data");
-    expect(undone).not.toContain("Bring back");
+    for (const screen of screensOf(events))
+      expect(screen).toMatch(/Do not start or unseal vault-1, vault-2 with old data/u);
+    expect(undone).toContain("rejoin empty");
+    expect(undone).not.toMatch(/Start vault|Take a snapshot/u);
   });
 });
