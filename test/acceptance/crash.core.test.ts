@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { replay } from "../../src/runs/engine/evolve.ts";
+import { latestRecord } from "../../src/runs/engine/rounds.ts";
 import type { FinishedRun, OpenRun } from "../../src/runs/engine/run.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
@@ -145,7 +146,7 @@ async function seeStored(
 }
 
 function eventsOf(run: OpenRun | FinishedRun, at: HeldAt): boolean {
-  const step = run.steps.find(({ id }) => id === "remove");
+  const step = latestRecord(run, "remove");
   return at === "after"
     ? step?.text?.includes("found after an interruption of sealwatch; the call was not made again") === true
     : step?.status === "running";

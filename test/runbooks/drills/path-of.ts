@@ -2,8 +2,6 @@ import { plainPath } from "../../../src/runbook/steps.ts";
 import { latestRecord } from "../../../src/runs/engine/rounds.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 
-export const FIRST_LOOK = ["look", "look.problems", "look.nodes", "look.leader"];
-
 /** The steps that a run began, in the runbook's order. */
 export function pathOf({ run }: LoadedRun): readonly string[] {
   return run.steps.filter(({ attempts }) => attempts > 0).map(({ id }) => plainPath(id));
