@@ -76,7 +76,7 @@ async function answerQuestion(session: Session, screen: Screen): Promise<void> {
 
 async function doTask(session: Session, screen: Screen): Promise<void> {
   const { phone, faults } = session;
-  const done = screen.buttons.find(({ isPrimary }) => isPrimary)?.label;
+  const done = screen.buttons.find(({ isPrimary, label }) => isPrimary || label === "It works")?.label;
   if (done !== undefined && ABOUT_THE_ATTACKER.test(screen.title)) return void (await phone.press(screen, done));
   const named = hostsOf(session, screen);
   const isChange = screen.commands.some((command) => CHANGES_A_NODE.test(command)) || REPAIR_KMS.test(screen.title);

@@ -1,3 +1,4 @@
 import { describeScenarios } from "./suite.ts";
 
-describeScenarios("1-10");
+// The others are in seeds.core.test.ts.
+describeScenarios("1,3-10");

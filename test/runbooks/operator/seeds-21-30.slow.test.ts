@@ -1,3 +1,4 @@
 import { describeScenarios } from "./suite.ts";
 
-describeScenarios("21-30");
+// The others are in seeds.core.test.ts.
+describeScenarios("22-24,26-28,30");

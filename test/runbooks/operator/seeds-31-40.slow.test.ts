@@ -1,3 +1,4 @@
 import { describeScenarios } from "./suite.ts";
 
-describeScenarios("31-40");
+// The others are in seeds.core.test.ts.
+describeScenarios("31-39");
