@@ -300,6 +300,8 @@ steps:
           - { elseWhen: answer == "deletion-pending", say: *undelete }
           - elseWhen: answer == "denied"
             say: "Let the nodes' identity encrypt, decrypt and describe the key again."
+          - elseWhen: provider == "transit" && answer == "unreachable"
+            say: The transit server may be sealed or stopped, so start and unseal it. If it runs, check DNS, route and firewall.
           - elseWhen: answer == "unreachable"
             say: >-
               From a node, check DNS, route, firewall, proxy, VPC endpoint and clock skew. Check your quota and the
@@ -311,8 +313,10 @@ steps:
           - when: transit && answer == "denied"
             say: "Transit: check the token's expiry and policy, and that the key exists."
           - { when: transit && answer == "disabled", say: "Transit: check the key's `min_decryption_version`." }
-          - { when: transit && answer == "unreachable", say: A transit server may be sealed or stopped. }
+          - { when: provider == "unknown" && answer == "unreachable", say: A transit server may be sealed or stopped. }
           - { when: nodes.sealed > 0, say: "Do not restart sealed nodes: they retry every 5 s." }
+          - elseWhen: "!all_unsealed"
+            say: A node that has exited does not retry. Choose *It works* once the key passes your test.
           - elseWhen: '!leader_misses_key || report == "unknown"'
             say: Confirm once it encrypts and decrypts with a node's own identity.
         textFirst: answer == "disabled" && !has(steps.key_back)
