@@ -28,3 +28,32 @@ tests:
       - { when: joined, nth: 1, after: 10s, do: [{ empty: vault-1 }, { join: vault-1 }, { unseal: vault-1 }] }
       - { when: joined, nth: 2, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     expect: { outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2] } }
+
+  - name: an abort during peers.json warns of the old data
+    cluster: &no_quorum { faults: [{ stop: [vault-1, vault-2] }] }
+    people:
+      - { at: start_node, skip: It does not start }
+      - { at: way, answer: "no" }
+      - { at: copies, confirm: true }
+      - { at: peers, abort: the owner takes over }
+    changes: [{ when: stop, after: 1s, do: [{ stop: vault-0 }] }]
+    expect: { outcome: aborted, says: ["Do not start or unseal vault-1, vault-2 with old data."] }
+
+  - name: it is not resolved while a node is left out
+    cluster: { faults: [{ stop: vault-2 }, { expel: vault-2 }] }
+    people: [{ at: replace, answer: finish }]
+    expect: { outcome: stopped, says: [Not fixed], cluster: { members: [vault-0, vault-1] } }
+
+  - name: without a token it says that the members are not verified
+    cluster: { faults: [{ deny: reading }] }
+    expect: { outcome: stopped, says: [cannot list the cluster's members] }
+
+  - name: a scheduled run names the next step, and waits for nobody
+    attended: false
+    cluster: *no_quorum
+    expect: { outcome: stopped, neverReaches: [start_node], says: ["Next: Start vault-1, vault-2."] }
+
+  - name: a dry run shows the first step, and ends
+    dryRun: true
+    cluster: *no_quorum
+    expect: { outcome: planned, reaches: [start_node], neverReaches: [way, each] }

@@ -33,6 +33,7 @@ names:
   pod_runs: has(steps.old_pod) && steps.old_pod.found && !steps.old_pod.terminating
   # That takes two approvers, and the eviction here has one.
   lifts_seal: inputs.reopening && inputs.goal == "leader" && next.leader == ""
+  may_lack_pod: in_pods && !steps.?old_pod.?found.orValue(false)
   may_evict: steps.k8s.acts && pod_runs && !host_is_down && !lifts_seal
   pod_is_new: has(steps.old_pod) && has(steps.pod_now) && steps.pod_now.uid != steps.old_pod.uid
   pod_is_stranded: (host_is_down && !pod_is_new) || steps.?pod_now.?terminating.orValue(false)
@@ -127,6 +128,9 @@ steps:
             commands: ["${logCommand(next.nodes)}"]
             labels: { skip: Cannot fix it }
             ifSkipped: Nothing changes yet. The run names the next stronger step, if there is one.
+            help:
+              - "- Check the clock (`chronyc tracking`), the disk (`df -h`) and the cluster port (`nc -vz OTHER_NODE 8201`)."
+              - '- "post-unseal setup failed": a node won the election and gave up. The line before says why.'
             watch:
               check: cluster.next-step
               with: *session
@@ -169,6 +173,9 @@ steps:
             remedy: { kind: unseal }
             manual:
               - "sealwatch cannot ask the nodes. Check each on its own host: start it if it is stopped, and unseal it if it is sealed."
+              - &scale_up
+                when: may_lack_pod && next.replicas > 0
+                say: "If the StatefulSet has fewer than ${next.replicas} replicas: `${scaleCommand(next.replicas)}`"
               - warning: Do not wipe any node, or start one that was removed from raft.
             textFirst: true
             commands:
@@ -190,6 +197,7 @@ steps:
               - elseWhen: next.node_state == "stopped"
                 say: Run this on ${next.nodes}.
               - else: Stop `${next.node}`, which runs without its data, and mount the right volume. Then run this on ${next.nodes}.
+              - *scale_up
               - { when: also_unseals, say: Then the key holders unseal each node. }
               - { when: install_first, warning: "Do not start any version but ${next.version}." }
               - elseWhen: next.target_version != "" && !in_pods
@@ -205,6 +213,7 @@ steps:
             help: &start_help
               - "- The end of its log says why it exits: `${logCommand(next.node)}`"
               - "- Try a power cycle of a dead host, or the same volume and address on another machine."
+              - { when: next.seal == "unknown", say: "- It exits at startup if its storage backend is unavailable." }
               - { when: next.auto_unseal, say: "- It exits at startup while it cannot use its KMS." }
               - {
                   when: next.target_version != "",
@@ -226,14 +235,14 @@ steps:
             say: Each node needs the key shares. Ask the key holders to stay until the last one is unsealed.
           - id: each
             title: Unseal the nodes
-            when: kind == "unseal"
+            when: kind == "unseal" && next.nodes.size() > 0
             forEach: next.nodes
             as: sealed_node
             steps: [{ use: unseal, with: { node: "${sealed_node}" } }]
           - id: restart
             title: Restart the node
             when: kind == "restart"
-            forEach: next.nodes
+            forEach: "[next.node]"
             as: restarted_node
             steps:
               - id: budget
@@ -319,7 +328,7 @@ steps:
             help: *start_help
           - id: quiet
             title: Has the leader lost contact with it?
-            when: kind == "remove" && next.member_address == ""
+            when: kind == "remove" && next.member_address == "" && next.verified
             wait: vault.raft-peers
             with: *node
             until: "!result.peer_heard && !result.peer_healthy"
@@ -371,7 +380,13 @@ steps:
                 title: Restart its pod with an empty volume
                 when: has(steps.wipe) && may_evict
                 do: kubernetes.restart-pod
-                with: { node: "${next.node}", uid: "${steps.old_pod.uid}", unsealed: false, update: "${has_version}" }
+                with:
+                  {
+                    node: "${next.node}",
+                    uid: "${steps.old_pod.uid}",
+                    unsealed: '${next.node_state == "unsealed"}',
+                    update: "${has_version}",
+                  }
               - id: not_evicted
                 when: steps.k8s.reads && !has(steps.evict)
                 steps:
@@ -480,12 +495,13 @@ steps:
               - warning: "Do not let ${next.lost_names} ever start with the old data: you would have two clusters with one identity."
             textFirst: in_pods
             commands: [{ when: in_pods, run: "${scaleCommand(0)}" }, else: "${stopCommand(next.nodes)}"]
+            ifSkipped: Nothing is recovered. ${inputs.cluster} stays down until enough of ${next.lost_names} are back.
             rollback: &restore_copy
               - Until a survivor has started with peers.json, delete that file and start it as it was.
               - "After that, restore your copies. *This loses everything written since the recovery.*"
               - "Stop every node. Then run this as root on *every* survivor:\n```\n${unarchiveCommand(next.nodes)}\n```"
               - { when: in_pods, say: Use a temporary pod that mounts the survivor's claim. }
-              - The survivors then need ${next.lost_names} for a quorum again.
+              - Start the survivors. They then need ${next.lost_names} for a quorum again.
             watch: { check: cluster.next-step, with: *session, until: result.remaining_names.size() == 0 }
           - id: peers
             title: ${next.title}
@@ -526,7 +542,7 @@ steps:
               - id: tell_users
                 title: After the recovery
                 say: Tell users that the last writes may be lost, and that unconfirmed ones may appear.
-              - { id: store, title: Can a snapshot be saved?, check: backup.destination, onFailure: continue }
+              - { id: store, title: Can a snapshot be saved?, check: backup.destination }
               - id: new_snapshot
                 title: Take a snapshot
                 when: has(steps.store) && steps.store.ready

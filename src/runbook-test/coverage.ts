@@ -23,8 +23,10 @@ const BRANCHES: Readonly<Record<StepKind, readonly string[]>> = {
   forEach: ["items", "empty"],
 };
 
-/** A list that is written out, like `[1, 2, 3]`, is never empty. */
-const LITERAL = /^\s*\[[^\]]+\]\s*$/u;
+/** The list is written out, like `[1, 2, 3]`, or the loop's condition tests its size. */
+function isNeverEmpty(list: string, when = ""): boolean {
+  return /^\s*\[[^\]]+\]\s*$/u.test(list) || when.includes(`&& ${list}.size() > 0`);
+}
 
 /** Includes the steps of `onCancel`, but not those of includes, parts or an extended runbook: they have own tests. */
 export function branchesOf({ runbook, extends: base }: Pick<CatalogEntry, "runbook" | "extends">): readonly string[] {
@@ -48,7 +50,7 @@ function ofMarked(step: Step): readonly string[] | undefined {
 }
 
 function ofStep(step: Step): readonly string[] {
-  const branches = "forEach" in step && LITERAL.test(step.forEach) ? ["items"] : BRANCHES[stepKind(step)];
+  const branches = "forEach" in step && isNeverEmpty(step.forEach, step.when) ? ["items"] : BRANCHES[stepKind(step)];
   return [
     "ran",
     ...(step.when === undefined ? [] : ["not needed"]),

@@ -44,13 +44,15 @@ describe("branchesOf", () => {
 });
 
 describe("a loop", () => {
-  it("over a list that is written out has no branch for an empty one", async () => {
+  it("over a list that is written out, or whose size is tested, has no branch for an empty one", async () => {
     const { entry } = await handOverTests();
-    const loopOver = (forEach: string) => {
-      const steps = entry.runbook.steps.map((step) => ("forEach" in step ? { ...step, forEach } : step));
+    const loopOver = (forEach: string, when?: string) => {
+      const steps = entry.runbook.steps.map((step) => ("forEach" in step ? { ...step, forEach, when } : step));
       return branchesOf({ runbook: { ...entry.runbook, steps } }).filter((branch) => branch.startsWith("each: "));
     };
     expect(loopOver("[1, 2, 3]")).toEqual(["each: ran", "each: items"]);
+    expect(loopOver("nodes", "sealed && nodes.size() > 0")).not.toContain("each: empty");
+    expect(loopOver("nodes", "sealed && others.size() > 0")).toContain("each: empty");
     expect(loopOver("[]")).toEqual(["each: ran", "each: items", "each: empty"]);
     expect(loopOver("steps.nodes.sealed_nodes + [1]")).toEqual(["each: ran", "each: items", "each: empty"]);
   });

@@ -106,6 +106,9 @@ async function readTarget(context: ActionContext, view: RaftView, name: string):
   const stranger = unconfiguredMembers(view).find(({ id }) => id === name);
   if (stranger !== undefined && context.cluster.nodes.every((node) => node.name !== name))
     return { node: name, view, member: stranger, state: undefined, refusing: undefined };
+  // A member that matches no node may be one that matches no member. `memberOf` then refuses, and says why.
+  if (view.members.some(({ id, state }) => id === name && state === undefined))
+    for (const node of context.cluster.nodes) view.memberOf(node);
   const target = context.cluster.node(name);
   const reading = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
   const { state } = reading;

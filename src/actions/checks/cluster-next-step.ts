@@ -12,7 +12,7 @@ import { nextStep } from "../../diagnosis/recovery/next-step.ts";
 import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
 import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
-import { isFinal, STEP_KINDS, SUBJECTS, type RecoveryStep } from "../../diagnosis/recovery/step.ts";
+import { isFinal, isQuestion, STEP_KINDS, SUBJECTS, type RecoveryStep } from "../../diagnosis/recovery/step.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
 import { defineCheck } from "../action.ts";
@@ -74,7 +74,7 @@ const Output = z.object({
   survivor_names: Names.describe("The members that run with their data, or those of a `peers.json`."),
   lost_names: Names.describe("All other nodes."),
   quorum: z.int().describe("How many voters a leader needs."),
-  voters_left: z.int().describe("How many voters run with their data."),
+  voters_left: z.int().describe("How many voters are unsealed or, without a leader, could be."),
   replicas: z.int().describe("How many nodes the cluster has at full strength."),
   seal: z.string().describe("`shamir`, the type of the KMS, or `unknown`."),
   auto_unseal: z.boolean().describe("The nodes are known to unseal themselves."),
@@ -176,7 +176,13 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
   const [node = ""] = step.nodes;
   const { state = "", isConfigured } = context.nodes.find(({ name }) => name === node) ?? {};
   const { failed } = context.history;
-  const texts = { title, reason, advice, warning, failed: failed ? titleOf(failed, evaluation.cluster) : "" };
+  const texts = {
+    title,
+    reason,
+    advice,
+    warning,
+    failed: failed && !isQuestion(failed) ? titleOf(failed, evaluation.cluster) : "",
+  };
   const address = isConfigured === false ? raftMemberOf(evaluation, node)?.address : undefined;
   const target = { nodes: [...step.nodes], node, node_state: state, member_address: address ?? "" };
   return {
@@ -211,7 +217,7 @@ function aboutCluster({ cluster, nodes, layout, topology }: Evaluation, context:
   };
 }
 
-function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, needed }: RecoveryContext) {
+function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, needed, leader }: RecoveryContext) {
   const { peers, needsSnapshot = false, pending } = history;
   const running = members.filter(runsWithData);
   const survivors = peers === undefined || peers.stage === "started" ? namesOf(running) : peers.survivors;
@@ -220,7 +226,7 @@ function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, neede
     survivor_names: [...survivors],
     lost_names: [...without(namesOf(nodes), survivors)],
     quorum: needed,
-    voters_left: running.filter(({ role }) => role === "voter").length,
+    voters_left: running.filter(({ role, state }) => role === "voter" && (!leader || state === "unsealed")).length,
     peers_json: peers !== undefined || pending?.kind === "copy-data" ? toPeersJson(survivors, listed) : "",
     recovering: peers !== undefined && peers.stage !== "copied",
     needs_snapshot: needsSnapshot,

@@ -120,7 +120,12 @@ function generalAdvice(evaluation: Evaluation, { kind, subject, nodes: [node = "
 }
 
 function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: RecoveryStep): string {
-  const outside = nodes.filter(({ role, state }) => role === "non-member" && state !== "uninitialized");
+  const outside = nodes.filter(
+    ({ role, state, mayBeStale }) => (role === "non-member" || mayBeStale) && state !== "uninitialized",
+  );
+  const serving = namesOf(outside.filter(({ state }) => state === "unsealed"));
+  if (serving.length > 0 && serving.length === outside.length)
+    return `Do not send clients to ${serving.join(", ")}: the secrets there are old.`;
   if (outside.length > 0) return `Do not start or unseal ${namesOf(outside).join(", ")} with old data.`;
   if (nodes.some(({ state }) => state === "uninitialized")) return "Do not initialize any node.";
   const others = members.filter(({ name, state }) => state === "unsealed" && !step.nodes.includes(name));

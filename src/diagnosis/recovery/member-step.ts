@@ -91,7 +91,8 @@ function refill(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
 function isSuspected(context: RecoveryContext, { name }: RecoveryNode): boolean {
   const { ha, intent, leader, isQuorumLost, members, history } = context;
   if (ha !== "raft") return false;
-  if (leader !== undefined) return intent.suspects === "node" && intent.node === name;
+  if (leader !== undefined)
+    return intent.suspects === "node" && intent.node === name && !hasFailed(history, "ask-lost", name);
   const isFirstStep = history.attempts.every(({ kind }) => kind !== "start") && history.kms === undefined;
   return intent.suspects === "quorum" && isQuorumLost && isFirstStep && !members.every(isDown);
 }
