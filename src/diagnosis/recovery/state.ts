@@ -7,6 +7,7 @@ import { withoutRole } from "../node-state.ts";
 import { isLocalFailure, type NodeView } from "../observation.ts";
 import { objectToOldData } from "../old-data.ts";
 import type { ProblemTraits } from "../problem-traits.ts";
+import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
 import type { Topology, TopologyMember } from "../topology.ts";
 
@@ -53,6 +54,8 @@ export type RecoveryState = {
   readonly seals: readonly { readonly node: string | undefined; readonly isReopening: boolean }[];
 };
 
+const ELECTION_MS = 20_000;
+
 export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
   const { topology, leaderStatus, layout, operations } = evaluation;
   const confirmed = hasConfirmedLeader(leaderStatus) ? leaderStatus.node : undefined;
@@ -66,8 +69,11 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     membership: topology.isAssumed ? "assumed" : isCurrent ? "current" : "remembered",
     hidesNodes: topology.entry?.hidesNodes === true,
     nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
-    problems: evaluation.problems.flatMap(({ name, node = "", traits: { recovery } = {}, isWithheld }) => {
+    problems: evaluation.problems.flatMap(({ name, node = "", traits: { recovery } = {}, isWithheld, since }) => {
       if (recovery === undefined || hangs(evaluation, node)) return [];
+      // A recovery causes elections, and one that succeeds also moves raft's index before a node is active.
+      const mayBeElection = name === failingTakeovers.name && evaluation.at - since < ELECTION_MS;
+      if (mayBeElection && operations?.recovery?.status === "open") return [];
       // The fix of a leader may need a standby that can take over.
       return { name, order: recovery === "leader" && isWithheld === true ? "last" : recovery };
     }),

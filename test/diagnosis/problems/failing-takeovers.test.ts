@@ -1,12 +1,13 @@
 import { expect, it } from "@jest/globals";
 import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { recoveryStateOf } from "../../../src/diagnosis/recovery/state.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { NOW, buildClusterState } from "../cluster-state.ts";
 import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 
 /** Polls two standbys without a leader every 10 s, with these raft indexes. */
-function pollIndexes(indexes: readonly number[]) {
+function evaluateIndexes(indexes: readonly number[]) {
   let before: ClusterMemory | undefined;
   for (const [index, committed] of indexes.entries()) {
     const standby = {
@@ -21,10 +22,21 @@ function pollIndexes(indexes: readonly number[]) {
     });
     const evaluated = evaluateCluster([failingTakeovers], state, before);
     before = evaluated.memory;
-    if (index === indexes.length - 1) return evaluated.evaluation.problems;
+    if (index === indexes.length - 1) return evaluated.evaluation;
   }
-  return [];
+  throw new Error("no index was given");
 }
+
+const pollIndexes = (indexes: readonly number[]) => evaluateIndexes(indexes).problems;
+
+it.each([
+  [[85, 87], 0],
+  [[85, 129, 170, 210], 1],
+])("interrupts a recovery only once it has outlasted an election: %j", (indexes, count) => {
+  const operations = { seals: [], readAt: NOW, recovery: { run: "run-1", session: "", status: "open" as const } };
+
+  expect(recoveryStateOf({ ...evaluateIndexes(indexes), operations }).problems).toHaveLength(count);
+});
 
 it("is reported while raft goes on and no node leads", () => {
   expect(pollIndexes([85, 129, 170, 210])).toMatchObject([{ since: NOW + 10_000, detail: textWith("index 210") }]);
