@@ -29,10 +29,8 @@ steps:
       when: lost > 0 && is_touched && !inputs.resumes
       say: &another_is_lost
         - "The cluster lost ${result.lost_names} during the upgrade of `${inputs.node}`: ${result.health}, ${result.quorum} needed."
-        - {
-            when: result.margin < 0,
-            say: 'It is down until ${count(-result.margin, "more voter is", "more voters are")} back.',
-          }
+        - when: result.margin < 0
+          say: 'It is down until ${count(-result.margin, "more voter is", "more voters are")} back.'
         - { elseWhen: result.margin == 0, say: One more failure takes it down. }
         - Do not stop another node, or delete any data. Do not start the old version if ${inputs.version} has been active.
         - { say: "Recover the cluster, then start this runbook again.", offer: [recover-cluster, self] }
@@ -140,10 +138,8 @@ steps:
         remedy: { kind: unseal, node: "${inputs.node}" }
         manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
         commands:
-          - {
-              when: k8s.configured,
-              run: "kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal",
-            }
+          - when: k8s.configured
+            run: "kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal"
           - else: ${program} operator unseal -address=${inputs.address}
         help: Do not put a share on the command line, or send it through a load balancer.
         watch: { check: vault.seal-status, with: { node: "${inputs.node}" }, every: 2s, until: "!result.sealed" }

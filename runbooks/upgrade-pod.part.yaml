@@ -39,14 +39,12 @@ steps:
         meanwhile:
           - { when: inputs.shamir, say: "It comes back sealed: have the key holders ready." }
           - Do not touch other nodes.
-      - {
-          id: same_pod,
-          title: Its pod now,
-          when: "!has(steps.restart)",
-          check: kubernetes.pod,
-          with: *node,
-          onFailure: continue,
-        }
+      - id: same_pod
+        title: Its pod now
+        when: "!has(steps.restart)"
+        check: kubernetes.pod
+        with: *node
+        onFailure: continue
   - id: same_turn
     title: Which node is next now?
     when: inputs.evict && !has(steps.restart)
@@ -64,10 +62,8 @@ steps:
       - elseWhen: was_replaced && steps.pod.image == inputs.image
         warning: "`${inputs.node}` has the StatefulSet's image already. Check that `${inputs.image}` is ${inputs.version}."
       - { elseWhen: was_replaced, warning: "The pod of `${inputs.node}` was deleted, and not by this run." }
-      - {
-          elseWhen: steps.same_turn.settled,
-          warning: "Do not restart `${inputs.node}` now. `${steps.same_turn.leader}` is active.",
-        }
+      - elseWhen: steps.same_turn.settled
+        warning: "Do not restart `${inputs.node}` now. `${steps.same_turn.leader}` is active."
       - else: "Do not restart `${inputs.node}` now. Not ready: ${steps.same_turn.waits_for}."
   - id: turn_ended
     title: The upgrade is not finished

@@ -19,11 +19,9 @@ steps:
     when: nodes.unsealed < nodes.expected
     say:
       - "Do not upgrade now: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.quorum} needed."
-      - {
-          when: nodes.sealed > 0,
-          say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node.",
-          offer: sealed-node,
-        }
+      - when: nodes.sealed > 0
+        say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
+        offer: sealed-node
       - { when: nodes.unreachable > 0, say: "Unreachable: ${nodes.unreachable_nodes}.", offer: recover-cluster }
       - { say: "When every node is back, start this runbook again. It resumes an unfinished upgrade.", offer: self }
     finish: stopped

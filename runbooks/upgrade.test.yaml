@@ -191,17 +191,16 @@ tests:
       outcome: aborted
       says: [Run this on vault-2]
 
-  - name: a node stays behind, and no other is touched until it has caught up
+  - name: a node stays behind, and none is touched until it has caught up
     inputs: { stable: 2s }
     cluster: { seal: awskms }
     changes:
-      - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
-      - { when: "rolling[0].calm", do: [{ lag: vault-1 }] }
+      - { when: "rehearsed", do: [{ lag: vault-1 }] }
       - { when: "rolling[0].recovery.cause", after: 4s, do: [{ catchUp: vault-1 }] }
     people:
-      - { at: rehearsed, confirm: true }
+      - { at: rehearsed, after: 4m, confirm: true }
       - { at: snapshot, approve: true }
-      - { at: "rolling[1].swap", abort: enough for tonight }
+      - { at: "rolling[0].swap", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -738,3 +737,118 @@ tests:
       - { at: saved_by_hand, skip: no token }
       - { at: "rolling[0].swap", abort: later }
     expect: { neverReaches: [snapshot], outcome: aborted, says: [This run took no backup] }
+
+  - name: a scheduled run stops at a node that stays behind
+    attended: false
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
+    changes:
+      - { when: "plan", do: [{ lag: vault-2 }] }
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, by: approver, approve: true }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      failures: [{ step: "rolling[0].steady", reason: timeout }]
+      says: [Do not stop another node]
+
+  - name: a scheduled run recovers nothing
+    attended: false
+    cluster: { faults: [{ stop: vault-2 }] }
+    expect: { neverReaches: [first_recovery], outcome: stopped, says: ["Unreachable: vault-2."] }
+
+  - name: quorum is lost while the StatefulSet is read
+    inputs: { stable: 2s }
+    cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: { version: 2.7.2 } }
+    changes:
+      - { when: "rolling[0].strategy_stop", do: [{ stop: [vault-1, vault-2] }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].recovery.start_node", abort: enough for tonight }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: aborted
+      neverReaches: [rolling.order]
+
+  - name: an eviction is withdrawn when another node dies
+    inputs: { stable: 2s }
+    cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: { version: 2.7.2 } }
+    changes:
+      - { when: "rolling[0].restart", after: 4s, do: [{ stop: vault-1 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].recovery.start_node", abort: enough for tonight }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }, { step: "rolling[0].restart", outcome: voided }]
+      outcome: aborted
+      says: [vault-1 is not running]
+
+  - name: a node is sealed right after a recovery
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
+    changes:
+      - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].after_recovery_stop", do: [{ seal: vault-2 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].recovery.works", abort: enough for tonight }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: aborted
+      neverReaches: [rolling.stays_healthy]
+
+  - name: a node falls behind after a recovery
+    inputs: { stable: 2s }
+    cluster: { seal: awskms }
+    changes:
+      - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].stays_healthy", do: [{ lag: vault-2 }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].stays_healthy", after: 4m10s, abort: tomorrow }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: aborted
+      failures: [{ step: "rolling[0].stays_healthy", reason: timeout }]
+
+  - name: the new image has the old binary
+    inputs: { stable: 2s }
+    cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: { version: 2.7.2 } }
+    changes:
+      - { when: "rolling[0].pod", do: [{ kubernetes: { recreate: [vault-2] } }, { upgrade: { vault-2: 2.6.2 } }] }
+    people: *prepared
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      says: [does not report 2.7.2]
+
+  - name: the KMS fails while the node in hand is down
+    inputs: { stable: 2s }
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
+      - { when: "rolling[0].swap_leader", after: 4s, do: [{ kms: down }] }
+      - { when: "rolling[0].recovery.restore_kms", do: [{ kms: up }] }
+      - { when: "rolling[0].recovery.restore_kms", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap_leader", after: 10s, skip: It does not start }
+      - { at: "rolling[0].recovery.start_node", skip: It does not start }
+      - { at: "rolling[0].recovery.works", answer: no }
+      - { at: "rolling[0].recovery.restore_kms", after: 10s, confirm: true }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved

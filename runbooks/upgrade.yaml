@@ -74,10 +74,12 @@ names:
   # Leadership has moved, although nobody stopped the node.
   is_standby_now: has(steps.former_leader) && steps.former_leader.reachable && !steps.former_leader.sealed
   is_replaced_next: may_stop && (!node_is_leader || has(steps.took_over))
-  was_interrupted: >-
-    was_called_off || has(steps.recovery) || true in [steps.?strategy_stop.?stopped.orValue(false), steps.?queue_stop.?stopped.orValue(false),
-    steps.?handover_stop.?stopped.orValue(false), steps.?replacement_stop.?stopped.orValue(false)]
+  stops: >-
+    [steps.?strategy_stop.?stopped, steps.?queue_stop.?stopped, steps.?handover_stop.?stopped,
+    steps.?replacement_stop.?stopped, steps.?catching_up_stop.?stopped]
+  was_interrupted: was_called_off || has(steps.recovery) || stops.exists(stopped, stopped.orValue(false))
   is_upgraded: has(steps.installed) && node in steps.installed.target_names
+  has_new_image: has(steps.pod) && has(steps.template) && steps.pod.image == steps.template.image
   is_turn_over: is_upgraded || !was_interrupted
   # After `rolling`:
   is_proven: has(steps.proof) && steps.proof.settled && steps.proof.done_names.size() == nodes.expected
@@ -112,15 +114,10 @@ steps:
     phase: Prepare
     repeat: { until: "!steps.?checklist_stop.?stopped.orValue(false)", max: 20 }
     steps:
-      - {
-          id: health_before,
-          title: &is_healthy Does the cluster need a recovery?,
-          when: attended,
-          check: cluster.next-step,
-        }
+      - { id: health_before, title: &is_healthy Is a recovery needed?, check: cluster.next-step }
       - id: first_recovery
         title: &recover Recover the cluster
-        when: has(steps.health_before) && steps.health_before.is_unfinished
+        when: attended && steps.?health_before.?is_unfinished.orValue(false)
         include: recover-cluster
       - { id: access, title: Is the cluster on Kubernetes?, check: kubernetes.access }
       - { id: rollout_before, title: Has a rollout begun?, when: steps.access.reads, check: kubernetes.stateful-set }
@@ -160,12 +157,10 @@ steps:
               - when: nodes.storage == "postgresql"
                 run: pg_dump --format=custom --file=${snapshot_name} DATABASE
             labels: { done: Backup verified }
-      - {
-          id: backup_recovery,
-          title: *recover,
-          when: "steps.?saving_stop.?stopped.orValue(false)",
-          include: recover-cluster,
-        }
+      - id: backup_recovery
+        title: *recover
+        when: "steps.?saving_stop.?stopped.orValue(false)"
+        include: recover-cluster
   # A second pass finds a node that came back with the old version.
   - id: pass
     repeat:
@@ -272,12 +267,10 @@ steps:
                   say: *paused
                   ends: block
                 steps:
-                  - {
-                      id: seal,
-                      title: "Read the seal of `${node}`",
-                      check: vault.seal-status,
-                      with: { node: "${node}" },
-                    }
+                  - id: seal
+                    title: "Read the seal of `${node}`"
+                    check: vault.seal-status
+                    with: { node: "${node}" }
                   - point: before-node
                   - { id: can_lead, title: Look for problems, when: node_is_leader, check: cluster.problems }
                   - use: upgrade-pod
@@ -328,12 +321,10 @@ steps:
                       stable: ${inputs.stable}
                       resumes: ${attended}
               - { id: health, title: *is_healthy, when: attended && !has(steps.calm), check: cluster.next-step }
-              - {
-                  id: recovery,
-                  title: *recover,
-                  when: has(steps.health) && steps.health.is_unfinished,
-                  include: recover-cluster,
-                }
+              - id: recovery
+                title: *recover
+                when: has(steps.health) && steps.health.is_unfinished
+                include: recover-cluster
               - id: after_recovery
                 when: was_interrupted
                 stop: *on_fault
@@ -344,14 +335,12 @@ steps:
                     with: *target
                     until: result.settled && result.stable_seconds >= inputs.stable
                     every: 2s
-                    timeout: 5m
-              - {
-                  id: installed,
-                  title: Which versions run now?,
-                  when: was_interrupted,
-                  check: vault.versions,
-                  with: *target,
-                }
+                    timeout: 4m
+              - id: installed
+                title: Which versions run now?
+                when: was_interrupted
+                check: vault.versions
+                with: *target
               - id: blocked
                 title: No node may be stopped
                 when: (is_tight || objection != "") && !was_interrupted
@@ -367,7 +356,7 @@ steps:
                 finish: stopped
               - id: wrong_image
                 title: The image has another version
-                when: has(steps.pod) && steps.pod.image == steps.?template.?image.orValue("-") && !is_upgraded
+                when: has_new_image && has(steps.stays_healthy) && !is_upgraded
                 say: ["`${node}` runs `${steps.pod.image}`, and does not report ${inputs.version}.", *resume]
                 finish: stopped
           - { point: after-node, when: has_turn }
@@ -377,12 +366,10 @@ steps:
         stop: *on_fault
         steps:
           - { id: proof, title: Check every node's version and health, check: vault.upgrade-order, with: *target }
-          - {
-              id: rollout,
-              title: Is the rolling update paused?,
-              when: is_proven && k8s.acts,
-              check: kubernetes.stateful-set,
-            }
+          - id: rollout
+            title: Is the rolling update paused?
+            when: is_proven && k8s.acts
+            check: kubernetes.stateful-set
           - id: resume
             title: Restore the strategy `RollingUpdate`
             when: has(steps.rollout) && steps.rollout.paused
@@ -398,10 +385,10 @@ steps:
               say: >-
                 ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
                 every node; the active node's log names it. Do not disable the mount: that deletes its data.
-      - { id: health_after, title: *is_healthy, when: attended, check: cluster.next-step }
+      - { id: health_after, title: *is_healthy, check: cluster.next-step }
       - id: last_recovery
         title: *recover
-        when: has(steps.health_after) && steps.health_after.is_unfinished
+        when: attended && steps.?health_after.?is_unfinished.orValue(false)
         include: recover-cluster
   - id: not_finished
     title: The upgrade is not finished
