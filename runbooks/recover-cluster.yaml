@@ -25,7 +25,11 @@ goal:
   - check: cluster.next-step
     expect: result.full_strength
     timeout: 20s
-    shows: { yes: "${result.summary} Every node is healthy.", no: "${result.summary}" }
+    shows:
+      yes: ${result.summary} Every node is healthy.
+      no:
+        - ${result.summary} ${result.warning}
+        - { when: result.target_version != "", say: "Do not leave the change to ${result.target_version} unfinished." }
     unverified: [{ when: "!result.verified", say: sealwatch cannot list the cluster's members. }]
 steps:
   - { use: recovery-loop, phase: Recover }

@@ -195,10 +195,10 @@ tests:
     inputs: { stable: 2s }
     cluster: { seal: awskms }
     changes:
-      - { when: "rehearsed", do: [{ lag: vault-1 }] }
+      - { when: plan, do: [{ lag: vault-1 }] }
       - { when: "rolling[0].recovery.cause", after: 4s, do: [{ catchUp: vault-1 }] }
     people:
-      - { at: rehearsed, after: 4m, confirm: true }
+      - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].swap", abort: enough for tonight }
     expect:
@@ -804,16 +804,16 @@ tests:
       outcome: aborted
       neverReaches: [rolling.stays_healthy]
 
-  - name: a node falls behind after a recovery
+  - name: a scheduled run waits in vain for a node after a change of the leader
+    attended: false
     inputs: { stable: 2s }
     cluster: { seal: awskms }
     changes:
-      - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-2 }] }
-      - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].swap", after: 4s, do: [{ lead: vault-1 }] }
       - { when: "rolling[0].stays_healthy", do: [{ lag: vault-2 }] }
     people:
       - { at: rehearsed, confirm: true }
-      - { at: snapshot, approve: true }
+      - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].stays_healthy", after: 4m10s, abort: tomorrow }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -825,7 +825,8 @@ tests:
     inputs: { stable: 2s }
     cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: { version: 2.7.2 } }
     changes:
-      - { when: "rolling[0].pod", do: [{ kubernetes: { recreate: [vault-2] } }, { upgrade: { vault-2: 2.6.2 } }] }
+      - { when: "rolling[0].pod", do: [{ kubernetes: { recreate: [vault-2] } }] }
+      - { when: "rolling[0].stays_healthy", do: [{ upgrade: { vault-2: 2.6.2 } }] }
     people: *prepared
     expect:
       calls: [vault.snapshot-save on vault-0]

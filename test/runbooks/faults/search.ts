@@ -1,3 +1,4 @@
+import type { Marks } from "../../../src/runbook/assembly/marks.ts";
 import { join } from "node:path";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
@@ -19,9 +20,11 @@ export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
 
 export function withoutGuards(prepared: PreparedTest): PreparedTest {
   const { runbook, included } = prepared.entry;
-  const bare = JSON.stringify({ runbook, included }, (key, value: unknown) =>
-    key === "goal" || key === "remedy" ? undefined : value,
-  );
+  const bare = JSON.stringify({ runbook, included }, (key, value: unknown) => {
+    if (key === "goal" || key === "remedy") return undefined;
+    const step = value as Marks | null;
+    return step?.stops?.endsBlock === true ? { ...step, expect: "true" } : value;
+  });
   const entry = { ...prepared.entry, ...(JSON.parse(bare) as object) };
   const program = compileProgram(entry.runbook, entry.included, prepared, prepared.actions);
   return { ...prepared, entry, compile: () => program };
