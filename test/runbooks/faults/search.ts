@@ -19,8 +19,8 @@ export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
 }
 
 export function withoutGuards(prepared: PreparedTest): PreparedTest {
-  const { runbook, included } = prepared.entry;
-  const bare = JSON.stringify({ runbook, included }, (key, value: unknown) => {
+  const { runbook } = prepared.entry;
+  const bare = JSON.stringify({ runbook }, (key, value: unknown) => {
     if (key === "goal" || key === "remedy") return undefined;
     const step = value as Marks | null;
     return step?.stops?.endsBlock === true ? { ...step, expect: "true" } : value;
