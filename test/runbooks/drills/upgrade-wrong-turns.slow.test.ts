@@ -73,6 +73,7 @@ describeOnBoth(
             await currentNode(moment).kill("SIGTERM");
             await cluster.nodes.find((other) => other !== currentNode(moment) && other !== leader)?.kill();
           },
+          "rolling.swap withdrawn": async () => {},
           "rolling.unseal": unsealed,
           "rolling.stop_leader": async (moment) => {
             if (!faults.delete("stop_leader")) return await currentNode(moment).kill("SIGTERM");
