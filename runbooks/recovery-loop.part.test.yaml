@@ -45,16 +45,12 @@ tests:
     expect: { outcome: resolved, neverReaches: [remove, left_over], saysNot: [had no effect] }
 
   - name: a node that is left sealed does not count towards the failure tolerance
-    cluster: { nodes: 5, faults: [{ migrate: [vault-2, vault-3, vault-4] }] }
-    changes: [{ when: migration, nth: 1, do: [{ unseal: vault-2 }] }]
-    people:
-      - { at: migration, after: 1s, skip: its owner is at it }
-      - { at: go_on, skip: tomorrow }
-      - { at: migration, skip: its owner is at it }
-      - { at: go_on, answer: false }
+    cluster: { faults: [{ migrate: [vault-1, vault-2] }] }
+    changes: [{ when: migration, nth: 2, do: [{ unseal: vault-2 }] }]
+    people: [{ at: migration, skip: its owner is at it }, { at: go_on, skip: tomorrow }]
     expect:
       outcome: resolved
-      commands: ["bao operator unseal -migrate -address=https://vault-2.prod.example:8200"]
+      commands: ["bao operator unseal -migrate -address=https://vault-1.prod.example:8200"]
       says: [One more failure takes prod down]
 
   - name: a seal on purpose is not lifted
@@ -82,7 +78,7 @@ tests:
 
   - name: only a restore is left for a single node without data
     cluster: { nodes: 1, faults: [{ stop: vault-0 }] }
-    people: [*no_start, &data_gone { at: way, answer: "no" }]
+    people: [*no_start, { at: way, answer: "no" }]
     expect: { outcome: stopped, reaches: [no_data], neverReaches: [copies] }
 
   - name: people check the nodes behind a load balancer, and no recovery is offered
@@ -248,7 +244,7 @@ tests:
     cluster: { faults: *two_stopped }
     changes: [{ when: stop, do: [{ stop: vault-0 }] }]
     people:
-      - *data_gone
+      - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: stop, answer: prod }
       - &no_recovery { at: peers, skip: it does not start }
@@ -261,7 +257,7 @@ tests:
     changes: [{ when: stop, after: 1s, do: [{ kubernetes: { replicas: 0 } }] }]
     people:
       [
-        *data_gone,
+        { at: way, answer: "no" },
         { at: copies, confirm: true },
         *no_recovery,
         { at: keep_recovering, answer: false },
@@ -278,7 +274,7 @@ tests:
       - { when: stop_old, do: [{ stop: vault-1 }] }
       - { when: peers, nth: 2, after: 1s, do: &recovered [{ recover: vault-0 }, { unseal: vault-0 }] }
     people:
-      - *data_gone
+      - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: keep_recovering, answer: true }
       - { at: replace, skip: no machines yet }
@@ -301,7 +297,7 @@ tests:
       - { when: joined, nth: 2, after: 1s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     people:
       [
-        *data_gone,
+        { at: way, answer: "no" },
         { at: copies, confirm: true },
         { at: replace, answer: replace },
         { at: saved_by_hand, confirm: true },
@@ -322,7 +318,7 @@ tests:
       outcome: aborted
       failures: [{ step: quiet, reason: timeout }, &not_removed { step: remove, reason: refused }]
 
-  # In each of these, the gate is rejected, expires, and is voided by lost rights. Then the action refuses.
+  # In each of these, the gate is rejected, and then voided by lost rights. Then the action refuses.
   - name: without a valid approval no node is removed or wiped
     inputs: *suspected
     cluster: { faults: *one_stopped }
@@ -331,8 +327,6 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: approver, reject: not yet }
       - { at: remove, retry: true }
-      - { at: remove, expire: true }
-      - { at: remove, retry: true }
       - *remove
       - { at: remove, retry: true }
       - { at: remove, skip: tomorrow }
@@ -340,9 +334,8 @@ tests:
     expect:
       outcome: resolved
       neverReaches: [replace, joined]
-      gates:
-        [{ step: remove, outcome: rejected }, { step: remove, outcome: expired }, { step: remove, outcome: voided }]
-      failures: [*not_removed, *not_removed, *not_removed, *not_removed]
+      gates: [{ step: remove, outcome: rejected }, { step: remove, outcome: voided }]
+      failures: [*not_removed, *not_removed, *not_removed]
 
   - name: without a valid approval people restart the sealed pod
     cluster: *sealed_pod
@@ -350,8 +343,6 @@ tests:
     people:
       - { at: works, answer: true }
       - { at: "restart[0].evict_sealed", by: approver, reject: not yet }
-      - { at: "restart[0].evict_sealed", retry: true }
-      - { at: "restart[0].evict_sealed", expire: true }
       - { at: "restart[0].evict_sealed", retry: true }
       - *evict_sealed
       - { at: "restart[0].evict_sealed", retry: true }
@@ -362,15 +353,9 @@ tests:
       commands: [*delete_pod]
       gates:
         - { step: "restart[0].evict_sealed", outcome: rejected }
-        - { step: "restart[0].evict_sealed", outcome: expired }
         - { step: "restart[0].evict_sealed", outcome: voided }
       failures:
-        [
-          &no_evict_sealed { step: "restart[0].evict_sealed", reason: refused },
-          *no_evict_sealed,
-          *no_evict_sealed,
-          *no_evict_sealed,
-        ]
+        [&no_evict_sealed { step: "restart[0].evict_sealed", reason: refused }, *no_evict_sealed, *no_evict_sealed]
 
   - name: without a valid approval people delete the claim
     cluster: *removed_pod
@@ -378,8 +363,6 @@ tests:
     people:
       - { at: replace, answer: replace }
       - { at: wipe, by: approver, reject: not yet }
-      - { at: wipe, retry: true }
-      - { at: wipe, expire: true }
       - { at: wipe, retry: true }
       - *wipe
       - { at: wipe, retry: true }
@@ -391,9 +374,8 @@ tests:
       commands: [kubectl delete pvc -n vault data-vault-2 --wait=false, *delete_pod]
       gates:
         - { step: wipe, outcome: rejected }
-        - { step: wipe, outcome: expired }
         - { step: wipe, outcome: voided }
-      failures: [&no_wipe { step: wipe, reason: refused }, *no_wipe, *no_wipe, *no_wipe]
+      failures: [&no_wipe { step: wipe, reason: refused }, *no_wipe, *no_wipe]
 
   - name: without a valid approval people delete the pod of a deleted claim
     cluster: *removed_pod
@@ -402,8 +384,6 @@ tests:
       - { at: replace, answer: replace }
       - *wipe
       - { at: evict, by: approver, reject: not yet }
-      - { at: evict, retry: true }
-      - { at: evict, expire: true }
       - { at: evict, retry: true }
       - *evict
       - { at: evict, retry: true }
@@ -416,21 +396,18 @@ tests:
       gates:
         - *wiped
         - { step: evict, outcome: rejected }
-        - { step: evict, outcome: expired }
         - { step: evict, outcome: voided }
-      failures: [&no_evict { step: evict, reason: refused }, *no_evict, *no_evict, *no_evict]
+      failures: [&no_evict { step: evict, reason: refused }, *no_evict, *no_evict]
 
   - name: without a valid approval the snapshot stays due
     inputs: { suspects: quorum }
     cluster: *with_destination
     changes: [*stopped, *recover, { when: new_snapshot, is: agreed, do: [{ deny: actions }] }]
     people:
-      - *data_gone
+      - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: replace, answer: finish }
       - { at: new_snapshot, by: approver, reject: not yet }
-      - { at: new_snapshot, retry: true }
-      - { at: new_snapshot, expire: true }
       - { at: new_snapshot, retry: true }
       - *snapshot
       - { at: new_snapshot, retry: true }
@@ -442,7 +419,54 @@ tests:
       says: [Take a snapshot.]
       gates:
         - { step: new_snapshot, outcome: rejected }
-        - { step: new_snapshot, outcome: expired }
         - { step: new_snapshot, outcome: voided }
-      failures:
-        [&no_new_snapshot { step: new_snapshot, reason: refused }, *no_new_snapshot, *no_new_snapshot, *no_new_snapshot]
+      failures: [&no_new_snapshot { step: new_snapshot, reason: refused }, *no_new_snapshot, *no_new_snapshot]
+
+  # An expiry takes hundreds of polls. These do nothing else, so that few crashes repeat it.
+  - name: the gate for a removal expires without its call
+    inputs: *suspected
+    cluster: { faults: *one_stopped }
+    people: [{ at: gone, confirm: true }, { at: remove, expire: true }, { at: remove, abort: nobody came }]
+    expect:
+      outcome: aborted
+      gates: [{ step: remove, outcome: expired }]
+      failures: [{ step: remove, reason: refused }]
+
+  - name: the gate for a restart expires without its call
+    cluster: *sealed_pod
+    people:
+      [
+        { at: works, answer: true },
+        { at: "restart[0].evict_sealed", expire: true },
+        { at: "restart[0].evict_sealed", abort: nobody came },
+      ]
+    expect:
+      outcome: aborted
+      gates: [{ step: "restart[0].evict_sealed", outcome: expired }]
+      failures: [{ step: "restart[0].evict_sealed", reason: refused }]
+
+  - name: the gate for deleting a claim expires without its call
+    cluster: *removed_pod
+    people: [{ at: replace, answer: replace }, { at: wipe, expire: true }, { at: wipe, abort: nobody came }]
+    expect:
+      outcome: aborted
+      gates: [{ step: wipe, outcome: expired }]
+      failures: [{ step: wipe, reason: refused }]
+
+  - name: the gate for an eviction expires without its call
+    cluster: *removed_pod
+    people: [{ at: replace, answer: replace }, *wipe, { at: evict, expire: true }, { at: evict, abort: nobody came }]
+    expect:
+      outcome: aborted
+      calls: [delete-claim data-vault-2]
+      gates: [*wiped, { step: evict, outcome: expired }]
+      failures: [{ step: evict, reason: refused }]
+
+  - name: the gate for the snapshot expires without its call
+    inputs: { session: '{"intent":{},"history":{"needsSnapshot":true}}' }
+    cluster: { nodes: 1, snapshots: [] }
+    people: [{ at: new_snapshot, expire: true }, { at: new_snapshot, abort: nobody came }]
+    expect:
+      outcome: aborted
+      gates: [{ step: new_snapshot, outcome: expired }]
+      failures: [{ step: new_snapshot, reason: refused }]
