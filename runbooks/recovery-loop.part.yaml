@@ -276,7 +276,9 @@ steps:
                   - { elseWhen: "!has(steps.evict_sealed)", run: "${deletePodCommand(next.node)}" }
                   - &unseal_command { when: needs_shares, run: "${unsealCommand(next.node)}" }
                 labels: { skip: It does not come back }
-                help: "A process that hangs needs SIGKILL. If it does not come back, read `${logCommand(next.node)}`."
+                help:
+                  - "A process that hangs needs SIGKILL. If it does not come back, read `${logCommand(next.node)}`."
+                  - { when: next.auto_unseal, say: "Still sealed after a minute: the KMS does not work for this node." }
                 watch: *effect
           - id: go_on
             title: ${next.title}
@@ -352,6 +354,8 @@ steps:
             when: kind == "ask-rejoin"
             ask:
               - A node outside raft can only join with an empty data directory, on its own machine or a new one.
+              - when: next.node_state == "unsealed"
+                say: "`${next.node}` serves old secrets: take it out of the load balancer."
               - {
                   when: next.voters_left <= next.quorum,
                   say: "Until then, one more failure takes ${inputs.cluster} down.",
