@@ -14,7 +14,7 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "backup.restore-drill": { destination: "nightly" },
   "backup.snapshot": { name: "before-upgrade.snap" },
   "cluster.problems": { node: TARGET },
-  "cluster.next-step": {},
+  "cluster.next-step": { node: TARGET },
   "cluster.remedy": { kind: "restart", nodes: [TARGET] },
   "exec.run": { name: "restart-vault", node: TARGET },
   "http.probe": { target: "website" },

@@ -11,6 +11,7 @@ import { rules } from "../../src/runbook/lint.ts";
 import { MAX_CHARACTERS, MAX_EXPRESSIONS } from "../../src/runbook/parse.ts";
 import { MAX_LOOP_DEPTH } from "../../src/runbook/rules/control-flow.ts";
 import { MAX_INCLUDE_DEPTH } from "../../src/runbook/rules/includes.ts";
+import { ByHandLine } from "../../src/runbook/remedy-schema.ts";
 import { ForEachStep, GoalCheck, Runbook, Step, STEP_KINDS, type StepKind } from "../../src/runbook/schema.ts";
 import { AnswerSpec, Input } from "../../src/runbook/input-schema.ts";
 import { MAX_STEPS } from "../../src/runbook/steps.ts";
@@ -36,6 +37,10 @@ unless it is **required**. \`gate.expires\` is the key \`expires\` inside \`gate
 ## The file
 
 ${keyTable(Runbook.shape)}
+
+A line of \`byHand\` as a map:
+
+${keyTable(ByHandLine.options[1].shape)}
 
 Each entry of \`goal\`:
 

@@ -27,10 +27,11 @@ it("begins again with another leader, and with one that was restarted", () => {
 
 it.each([
   { ago: "ten minutes", gapMs: 600_000, errors: 500 },
+  { ago: "one election", gapMs: 600_000, since: 500_000, errors: 0 },
   { ago: "three days", gapMs: 3 * 86_400_000, errors: 0 },
-])("takes $errors of 500 errors since a poll $ago ago for recent", async ({ gapMs, errors }) => {
+])("takes $errors of 500 errors since a poll $ago ago for recent", async ({ gapMs, since, errors }) => {
   const reads = {
-    observation: { at: gapMs },
+    observation: { at: gapMs, leaderStatus: { by: "itself", since } },
     active: async () => ({ name: "vault-0" }),
     native: async () => [{ name: "core_response_status_code", labels: { type: "5xx" }, value: 500 }],
   } as unknown as FactReads;
