@@ -518,3 +518,11 @@ tests:
     attended: false
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
     expect: { reaches: [numbers], neverReaches: [repair], outcome: stopped }
+
+  - name: a node that stops during the last check is started
+    cluster: { faults: [{ seal: [vault-1, vault-2] }] }
+    changes:
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: [vault-1, vault-2] }] }
+      - { when: members, do: [{ stop: vault-2 }] }
+      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect: { reaches: [start_node], outcome: resolved, says: ["Failure tolerance: 1."] }

@@ -71,7 +71,7 @@ names:
   gave_up: "!found_leader && !interrupted"
   is_recovered: '!interrupted && steps.?after.?kind.orValue("done") == "done"'
   session: steps.?next.?session.orValue("")
-  nothing_to_recover: steps.attempts.round == 1 && steps.recovery.round == 1
+  was_fine: steps.attempts.round == 1 && steps.recovery.round == 1 && has(steps.lead) && !has(steps.hand_over)
   steady: result.stable && result.leads_seconds >= 15
 goal:
   - check: vault.stability
@@ -222,27 +222,27 @@ steps:
                       - "POTENTIAL DEADLOCK" on Vault Enterprise before 1.21.8 or 2.0.3 is a known bug under load, fixed by an
                       upgrade. Do not make a leader step down.
                 watch: { check: vault.stability, until: result.stable && result.leads_seconds >= 30 }
+          - id: members
+            title: Are the voters healthy?
+            when: found_leader && !was_fine
+            wait: vault.raft-peers
+            until: result.unhealthy_names.all(name, name in steps.?next.?unhealthy_names.orValue([]))
+            timeout: 30s
+            fold: true
+            onFailure: continue
       - { id: after, title: Check all nodes again, check: cluster.next-step, with: *resumed }
   - id: fine
     title: The leader is stable
-    when: nothing_to_recover && has(steps.lead) && !has(steps.hand_over)
+    when: was_fine
     say:
       - "`${steps.lead.leader}` has been active for ${formatDuration(steps.lead.leads_seconds)}."
       - Look for the cause in the previous leader's log.
       - when: steps.lead.disagreeing_names.size() > 0
         say: Check the network of ${steps.lead.disagreeing_names}, where it is not known as the leader.
     finish: resolved
-  - id: members
-    phase: Verify
-    title: Are the voters healthy?
-    when: found_leader && has(steps.after)
-    wait: vault.raft-peers
-    until: result.unhealthy_names.all(name, name in steps.after.unhealthy_names)
-    timeout: 30s
-    fold: true
-    onFailure: continue
   - point: after-recovery
   - id: done
+    phase: Verify
     title: What comes next
     say:
       - { when: has(steps.members), say: "Failure tolerance: ${steps.members.margin}." }
