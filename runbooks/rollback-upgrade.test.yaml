@@ -243,7 +243,7 @@ tests:
   - name: an old node without a quorum needs no restore
     cluster: { seal: awskms, version: 2.6.2, faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: recovery.start_node, after: 4s, do: [{ start: [vault-1, vault-2] }] }]
-    expect: { neverReaches: [loss], outcome: resolved }
+    expect: { neverReaches: [loss], outcome: resolved, saysNot: [Nothing was lost] }
 
   - name: a rebuilt standby that exits is started again
     cluster: { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }

@@ -53,6 +53,7 @@ names:
   old_node_waits: steps.order.leader == "" && steps.order.done_names.exists(name, name in nodes.unsealed_nodes)
   keeps_data: steps.order.leader_done || old_node_waits || steps.order.done_names.size() == nodes.expected || steps.pass.round > 1
   has_advanced: has(left) && left.newer_names.size() < steps.order.newer_names.size()
+  was_recovered: has(steps.recovery) || steps.pass.recovered == "true"
   has_new_leader: has(steps.health) && steps.health.leader != steps.order.leader
   # Of a reading of cluster.next-step:
   is_catching_up: result.kind == "wait" && result.subject == "health"
@@ -118,7 +119,10 @@ steps:
   - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   # A failure ends the work on the standbys. After the recovery, the next round sees which are still newer.
   - id: pass
-    repeat: { until: "!has(steps.recovery) && !has_advanced && !has_new_leader", max: 20 }
+    repeat:
+      until: "!has(steps.recovery) && !has_advanced && !has_new_leader"
+      max: 20
+      remember: { recovered: string(was_recovered) }
     steps:
       - { id: order, title: Which version is active?, check: vault.upgrade-order, with: *target }
       - { id: set, title: Read the StatefulSet, when: reads, check: kubernetes.stateful-set }
@@ -330,7 +334,8 @@ steps:
         otherwise:
           finish: resolved
           say:
-            - Nothing was lost.
+            - { when: was_recovered, say: No snapshot had to be restored. }
+            - else: Nothing was lost.
             - when: on_raft && !on_kubernetes
               say: Keep the data that you moved aside for as long as you may need it.
   - id: unfinished
