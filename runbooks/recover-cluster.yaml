@@ -29,6 +29,7 @@ goal:
       yes: ${result.summary} Every node is healthy.
       no:
         - ${result.summary} ${result.warning}
+        - { when: has(steps.next) && steps.next.needs_snapshot, say: Take a snapshot. }
         - { when: result.target_version != "", say: "Do not leave the change to ${result.target_version} unfinished." }
     unverified: [{ when: "!result.verified", say: sealwatch cannot list the cluster's members. }]
 steps:

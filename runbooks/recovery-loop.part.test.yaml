@@ -306,7 +306,8 @@ tests:
       {
         outcome: resolved,
         neverReaches: [start_node, left_over],
-        says: [<node_id of vault-0>],
+        says: [<node_id of vault-0>, "The highest index is on vault-0"],
+        saysNot: [would have no quorum],
         cluster: { members: *all },
       }
 

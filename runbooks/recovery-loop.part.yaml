@@ -407,6 +407,7 @@ steps:
                 remedy:
                   kind: wipe
                   node: ${next.node}
+                  despite: [non-member]
                   typed: wipe_by_hand
                   irreversible: You discard any old raft data of `${next.node}`. It gets a new copy from the active node.
                 rollback: The other nodes have all data. If the join fails, start it empty again.
@@ -477,6 +478,7 @@ steps:
             manual:
               - First get the owner's agreement to go on without ${next.lost_names}.
               - Run this on ${next.nodes}, and note any `Raft Applied Index`. Copy the archive to another machine, and verify it.
+              - { when: next.newest_names.size() > 0, say: "The highest index is on ${next.newest_names}." }
               - *raft_path
             textFirst: true
             commands: ["${statusCommand(next.nodes)}", "${archiveCommand(next.nodes)}"]
@@ -520,6 +522,10 @@ steps:
               - *raft_path
               - when: next.peers_json.contains("<")
                 say: Replace each <…> with that node's `node_id`, or its `cluster_addr` without https://, in quotes.
+              - {
+                  elseWhen: next.members_minutes > 0,
+                  say: "These IDs and addresses are from ${next.members_minutes} min ago.",
+                }
             textFirst: in_pods || next.peers_json.contains("<")
             commands:
               - ${peersCommand(next.nodes, next.peers_json)}

@@ -172,14 +172,20 @@ function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string |
   // While the node stops, starts and joins, it has problems of its own. So has one that raft no longer lists.
   const excused = nodes.filter((name) => query.begun || evaluation.topology.nonMembers.includes(name));
   const problems = objectionsForNodes(withoutProblemsOf(evaluation, excused), "remove", nodes);
-  const members = nodes.filter((name) => evaluation.topology.members.some((member) => member.name === name));
+  const voting = nodes.filter((name) => !isKnownToBeOut(evaluation, query, name));
+  const members = voting.filter((name) => evaluation.topology.members.some((member) => member.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
-  const known = nodes.filter((name) => !hasLeft(evaluation, name));
+  const known = voting.filter((name) => !hasLeft(evaluation, name));
   return (
     describeWorst(problems) ??
     loss ??
     (known.length === 0 ? undefined : objectToStop(evaluation, { ...query, nodes: known }))
   );
+}
+
+/** Without a token every node is taken for a voter. The run that has left one out knows better. */
+function isKnownToBeOut({ nodes, members, at }: Evaluation, { despite = [] }: InstructionQuery, name: string): boolean {
+  return despite.includes(NON_MEMBER) && members?.at !== at && !isUnsealed(viewOf(nodes, name)?.status?.state);
 }
 
 /** Discovery drops a node that raft has removed. It has no vote if every member is another node. */

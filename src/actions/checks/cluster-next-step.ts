@@ -82,6 +82,8 @@ const Output = z.object({
   peers_json: z
     .string()
     .describe("From `copy-data` on, the survivors' `raft/peers.json`. `<…>` is a blank to fill in."),
+  newest_names: Names.describe("The survivors with the highest raft index. Sealed nodes do not report theirs."),
+  members_minutes: z.int().describe("How long ago a leader listed the ids and addresses in `peers_json`."),
   recovering: z.boolean().describe("A survivor may have a `peers.json` or have read one, and is not active yet."),
   needs_snapshot: z.boolean().describe("No snapshot was taken since a recovery with `peers.json`."),
   addresses: z
@@ -221,6 +223,7 @@ function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, neede
   const { peers, needsSnapshot = false, pending } = history;
   const running = members.filter(runsWithData);
   const survivors = peers === undefined || peers.stage === "started" ? namesOf(running) : peers.survivors;
+  const indexOf = (name: string): number => viewOf(evaluation.nodes, name)?.status?.leader?.raftAppliedIndex ?? 0;
   const listed = survivors.flatMap((name) => raftMemberOf(evaluation, name) ?? []);
   return {
     survivor_names: [...survivors],
@@ -228,6 +231,8 @@ function aboutSurvivors(evaluation: Evaluation, { history, members, nodes, neede
     quorum: needed,
     voters_left: running.filter(({ role, state }) => role === "voter" && (!leader || state === "unsealed")).length,
     peers_json: peers !== undefined || pending?.kind === "copy-data" ? toPeersJson(survivors, listed) : "",
+    newest_names: survivors.filter((name) => indexOf(name) === Math.max(1, ...survivors.map(indexOf))),
+    members_minutes: Math.round((evaluation.at - (evaluation.members?.at ?? evaluation.at)) / 60_000),
     recovering: peers !== undefined && peers.stage !== "copied",
     needs_snapshot: needsSnapshot,
   };

@@ -12,6 +12,9 @@ const FIX: MemberStep = { kind: "fix", subject: "health" };
 /** The mildest step that has not failed on this member. Undefined if it needs none, or must wait for a leader. */
 // oxlint-disable-next-line complexity -- one line a state
 export function memberStep(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  // Rejoining empty is safe whether or not it is a member.
+  if (node.mayBeStale && context.membership === "assumed" && hasFailed(context.history, "fix", node.name))
+    return { kind: "rejoin" };
   if (node.mayBeStale) return waitThenFix(context, node);
   if (isStarting(context, node)) return { kind: "wait", subject: "startup" };
   switch (node.state) {
