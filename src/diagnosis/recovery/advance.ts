@@ -36,7 +36,7 @@ function recordOutcome(state: RecoveryState, history: History, outcome: Outcome)
   const closed = { ...history, pending: undefined, failed: undefined };
   if (!isDone && outcome === "withdrawn") return closed;
   const update = isDone ? ON_YES[step.kind] : ((outcome === "no" ? ON_NO : ON_SKIP)[step.kind] ?? fail);
-  return { ...closed, ...update?.({ state, history, step }) };
+  return { ...closed, isUnverified: isDone, ...update?.({ state, history, step }) };
 }
 
 const ON_YES: Partial<Record<StepKind, Update>> = {
@@ -75,9 +75,9 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
     const peers = { survivors: step.nodes, lost, stage: "stopped" } as const;
     return { peers, excluded: [...history.excluded, ...lost], attempts: [], gone: [] };
   },
-  "peers-json": ({ history: { peers }, step }) => ({
+  "peers-json": ({ history: { peers, starting }, step }) => ({
     peers: peers && { ...peers, stage: "started", decision: undefined },
-    starting: step.nodes,
+    starting: [...starting, ...step.nodes],
   }),
   snapshot: () => ({ needsSnapshot: false }),
 };
@@ -129,7 +129,10 @@ function withoutWaits({ attempts }: Pick<History, "attempts">): History["attempt
 }
 
 function succeed(ended: Ended): Partial<History> {
-  return { attempts: withoutWaits({ attempts: withAttempt(ended, false) }), starting: ended.step.nodes };
+  return {
+    attempts: withoutWaits({ attempts: withAttempt(ended, false) }),
+    starting: [...ended.history.starting, ...ended.step.nodes],
+  };
 }
 
 /** The KMS may be the reason, even if it worked before. */

@@ -22,7 +22,7 @@ export type DescribedStep = RecoveryStep & {
 const TITLES: Readonly<Record<StepKind, (nodes: string, cluster: string) => string>> = {
   done: () => "Nothing more to recover",
   "stay-sealed": (nodes, cluster) => `Leave ${nodes || cluster} sealed`,
-  wait: (nodes) => `Wait for ${nodes || "an election"}`,
+  wait: (nodes) => `Wait for ${nodes || "the leader's list of members"}`,
   fix: (nodes) => (nodes === "" ? "Fix the cause" : `Check ${nodes}`),
   "test-kms": () => "Test the KMS",
   "fix-kms": () => "Restore KMS access",
@@ -65,7 +65,7 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
 
 export function titleOf({ kind, nodes, subject }: RecoveryStep, cluster: string): string {
   if (subject === "kms") return "Wait for the active node's KMS test";
-  if (kind === "fix" && subject === "election") return "Fix what prevents an election";
+  if (subject === "election") return kind === "fix" ? "Fix what prevents an election" : "Wait for an election";
   return TITLES[kind](nodes.join(", "), cluster);
 }
 

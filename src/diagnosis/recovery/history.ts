@@ -51,6 +51,8 @@ const History = z.object({
   /** Nodes that a person leaves as they are. */
   left: Names,
   isAbandoned: z.boolean().optional(),
+  /** The last step has changed the cluster, so only a new list of members can prove it healthy. */
+  isUnverified: z.boolean().optional(),
   wantsRejoin: z.boolean().optional(),
   needsSnapshot: z.boolean().optional(),
   /** A recovery with `peers.json`, until a survivor is active. */
@@ -110,7 +112,12 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   return {
     ...history,
     attempts: history.attempts.filter(({ node }) => !healthy.includes(node)),
-    starting: without(history.starting, namesOf(state.nodes.filter((node) => node.state === "unsealed"))),
+    // An empty node is sealed for a moment while it joins, and a restart would interrupt that.
+    starting: namesOf(
+      state.nodes.filter(
+        (node) => node.state === "uninitialized" || (node.state !== "unsealed" && history.starting.includes(node.name)),
+      ),
+    ),
     returning: hasLeader ? [] : without(history.returning, running),
     gone: without(history.gone, running),
     excluded: without(history.excluded, namesOf(listed)),

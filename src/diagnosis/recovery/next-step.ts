@@ -180,6 +180,8 @@ function rejoinNonMembers(context: RecoveryContext): RecoveryStep | undefined {
 function finish(context: RecoveryContext): RecoveryStep {
   const { problems, history, untouchable } = context;
   if (problems.some(({ order }) => order === "kms")) return { kind: "wait", nodes: [], subject: "kms" };
+  if (history.isUnverified === true && context.ha === "raft" && context.membership === "remembered")
+    return { kind: "wait", nodes: [], subject: "startup" };
   if (history.needsSnapshot === true) return { kind: "snapshot", nodes: [] };
   return (untouchable.length === 0 ? fixProblem("last")(context) : undefined) ?? end(context);
 }

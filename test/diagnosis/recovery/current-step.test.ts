@@ -85,6 +85,26 @@ it.each([
   );
 });
 
+describe("after a step", () => {
+  const follow = (...sketches: readonly [Sketch, "yes" | "skipped"][]) =>
+    sketches.reduce(
+      (history, [sketch, outcome]) =>
+        advanceRecovery(recoveryStateOf(evaluateSketch({ last, ...sketch })), {}, history, outcome).history,
+      NO_HISTORY,
+    ).pending?.kind;
+
+  it("waits once for the leader to list the members", () => {
+    expect(follow([{ nodes: ONE_LEFT }, "yes"], [{}, "yes"])).toBe("wait");
+    expect(follow([{ nodes: ONE_LEFT }, "yes"], [{}, "yes"], [{}, "skipped"])).toBe("done");
+  });
+
+  it("does not restart an empty node that is sealed while it joins", () => {
+    const joining = (state): Sketch => ({ nodes: { "vault-0": transit, "vault-2": { state, ...transit } } });
+
+    expect(follow([joining("uninitialized"), "yes"], [joining("sealed"), "yes"])).toBe("wait");
+  });
+});
+
 describe("between the stop for peers.json and the first leader", () => {
   const state = recoveryStateOf(evaluateSketch({ nodes: ONE_LEFT, last }));
   const history = (["withdrawn", "skipped", "yes", "yes", "yes"] as const).reduce(
