@@ -61,10 +61,17 @@ export function buildNextAction(
   );
   const isRecovery = RECOVERY_RUNBOOKS.has(action.runbook?.id);
   const run = step.run ?? (isRecovery || action.runbook?.id === "upgrade" ? operations?.upgrade?.run : undefined);
-  if (run !== undefined) return { ...action, run, runbook: null };
+  if (run !== undefined) return { ...action, ...deferToRollback(evaluation, step), run, runbook: null };
   return isRecovery && step.kind !== "done"
     ? { ...action, runbook: { id: RECOVERY_RUNBOOK, inputs: { cluster } } }
     : action;
+}
+
+/** SAFETY: a rollback stops nodes whose data must not be started again, and only its run knows which. */
+function deferToRollback({ operations }: Evaluation, { kind, run }: CurrentStep): Partial<NextAction> {
+  if (operations?.upgrade?.isRollback !== true || run !== undefined || kind === "done") return {};
+  const warning = "Do not start or unseal a node unless its run says so.";
+  return { step: "wait", nodes: [], title: "Follow the rollback.", advice: "", where: "", command: "", warning };
 }
 
 /** Advice that also stands alone in runs may begin with the warning. */

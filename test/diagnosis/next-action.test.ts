@@ -131,6 +131,18 @@ describe("every surface", () => {
   });
 });
 
+it("gives no start command while a rollback has nodes stopped", () => {
+  const facts = {
+    members,
+    operations: operations({ upgrade: { run: "run-7", by: "alice", at: NOW, isRollback: true } }),
+  };
+
+  expect(buildStatusView(evaluate({ nodes: { "vault-2": "closed" }, facts })).next).toMatchObject({
+    command: "",
+    run: "run-7",
+  });
+});
+
 it("gives another problem's advice once the nodes are back, and keeps it beside the step until then", () => {
   const nodes = { "vault-0": { view: { certificate: certificate({ notAfter: NOW + 1000 }) } } };
   const { next } = buildStatusView(evaluate({ nodes }));
