@@ -229,6 +229,12 @@ export const PLAYS: readonly Scenario[] = [
     breakIt: ({ cluster }) => cluster.seal("vault-1"),
     mend: { "each.key_shares": ({ cluster }) => cluster.unseal("vault-1") },
   },
+  {
+    runbook: "recover-cluster",
+    begin: { command: "runbook recover-cluster prod" },
+    breakIt: ({ cluster }) => cluster.seal("vault-1"),
+    mend: { "each.key_shares": ({ cluster }) => cluster.unseal("vault-1") },
+  },
   // People confirm every step, but nobody takes a backup.
   { runbook: "stale-backup", begin: { form: { destination: "nightly" } }, ends: "stopped" },
   { runbook: "upgrade", begin: { command: "runbook upgrade prod version=2.7.2 snapshot=before.snap stable=1s" } },

@@ -1,9 +1,9 @@
-import { copyFile, mkdir, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { packageRoot } from "../../src/lib/package/files.ts";
 import { PEOPLE } from "../acceptance/night-fixture.ts";
 import { ROLE } from "../support/postgresql.ts";
+import { releasedFiles } from "../releases/released-files.ts";
 
 export const CHANNEL = "C0VAULT";
 export const ROLE_ID = "sealwatch-login";
@@ -47,11 +47,11 @@ const RUNBOOKS = [
   },
 ];
 
-/** Of the shipped runbooks only `sealed-node` is offered: people who click at random would remove a peer with others. */
+/** Of the shipped runbooks only `sealed-node` of 1.1.0 is offered: with others, random clicks would remove a peer. */
 export async function writeRunbooks(directory: string): Promise<void> {
   const folder = join(directory, "runbooks");
   await mkdir(folder);
-  await copyFile(join(packageRoot, "runbooks", "sealed-node.yaml"), join(folder, "sealed-node.yaml"));
+  await writeFile(join(folder, "sealed-node.yaml"), releasedFiles("1.1.0")["runbooks/sealed-node.yaml"]);
   for (const runbook of RUNBOOKS)
     await writeFile(join(folder, `${runbook.id}.yaml`), JSON.stringify({ ...TEXTS, inputs: INPUTS, ...runbook }));
 }

@@ -53,6 +53,9 @@ async function runScenario(scenario: Scenario, transcript: Transcript): Promise<
   const checkStatus = async (): Promise<true> => {
     const status = await phone.status();
     if (/^.*\bHealthy\b/u.test(status)) return true;
+    // The older OpenBao of a rollback has no setting for its KMS test, and first makes it 10 minutes after an election.
+    const isKmsUntested = /^.*\bUnknown \(up.*\)\W*\n[^]*Not checked: key-service-away, because/u.test(status);
+    if (isKmsUntested && scenario.runbook === "rollback-upgrade") return true;
     throw new Error(status.replaceAll(/\n(?:→.*)?/gu, " ").slice(0, 300));
   };
   // The status comes first, because reading the writes back changes the cluster's error rate.
