@@ -143,14 +143,15 @@ function runbookTestOf(seed: number) {
   const areVotersUnknown = sealed.length + stopped.length === setting.nodes;
   // A lone sealed survivor gets its unseal command together with the lost nodes.
   const isLone = areVotersUnknown && sealed.length === 1 && stopped.length > 0;
-  const stops = setting.storage !== "raft" || (!isLone && (unsealingHelps || areVotersUnknown));
-  const back = [{ start: stopped }, { unseal: [...sealed, ...stopped] }];
+  const asks = setting.storage === "raft" && (isLone || !(unsealingHelps || areVotersUnknown));
+  const back = [...stopped.map((start) => ({ start })), { unseal: [...sealed, ...stopped] }];
   const faults = [...sealed.map((seal) => ({ seal })), ...stopped.map((stop) => ({ stop }))];
   return {
     name: `seed ${seed}`,
     cluster: { ...setting, product: "openbao", faults },
-    ...(stops ? {} : { people: [{ at: "way", answer: "yes" }], changes: [{ when: "bring_back", do: back }] }),
-    expect: { outcome: stops ? "stopped" : "resolved", saysNot: ["peers.json"] },
+    people: asks ? [{ at: "way", answer: "yes" }] : [],
+    changes: [{ when: asks ? "bring_back" : "each[0].key_shares", do: back }],
+    expect: { outcome: "resolved", neverReaches: ["copies"] },
   };
 }
 
@@ -168,7 +169,7 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 
   const { out, err } = await call(["runbook", "test", file]);
 
-  expect(new Set(tests.map(({ expect: { outcome } }) => outcome)).size).toBe(2);
+  expect(new Set(tests.map(({ people }) => people.length)).size).toBe(2);
   expect(out + err).toContain(`${tests.length} test(s), 0 failed`);
 });
 

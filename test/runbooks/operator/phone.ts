@@ -141,7 +141,9 @@ export async function openPhone(
       if (browser === undefined) return;
       await using page = await browser.newPage({ viewport: { width: 375, height: 900 } });
       await page.goto(`${slack.pageUrl}?as=${PEOPLE.alice}&thread=${find(screen)?.threadTs}`);
-      await page.locator("#replies > *").last().scrollIntoViewIfNeeded();
+      await page.locator("#replies > *").last().waitFor();
+      // The page renders its messages again at each edit, so a located element may be gone.
+      await page.evaluate('document.querySelector("#replies > :last-child").scrollIntoView(false)');
       const name = `${String(++screenshots).padStart(2, "0")}-${screen.kind}.png`;
       await page.screenshot({ path: join(transcript.directory, name) });
       transcript.add(`SCREENSHOT ${name}`);
