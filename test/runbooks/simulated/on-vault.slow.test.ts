@@ -18,6 +18,9 @@ const ONLY_OPENBAO = [
   "the network between the nodes is slow",
   "a node leads again before anybody looks",
   "no number explains it, and the token may not read the machines",
+  "it cannot be brought back after all",
+  // The simulated Vault reports a KMS failure at once, so nobody has to find it.
+  "the KMS fails while the node in hand is down",
   // Only OpenBao restarts for a root token, and only its removed nodes stay unsealed.
   "OpenBao is not restarted while that would cost the quorum",
   "a single OpenBao node restarts in an announced outage",
