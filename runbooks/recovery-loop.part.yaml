@@ -123,6 +123,7 @@ steps:
                   when: next.node_state == "unsealed",
                   say: "After a repair or an outage, it can take two minutes to reconnect.",
                 }
+              - { when: next.node_state == "hanging", say: 'If it stays stuck, choose "Cannot fix it".' }
               - when: next.recovering
                 say: If it says "not part of stable configuration", peers.json was wrong. Skip this step to write it again.
             commands: ["${logCommand(next.nodes)}"]

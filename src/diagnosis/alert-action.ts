@@ -41,10 +41,14 @@ function findAction(
   return isCovered || condition === "Down" ? next : undefined;
 }
 
+/** These have a subject of their own, and bring nodes back as well. */
+const RECOVERS_TOO: ReadonlySet<string> = new Set(["kms-unavailable", "high-latency"]);
+
 /** Never replaces a team's own runbook, or one that gives the same advice. */
 function findRecovery(next: NextAction, own: string): string | undefined {
   if (RECOVERY_RUNBOOKS.has(own)) return own;
   const isStep = next.runbook?.id === RECOVERY_RUNBOOK && next.problem === null;
+  if (isStep && RECOVERS_TOO.has(own)) return own;
   const isShipped = PROBLEMS.some(({ runbook }) => runbook === own);
   return isStep && isShipped ? RECOVERY_RUNBOOK : undefined;
 }

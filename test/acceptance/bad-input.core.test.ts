@@ -61,10 +61,10 @@ describe("bad input", () => {
     {
       name: "a wrong action name in a runbook",
       file: () => runbook,
-      change: (text) => text.replace("check: vault.seal-status", "check: vault.seal-statsu"),
+      change: (text) => text.replace("check: vault.raft-peers", "check: vault.raft-peesr"),
       command: (file) => ["runbook", "lint", file],
       alsoRefusedBy: ["config", "check"],
-      says: /sealed-node\.yaml:\d+:\d+: .*vault\.seal-statsu.*did you mean "?vault\.seal-status"?/u,
+      says: /sealed-node\.yaml:\d+:\d+: .*vault\.raft-peesr.*did you mean "?vault\.raft-peers"?/u,
     },
     {
       name: "broken YAML",
