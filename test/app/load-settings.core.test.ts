@@ -55,7 +55,7 @@ describe("loadSettings", () => {
   it("returns the other runbooks beside a broken one, and names that with its position", async () => {
     await using directory = await temporaryDirectory();
     const { file, runbook } = await writeSettings(directory.path);
-    await writeFile(runbook, (await readFile(runbook, "utf8")).replace("vault.seal-status", "vault.seal-statsu"));
+    await writeFile(runbook, (await readFile(runbook, "utf8")).replace("vault.raft-peers", "vault.raft-peesr"));
     const loading = await loadSettings(file, {});
     expect(loading).toMatchObject({
       ok: true,

@@ -13,9 +13,16 @@ export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Ht
       <h3>If a person aborts</h3><p>${onAbort.says}</p>${stepList(onAbort.steps)}</section>`;
 }
 
-/** Each output is explained at the first step that uses it. A long runbook's page would be too large for a phone. */
+/** Each output and long `repeat` is explained where it first occurs. The page would otherwise be too large for a phone. */
 function explainedOnce(steps: readonly FlowStep[], explained: Set<string>): readonly FlowStep[] {
   return steps.map((step) => {
+    if (step.repeats && isFolded(step)) {
+      const outline = flatten(step.steps)
+        .map(({ kind }) => kind)
+        .join("\n");
+      if (explained.has(outline)) return withoutDetails(step);
+      explained.add(outline);
+    }
     const meanings = step.meanings.filter((meaning) => !explained.has(meaning));
     for (const meaning of meanings) explained.add(meaning);
     return {

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { renderFlow } from "../../../src/cli/runbook/render-flow.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { marksOf } from "../../../src/runbook/assembly/marks.ts";
 import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { flowOf } from "../../../src/runs/engine/flow.ts";
@@ -154,7 +155,11 @@ If a person aborts
     for (const entry of runbooks.values()) {
       const flow = flowOf(entry, { checks, actions });
       const described = flatten([...flow.steps, ...flow.onAbort.steps]).map(({ path }) => path);
-      expect(described).toEqual(allSteps(entry).map(({ path }) => path));
+      expect(described).toEqual(
+        allSteps(entry)
+          .filter(({ step }) => marksOf(step).repeat === undefined)
+          .map(({ path }) => path),
+      );
       expect(renderFlow(entry.runbook, flow, { full: true, styled: false }).join("\n")).not.toMatch(
         /undefined|\[object/u,
       );
