@@ -228,8 +228,7 @@ function expandPoint({ point }: Point, context: Context): readonly AssembledStep
   if (context.points.has(point))
     return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);
   context.points.add(point);
-  if (context.keepsPoints) return [expandStep(marker(`$${point}`, { placeholderFor: point }), context)];
-  return context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
+  const steps = context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
     const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
     return expandAll(added, {
       ...context,
@@ -238,6 +237,7 @@ function expandPoint({ point }: Point, context: Context): readonly AssembledStep
       marks: { ...context.marks, addedAt: point, ...(explicit && { explicit }) },
     });
   });
+  return context.keepsPoints ? [...steps, expandStep(marker(`$${point}`, { placeholderFor: point }), context)] : steps;
 }
 
 function unknownPoints({ written: { id }, extensions, points }: Assembly): readonly Finding[] {

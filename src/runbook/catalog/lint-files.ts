@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import type { Finding } from "../../lib/finding.ts";
-import { assemble, type AssembledRunbook, type Parts } from "../assembly/assemble.ts";
+import { assemble, type AssembledRunbook, type ExtensionFile, type Parts } from "../assembly/assemble.ts";
 import { PART_SUFFIX } from "../assembly/marks.ts";
 import { includedIn, type Library } from "../library.ts";
 import { lintValidParts, lintRunbook } from "../lint.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
-import { entriesOf, partFile, type Files } from "./read-files.ts";
+import { entriesOf, INHERITED, partFile, type Files, type ReadFile } from "./read-files.ts";
 
 /** A valid runbook with those that it includes. */
 export type LintedRunbook = {
@@ -31,6 +31,30 @@ const NOT_READ: LintResult = { ok: false, findings: [] };
 
 /** `listed` has the names of all runbook files in the folders, including those that were not read. */
 export function createFileLinter(files: Files, rules: Rules, listed: readonly string[]): FileLinter {
+  const plain = createLinter(files, rules, listed);
+  const [part, extensions] = [files.get(INHERITED.part), recoveryExtensions(files.get(INHERITED.from))];
+  if (part?.ok !== true || extensions.length === 0) return plain.lint;
+  const { lint } = createLinter(new Map(files).set(INHERITED.part, { ...part, extensions }), rules, listed, plain);
+  // Steps that were written for another runbook must not keep this one from loading.
+  return (name) => (lint(name).ok ? lint(name) : plain.lint(name));
+}
+
+/** A file's extensions, cut down to the inherited point. */
+function recoveryExtensions(read: ReadFile | undefined): readonly ExtensionFile[] {
+  return (read?.ok === true ? read.extensions : []).flatMap((file) => {
+    const steps = file.extension.add[INHERITED.point];
+    return steps === undefined
+      ? []
+      : [{ ...file, extension: { ...file.extension, add: { [INHERITED.point]: steps } } }];
+  });
+}
+
+type Linter = { readonly files: Files; readonly parts: Parts; readonly lint: FileLinter };
+
+/** A runbook with its own steps at the inherited point takes its parts from `plain`. */
+function createLinter(files: Files, rules: Rules, listed: readonly string[], plain?: Linter): Linter {
+  const sourcesOf = (name: string): Omit<Linter, "lint"> =>
+    plain && name !== INHERITED.part && recoveryExtensions(files.get(name)).length > 0 ? plain : { files, parts };
   const ids = listed.map((name) => name.slice(0, -".yaml".length));
   const parts: Parts = {
     names: ids.filter((id) => id.endsWith(PART_SUFFIX)).map((id) => id.slice(0, -PART_SUFFIX.length)),
@@ -38,11 +62,11 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
   };
   const withPoints = cached<Runbook | undefined>(undefined, (name) => {
     const read = files.get(name);
-    return read?.ok === true ? assemble(read.parsed, parts, [], true).runbook : undefined;
+    return read?.ok === true ? assemble(read.parsed, parts, read.extensions, true).runbook : undefined;
   });
   const assembled = cached<AssembledRunbook | undefined>(undefined, (name) => {
     const read = files.get(name);
-    return read?.ok === true ? assemble(read.parsed, parts, read.extensions) : undefined;
+    return read?.ok === true ? assemble(read.parsed, sourcesOf(name).parts, read.extensions) : undefined;
   });
   const library: Library = {
     ids: ids.filter((id) => !id.endsWith(PART_SUFFIX)),
@@ -66,11 +90,11 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
     const findings = lintRunbook(parsed, declarations, surroundings);
     if (findings.length > 0) return { ok: false, findings };
     const included = includedIn(parsed.runbook, library);
-    const text = wholeText(name, files);
+    const text = wholeText(name, sourcesOf(name).files);
     const digest = digestOf(text, Object.keys(included), (id) => lint(`${id}.yaml`));
     return { ok: true, entry: { runbook: parsed.runbook, included, text, digest } };
   });
-  return lint;
+  return { files, parts, lint };
 }
 
 /** `meanwhile` ends the recursion if files include or use each other, which the linter reports. */

@@ -34,6 +34,9 @@ type FileSource = {
 
 type ReadText = (file: string) => Promise<string>;
 
+/** Steps that a team adds to this runbook at this point guard peers.json, so every user of the part inherits them. */
+export const INHERITED = { from: "no-leader.yaml", point: "before-recovery", part: partFile("recovery-loop") };
+
 /** Reads and parses the wanted files and those that they include or use, each once. Never throws. */
 export async function readFiles(
   wanted: readonly string[],
@@ -44,6 +47,7 @@ export async function readFiles(
   for (const name of names) {
     const read = await readLayers(name, filesNamed(name), readText);
     files.set(name, read);
+    if (name === INHERITED.part && filesNamed(INHERITED.from).length > 1) names.add(INHERITED.from);
     for (const entry of entriesOf(read)) {
       const needed = "use" in entry ? partFile(entry.use) : "include" in entry ? `${entry.include}.yaml` : "";
       if (known.includes(needed)) names.add(needed);

@@ -76,6 +76,52 @@ describe("an extension", () => {
   });
 });
 
+describe("steps at before-recovery of no-leader", () => {
+  const before = (id: string, step: string) => ({ [id]: `extends: ${id}\nadd: { before-recovery: [${step}] }` });
+  const SIGN_OFF = before("no-leader", "{ id: acme_owner, manual: 'Ask the owner of ${inputs.cluster}.' }");
+  const entryOf = async (files: Record<string, string>, id: string) => (await load(files, [id])).runbooks.get(id);
+  const orderIn = (book: unknown) => JSON.stringify(book).match(/(?<="id":")\w*(?:acme_\w+|copies)(?=")/gu);
+
+  it.each([
+    ["no-leader", ["acme_owner", "copies"]],
+    ["lost-peer", ["acme_owner", "copies"]],
+    ["upgrade", ["acme_owner", "copies"]],
+    ["reopen-after-seal", ["quorum_acme_owner", "quorum_copies", "full_acme_owner", "full_copies"]],
+  ])("come before each recovery of %s, and count in its digest", async (id, order) => {
+    const entry = await entryOf(SIGN_OFF, id);
+    expect(orderIn(entry)).toEqual(order);
+    expect(entry?.digest).not.toBe((await entryOf(before("no-leader", "{ id: acme_owner, say: x }"), id))?.digest);
+  });
+
+  it("hold up another runbook's run", async () => {
+    const test = {
+      cluster: { faults: [{ stop: "vault-1" }, { stop: "vault-2" }] },
+      people: [{ at: "fix.acme_owner", abort: "the owner refuses" }],
+      expect: { outcome: "aborted", says: ["Ask the owner of prod."], neverReaches: ["fix.copies"] },
+    };
+    const people = [{ at: "fix.way", answer: "no" }, ...test.people];
+    const files = { ...SIGN_OFF, ...own("steps: [{ id: fix, include: recover-cluster }]") };
+    expect(await differences(files, { ...test, people })).toEqual([]);
+  });
+
+  it("give way to a runbook's own, but not in those that it includes", async () => {
+    const entry = await entryOf({ ...SIGN_OFF, ...before("sealed-node", "{ id: acme_own, say: x }") }, "sealed-node");
+    expect(orderIn(entry?.runbook)).toEqual(["acme_own", "copies"]);
+    expect(orderIn(entry?.included)).toEqual(["acme_owner", "copies"]);
+  });
+
+  it.each([
+    "{ id: acme_owner, when: has(steps.deliberate), say: x }",
+    "{ id: acme_owner, include: lost-member }",
+    "{ id: none_lost, say: x }",
+    "{ id: acme_owner }",
+  ])("are left out where they do not compile: %s", async (step) => {
+    const { runbooks, findings } = await load(before("no-leader", step), ["lost-member"]);
+    expect(findings).toEqual([]);
+    expect(runbooks.get("lost-member")).toEqual(await entryOf({}, "lost-member"));
+  });
+});
+
 describe("a team's test of a runbook that includes a shipped one", () => {
   const withPath = (...path: string[]) => ({ ...UNSEALED, expect: { outcome: "resolved", path } });
 
