@@ -31,7 +31,7 @@ export function wasRemoved(book: RunbookWithIncludes, path: string): boolean {
   );
 }
 
-function runbookOf(book: RunbookWithIncludes, block: string | undefined): string {
+export function runbookOf(book: RunbookWithIncludes, block: string | undefined): string {
   if (block === undefined) return book.runbook.id;
   const step = stepAtPath(book, block);
   return step !== undefined && "include" in step ? step.include : runbookOf(book, parentOf(block)?.path);

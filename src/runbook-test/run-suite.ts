@@ -73,7 +73,7 @@ function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonl
   };
   return evaluateExecution(
     { ...execution, events, run },
-    withoutShippedSteps(test.expect, entry),
+    withoutShippedSteps(test.expect, entry, events),
     (step) => !isInShipped(entry, step),
   );
 }

@@ -12,7 +12,14 @@ import {
   describeInteraction,
   unscriptedConfirmation,
 } from "./interactions.ts";
-import { isExcused, isInShipped, isShippedPrompt, isShippedRecovery, isUnknownRecovery } from "./shipped-steps.ts";
+import {
+  isExcused,
+  isInShipped,
+  isShippedPrompt,
+  isShippedRecovery,
+  isUnknownRecovery,
+  isOwnWatchedTask,
+} from "./shipped-steps.ts";
 import type { Instance } from "./environment/instance.ts";
 import type { TestEnvironment } from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";
@@ -36,6 +43,8 @@ const MAX_REPEATS = 3;
 
 /** A stand-in leaves a step of the recovery loop after the cluster has had this long to change. */
 const SETTLE_MS = 60_000;
+/** A test may count on time alone to end a runbook's own task, as with a slow election. */
+const OWN_TASK_MS = 600_000;
 
 export function createScriptedUsers({ test, users, entry }: PreparedTest, environment: TestEnvironment): UserDriver {
   return new ScriptedUsers(test.people, { users, environment, entry, test });
@@ -107,8 +116,16 @@ class ScriptedUsers implements UserDriver {
     if (phase.name === "between" || this.#current !== undefined || !isShippedRecovery(entry, phase.step))
       return undefined;
     const since = Math.max(this.#changedAt, latestRecord(run, phase.step)?.startedAt ?? 0);
+    if (now < since + OWN_TASK_MS && isOwnWatchedTask(entry, phase.step)) return undefined;
     if (now < since + SETTLE_MS && watchedStops(run).length > 0) return undefined;
     return declineAt(phase, isUnknownRecovery(this.#context, phase.step));
+  }
+
+  /** The same default in every round would never end the loop, and a pending change may withdraw the step. */
+  #awaitsCluster(run: OpenRun, step: string): boolean {
+    const { entry, environment } = this.#context;
+    const mayChange = run.phase.name === "asking" && environment.pendingChanges() > 0;
+    return isShippedRecovery(entry, step) && (mayChange || latestRecord(run, step)?.attempts !== 1);
   }
 
   /** The default interaction for a shipped runbook's question or task that the test does not script. */
@@ -121,9 +138,7 @@ class ScriptedUsers implements UserDriver {
       this.#interactions.some((interaction) => canPerform(interaction, run))
     )
       return undefined;
-    // The same default in every round would never end the loop.
-    if (isShippedRecovery(this.#context.entry, phase.step) && latestRecord(run, phase.step)?.attempts !== 1)
-      return undefined;
+    if (this.#awaitsCluster(run, phase.step)) return undefined;
     const next = this.#unplayed().find(
       ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#context.entry, at),
     );

@@ -1,7 +1,8 @@
 import { marksOf } from "../runbook/assembly/marks.ts";
 import { isShipped, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { definitionPath, parentOf, stepAtPath, isRepeated } from "../runbook/steps.ts";
-import { wasRemoved, wasRewritten } from "./removed-steps.ts";
+import type { RunEvent } from "../runs/engine/events.ts";
+import { runbookOf, wasRemoved, wasRewritten } from "./removed-steps.ts";
 import type { Expectation, Interaction, PreparedTest } from "./test-file.ts";
 
 /** Steps at which release 1.0.0 prompted people in cases in which the runbook now continues without them. */
@@ -43,6 +44,34 @@ export function isUnknownRecovery({ entry, test }: Pick<PreparedTest, "entry" | 
   return !named.includes(path) && isShippedRecovery(entry, path);
 }
 
+export function isOwnWatchedTask(entry: CatalogEntry, path: string): boolean {
+  const step = stepAtPath(entry, path);
+  return step !== undefined && "manual" in step && step.watch !== undefined && marksOf(step).part !== "recovery-loop";
+}
+
+/** Whether `step` starts the stopped nodes that a release restarted at `released`. */
+export function isStartFor(step: string, released: string): boolean {
+  const prefix = /^(.*)\brestart(?:\[\d+\])?\.again$/u.exec(released)?.[1];
+  return prefix !== undefined && [`${prefix}start_node`, `${prefix}bring_back`].includes(step);
+}
+
+/** The recovery loop restarts one node in each round, so a released `restart[1]` is `restart[0]` again. */
+export function withCurrentPaths(test: PreparedTest["test"], entry: CatalogEntry): PreparedTest["test"] {
+  const current = (path: string): string =>
+    isShippedRecovery(entry, path) ? path.replace(/\brestart\[\d+\](?=\.\w+$)/u, "restart[0]") : path;
+  const { gates, failures, reaches } = test.expect;
+  return {
+    ...test,
+    people: test.people.map((each) => ({ ...each, at: current(each.at) })),
+    expect: {
+      ...test.expect,
+      gates: gates.map((each) => ({ ...each, step: current(each.step) })),
+      failures: failures.map((each) => ({ ...each, step: current(each.step) })),
+      ...(reaches && { reaches: reaches.map(current) }),
+    },
+  };
+}
+
 export function isRemoved(entry: CatalogEntry, path: string): boolean {
   return isInShipped(entry, path) && wasRemoved(entry, path);
 }
@@ -63,7 +92,7 @@ function isNowOptional(entry: CatalogEntry, path: string): boolean {
     if (step !== undefined && "include" in step)
       return NOW_OPTIONAL_PROMPTS[step.include]?.includes(definitionPath(path.slice(parent.length + 1))) === true;
   }
-  return false;
+  return NOW_OPTIONAL_PROMPTS[entry.runbook.id]?.includes(definitionPath(path)) === true;
 }
 
 type ExecutionHistory = { readonly played: readonly Interaction[]; readonly wasAborted: boolean };
@@ -100,13 +129,43 @@ export function isShippedPrompt(entry: CatalogEntry, path: string): boolean {
   );
 }
 
+/** `runbook/id` for a step of a shipped runbook, and otherwise empty. */
+function shippedName(entry: CatalogEntry, path: string): string {
+  return isInShipped(entry, path) ? `${runbookOf(entry, parentOf(path)?.path)}/${path.split(".").at(-1)}` : "";
+}
+
+/** Steps that a release began even with nothing to do, and the step that shows that the run came as far. */
+const REACHED_WITH: Readonly<Record<string, string>> = {
+  "kms-unavailable/restart": "done",
+  "no-leader/fine": "done",
+  "sealed-node/already": "done",
+};
+
+/** A release let these time out on a stopped node, for which they no longer wait. */
+const SHORTENED_WAITS = new Set(["no-leader/members", "kms-unavailable/back"]);
+
+function wasReplaced(entry: CatalogEntry, path: string, events: readonly RunEvent[]): boolean {
+  if (!isInShipped(entry, path)) return false;
+  const id = REACHED_WITH[shippedName(entry, path)];
+  const other = id && path.replace(/\w+$/u, id);
+  return events.some((event) => event.type === "StepStarted" && (event.step === other || isStartFor(event.step, path)));
+}
+
 /** Drops a test's expected path through shipped runbooks. Their calls, gates and outcome still count. */
-export function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expectation {
+export function withoutShippedSteps(
+  expected: Expectation,
+  entry: CatalogEntry,
+  events: readonly RunEvent[],
+): Expectation {
+  const nowSucceeds = (step: string): boolean =>
+    SHORTENED_WAITS.has(shippedName(entry, step)) && !events.some((each) => "failure" in each && each.step === step);
   return {
     ...expected,
     ...(expected.path && { path: expected.path.filter((step) => !isInShipped(entry, step)) }),
-    ...(expected.reaches && { reaches: expected.reaches.filter((step) => !isRemoved(entry, step)) }),
+    ...(expected.reaches && {
+      reaches: expected.reaches.filter((step) => !isRemoved(entry, step) && !wasReplaced(entry, step, events)),
+    }),
     gates: expected.gates.filter(({ step }) => !isRemoved(entry, step)),
-    failures: expected.failures.filter(({ step }) => !isGone(entry, step)),
+    failures: expected.failures.filter(({ step }) => !isGone(entry, step) && !nowSucceeds(step)),
   };
 }

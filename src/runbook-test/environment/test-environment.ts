@@ -9,7 +9,7 @@ import type { LocalStore } from "../../runs/store/store.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import type { Change } from "../change.ts";
 import { roundAt } from "../rounds.ts";
-import { isRemoved, isShippedRecovery } from "../shipped-steps.ts";
+import { orphanedTriggers, releasedPath, type ChangeTrigger } from "../released-triggers.ts";
 import type { ChangeAt, PreparedTest } from "../test-file.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
@@ -130,7 +130,7 @@ class InMemoryEnvironment implements TestEnvironment {
   readonly events: RunEvent[] = [];
   readonly calls: RecordedCall[] = [];
   readonly #actions: PreparedTest["actions"];
-  readonly #entry: PreparedTest["entry"];
+  readonly #prepared: PreparedTest;
   readonly #crash: CrashPoint | undefined;
   #waiting: readonly ChangeAt[];
   #pending = 0;
@@ -144,7 +144,7 @@ class InMemoryEnvironment implements TestEnvironment {
   #attempt: AttemptEvent | undefined;
 
   constructor({ prepared, crash, time, store, cluster }: EnvironmentOptions) {
-    this.#entry = prepared.entry;
+    this.#prepared = prepared;
     this.time = time;
     this.store = store;
     this.cluster = cluster;
@@ -175,8 +175,8 @@ class InMemoryEnvironment implements TestEnvironment {
       if (event.type === "StepAttempted") this.#attempt = event;
       this.script.follow(event);
       // A step that one round leaves out may still come in the next.
-      if (event.type === "StepSkipped" && isHiddenEvent(this.#entry, event)) continue;
-      await this.#react([...triggersOf(event, this.events), ...this.#orphanedTriggers(event)]);
+      if (event.type === "StepSkipped" && isHiddenEvent(this.#prepared.entry, event)) continue;
+      await this.#react([...triggersOf(event, this.events), ...orphanedTriggers(this.#prepared, event, this.#waiting)]);
     }
     return this.#diesAt("append", this.#appends.length) !== undefined;
   };
@@ -244,17 +244,13 @@ class InMemoryEnvironment implements TestEnvironment {
     return this.#crash;
   }
 
-  /** A change at a step that a shipped runbook has lost happens at the next task of the recovery loop. */
-  #orphanedTriggers(event: RunEvent): readonly ChangeTrigger[] {
-    if (event.type !== "ManualBegun" || !isShippedRecovery(this.#entry, event.step)) return [];
-    const [next] = this.#waiting;
-    return next !== undefined && isRemoved(this.#entry, next.when) ? [{ step: next.when, is: next.is }] : [];
-  }
-
   async #react(moments: readonly ChangeTrigger[]): Promise<void> {
     const due = this.#waiting.filter(
       (change) =>
-        moments.some(({ step, is }) => step === change.when && is === change.is) && isItsTurn(change, this.events),
+        moments.some(
+          ({ step, is }) =>
+            is === change.is && [step, releasedPath(this.#prepared, step, this.events)].includes(change.when),
+        ) && isItsTurn(change, this.events),
     );
     this.#waiting = this.#waiting.filter((change) => !due.includes(change));
     for (const { after, do: all } of due) {
@@ -284,8 +280,6 @@ class InMemoryEnvironment implements TestEnvironment {
 
 /** Holds the cluster's lock after `lock: taken`. */
 const OTHER_RUN = "another-run";
-
-type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
 
 function isItsTurn({ when, nth, round }: ChangeAt, events: readonly RunEvent[]): boolean {
   const starts = events.filter((event) => event.type === "StepStarted" && event.step === when);

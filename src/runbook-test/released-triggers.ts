@@ -1,0 +1,33 @@
+import type { RunEvent } from "../runs/engine/events.ts";
+import { isRemoved, isShippedRecovery, isStartFor } from "./shipped-steps.ts";
+import type { ChangeAt, PreparedTest } from "./test-file.ts";
+
+export type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
+
+/**
+ * Changes at steps that the recovery loop replaced happen at its next task or question that the test does not script,
+ * or at the test's last skip, which may end the loop.
+ */
+export function orphanedTriggers(
+  { entry, test }: PreparedTest,
+  event: RunEvent,
+  waiting: readonly ChangeAt[],
+): readonly ChangeTrigger[] {
+  if (event.type !== "ManualBegun" && event.type !== "AskBegun" && event.type !== "StepSkipped") return [];
+  const isDue =
+    event.type === "StepSkipped"
+      ? event.by !== undefined && test.people.at(-1)?.at === event.step
+      : !test.people.some(({ at }) => at === event.step);
+  if (!isDue || !isShippedRecovery(entry, event.step)) return [];
+  const isKnown = test.changes.some(({ when }) => when === event.step);
+  return waiting
+    .filter(({ when }, index) => (index === 0 && isRemoved(entry, when)) || (!isKnown && isStartFor(event.step, when)))
+    .map(({ when, is }) => ({ step: when, is }));
+}
+
+/** The recovery loop's second `restart[0]` is what a release called `restart[1]`. */
+export function releasedPath({ entry }: PreparedTest, path: string, events: readonly RunEvent[]): string {
+  const [, loop, rest] = /^(.*\brestart)\[0\](.*)$/u.exec(path) ?? [];
+  if (loop === undefined || !isShippedRecovery(entry, path)) return path;
+  return `${loop}[${events.filter((event) => event.type === "LoopBegun" && event.step === loop).length - 1}]${rest}`;
+}
