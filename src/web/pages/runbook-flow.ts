@@ -7,22 +7,28 @@ import { inline, prose } from "./text.ts";
 /** The sections of a runbook's page that describe its flow. Each step's texts are collapsed. */
 export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
   const meanings = names.map(({ name, means }) => html`<dt><code>${name}</code></dt><dd>${inline(means)}</dd>`);
-  return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(explainedOnce(steps, new Set()))}
+  return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(explainedOnce(withinSize(steps), new Set()))}
       ${names.length > 0 && html`<h3>Names in the conditions</h3><dl>${meanings}</dl>`}</section>
     <section><h2>How it ends</h2>${ends.map((end) => html`<p>${inline(end)}</p>`)}
       <h3>If a person aborts</h3><p>${onAbort.says}</p>${stepList(onAbort.steps)}</section>`;
 }
 
-/** Each output and long `repeat` is explained where it first occurs. The page would otherwise be too large for a phone. */
+/** The texts of more long loops than this make a page too large for a phone. */
+const MAX_LOOPS = 3;
+
+const isLongLoop = (step: FlowStep): boolean => step.repeats === true && isFolded(step);
+
+function withinSize(steps: readonly FlowStep[]): readonly FlowStep[] {
+  const shorten = (step: FlowStep): FlowStep =>
+    isLongLoop(step) && !flatten(step.steps).some(isLongLoop)
+      ? withoutDetails(step)
+      : { ...step, steps: step.steps.map(shorten) };
+  return flatten(steps).filter(isLongLoop).length > MAX_LOOPS ? steps.map(shorten) : steps;
+}
+
+/** Each output is explained at the first step that uses it. A long runbook's page would be too large for a phone. */
 function explainedOnce(steps: readonly FlowStep[], explained: Set<string>): readonly FlowStep[] {
   return steps.map((step) => {
-    if (step.repeats && isFolded(step)) {
-      const outline = flatten(step.steps)
-        .map(({ kind }) => kind)
-        .join("\n");
-      if (explained.has(outline)) return withoutDetails(step);
-      explained.add(outline);
-    }
     const meanings = step.meanings.filter((meaning) => !explained.has(meaning));
     for (const meaning of meanings) explained.add(meaning);
     return {
@@ -58,19 +64,23 @@ function stepItem(step: FlowStep): Html {
 function innerSteps(step: FlowStep): readonly FlowStep[] {
   if (step.includes !== undefined) return step.steps.map(withoutDetails);
   if (!isFolded(step)) return step.steps;
-  return step.steps.flatMap(workIn).map(({ onlyIf: _onlyIf, ...each }) => ({ ...each, does: [], meanings: [] }));
+  return step.steps
+    .flatMap(workIn)
+    .map(({ onlyIf: _onlyIf, ...each }) => ({ ...each, does: each.repeats ? each.does : [], meanings: [] }));
 }
 
 /** An included runbook is only a link here. */
 function workIn(step: FlowStep): readonly FlowStep[] {
   if (step.includes !== undefined) return [{ ...step, steps: [] }];
-  return ["manual", "ask", "do"].includes(step.kind) ? [step] : step.steps.flatMap(workIn);
+  return ["manual", "ask", "do"].includes(step.kind) || (step.repeats && step.steps.length === 0)
+    ? [step]
+    : step.steps.flatMap(workIn);
 }
 
 /** An included runbook has its details on its own page. Here they would make a page too large for a phone. */
 function withoutDetails(step: FlowStep): FlowStep {
   const { call, ...rest } = step;
-  if (step.repeats && isFolded(step)) {
+  if (isLongLoop(step)) {
     const calls = new Set(flatten(step.steps).flatMap(({ gate, title }) => (gate ? `${title} (${gate.danger})` : [])));
     return {
       ...rest,
