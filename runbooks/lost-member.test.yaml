@@ -29,6 +29,19 @@ tests:
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
 
+  - name: a run that removes one of two lost members names the other
+    cluster: { nodes: 5, unconfigured: [vault-3, vault-4], faults: [{ stop: vault-3 }, { stop: vault-4 }] }
+    people:
+      - { at: gone, confirm: true }
+      - { at: gone, skip: its owner is asleep }
+      - { at: go_on, answer: "no" }
+      - { at: remove, by: [approver, second], approve: prod }
+    expect:
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved
+      says: ["Still lost: vault-4"]
+
   - name: a gate that is rejected or expires removes nothing
     people:
       - { at: gone, confirm: true }

@@ -22,14 +22,18 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
+names:
+  still_lost: result.lost_members.map(member, member.id)
+  one_is_removed: has(steps.before) && steps.before.lost_members.size() > still_lost.size()
 goal:
   - check: vault.raft-peers
-    expect: result.lost_members.size() == 0
+    expect: still_lost.size() == 0 || one_is_removed
     shows:
-      yes: No replaced machine is a member.
-      no: raft still lists ${result.lost_members.map(member, member.id)}.
+      yes: [{ when: still_lost.size() > 0, say: "Still lost: ${still_lost}." }, else: No replaced machine is a member.]
+      no: raft still lists ${still_lost}.
 steps:
   - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - { id: before, title: Which members are lost?, when: steps.look.leader.known, check: vault.raft-peers }
   - { use: recovery-loop, phase: Recover, ids: { next: next_step } }
   - id: members
     phase: Verify

@@ -82,7 +82,7 @@ function scenarioOf(seed: number): Scenario {
     runbook,
   } as const;
   for (;;) {
-    const scenario = { name: String(seed), ...cluster, faults: drawFaults(dice, cluster) };
+    const scenario = { name: String(seed), ...cluster, faults: pickFaults(dice, cluster) };
     if (isPossible(scenario)) return scenario;
   }
 }
@@ -93,7 +93,7 @@ function runbookOf(seed: number): string {
   return seed % 20 === 19 ? "reopen-after-seal" : (INCIDENTS[seed % INCIDENTS.length] ?? "");
 }
 
-function drawFaults(dice: Dice, { seal, nodes, runbook }: Omit<Scenario, "name" | "faults">): readonly Fault[] {
+function pickFaults(dice: Dice, { seal, nodes, runbook }: Omit<Scenario, "name" | "faults">): readonly Fault[] {
   const kinds: FaultKind[] = ["kill", "kill", "restart", "seal", "freeze", "cut", ...DESTRUCTIVE];
   if (seal === "transit") kinds.push("seal-kms", "seal-kms");
   const isPlanned = PLANNED.includes(runbook);
