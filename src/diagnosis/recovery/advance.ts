@@ -1,5 +1,5 @@
 import { buildContext } from "./context.ts";
-import { refreshHistory, without, type History, type Intent } from "./history.ts";
+import { dropPeers, refreshHistory, without, type History, type Intent } from "./history.ts";
 import { nextStep } from "./next-step.ts";
 import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts";
 import { isDown, namesOf, type RecoveryState } from "./state.ts";
@@ -68,6 +68,7 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
     replaced: [...history.replaced, ...(isReplaced(state, step) ? step.nodes : [])],
   }),
   "copy-data": ({ history, step }) => ({
+    earlierPeers: history.peers,
     peers: { survivors: step.nodes, lost: without(history.gone, step.nodes), stage: "copied" },
   }),
   "stop-survivors": ({ state, history, step }) => {
@@ -87,9 +88,9 @@ const ON_NO: Partial<Record<StepKind, Update>> = {
   "ask-lost": ({ step }) => ({ returning: step.nodes }),
   "ask-rejoin": leave,
   "ask-continue": leave,
-  "ask-recovery": ({ history: { peers, excluded } }) => ({
-    peers: undefined,
-    excluded: without(excluded, peers?.lost ?? []),
+  "ask-recovery": ({ history }) => ({
+    ...dropPeers(history),
+    excluded: without(history.excluded, history.peers?.lost ?? []),
     attempts: [],
   }),
 };
@@ -108,7 +109,7 @@ const ON_SKIP: Partial<Record<StepKind, Update>> = {
   "test-kms": abandon,
   "fix-kms": abandon,
   "copy-data": abandon,
-  "stop-survivors": () => ({ peers: undefined, isAbandoned: true }),
+  "stop-survivors": ({ history }) => ({ ...dropPeers(history), isAbandoned: true }),
   "peers-json": (ended) => {
     const { peers } = ended.history;
     return { ...fail(ended), peers: peers && { ...peers, decision: "doubted" } };

@@ -25,6 +25,14 @@ export type Intent = Readonly<z.infer<typeof Intent>>;
 /** A step as it began: with the number of members, and those of its nodes that were configured. */
 const BegunStep = RecoveryStep.extend({ members: z.number(), configured: Names });
 
+const PeersRecovery = z.object({
+  survivors: Names,
+  lost: Names,
+  stage: z.enum(["copied", "stopped", "started"]),
+  /** `doubted`: people may have undone it. `confirmed`: they go on although a lost node has returned. */
+  decision: z.enum(["doubted", "confirmed"]).optional(),
+});
+
 /** What was tried and answered in one recovery. It is stored with runs, so a new field needs a default. */
 const History = z.object({
   /** The step that people are working on. */
@@ -56,15 +64,9 @@ const History = z.object({
   wantsRejoin: z.boolean().optional(),
   needsSnapshot: z.boolean().optional(),
   /** A recovery with `peers.json`, until a survivor is active. */
-  peers: z
-    .object({
-      survivors: Names,
-      lost: Names,
-      stage: z.enum(["copied", "stopped", "started"]),
-      /** `doubted`: people may have undone it. `confirmed`: they go on although a lost node has returned. */
-      decision: z.enum(["doubted", "confirmed"]).optional(),
-    })
-    .optional(),
+  peers: PeersRecovery.optional(),
+  /** The unfinished one that `peers` corrects. It applies again if that is given up. */
+  earlierPeers: PeersRecovery.optional(),
 });
 
 export type History = Readonly<z.infer<typeof History>>;
@@ -86,9 +88,14 @@ export function parseSession(text: string): Session | undefined {
 }
 
 /** What others must know of a run's history: a `peers.json` that it may have left behind. */
-export function inheritHistory({ peers, excluded }: History): History {
-  if (peers === undefined || peers.stage === "copied") return NO_HISTORY;
-  return { ...NO_HISTORY, excluded, peers: { ...peers, decision: "doubted" } };
+export function inheritHistory(history: History): History {
+  const { peers, earlierPeers } = history.peers?.stage === "copied" ? dropPeers(history) : history;
+  if (peers === undefined) return NO_HISTORY;
+  return { ...NO_HISTORY, excluded: history.excluded, earlierPeers, peers: { ...peers, decision: "doubted" } };
+}
+
+export function dropPeers({ earlierPeers }: History): Pick<History, "peers" | "earlierPeers"> {
+  return { peers: earlierPeers, earlierPeers: undefined };
 }
 
 /** A step that had to be done twice has not helped either: a node may exit right after each start. */
@@ -126,20 +133,19 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   };
 }
 
-function refreshPeers({ leader, nodes }: RecoveryState, { peers }: History): Partial<History> {
+function refreshPeers({ leader, nodes }: RecoveryState, history: History): Partial<History> {
+  const { peers, earlierPeers } = history;
   if (peers === undefined) return {};
+  const begun = peers.stage === "copied" ? earlierPeers : peers;
+  if (begun?.survivors.includes(leader ?? ""))
+    return { peers: undefined, earlierPeers: undefined, needsSnapshot: true };
+  if (peers.stage !== "copied") return {};
   const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
-  if (peers.stage === "copied") {
-    const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
-    // A node that is merely unreachable may still vote, so a sealed survivor is unsealed first.
-    const maySuffice =
-      survivors.some(({ state }) => state === "sealed") && nodes.some(({ state }) => state === "unreachable");
-    const isOutdated =
-      maySuffice ||
-      leader !== undefined ||
-      hasReturned ||
-      survivors.some((node) => !runsWithData(node) && !isDown(node));
-    return isOutdated ? { peers: undefined } : {};
-  }
-  return peers.survivors.includes(leader ?? "") ? { peers: undefined, needsSnapshot: true } : {};
+  const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
+  // A node that is merely unreachable may still vote, so a sealed survivor is unsealed first.
+  const maySuffice =
+    survivors.some(({ state }) => state === "sealed") && nodes.some(({ state }) => state === "unreachable");
+  const isOutdated =
+    maySuffice || leader !== undefined || hasReturned || survivors.some((node) => !runsWithData(node) && !isDown(node));
+  return isOutdated ? dropPeers(history) : {};
 }

@@ -168,7 +168,7 @@ export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) 
     const node = model.nodes[index];
     // No advice is quick enough for a quorum of old nodes that starts and unseals by itself.
     const hasPeer = model.nodes.some(({ lineage, process }) => lineage === node.lineage && process === "unsealed");
-    if (node.disk !== "dead" || (node.lineage < model.recoveries && hasPeer)) return;
+    if (node.disk !== "dead" || (node.lineage < model.recoveries && (hasPeer || node.voters === bit(index)))) return;
     node.disk = "intact";
     start(model, index);
   },
