@@ -200,6 +200,8 @@ steps:
                     say: "Begin with the storage (${nodes.storage}): a node must write its lock there to become active."
                   - { elseWhen: steps.numbers.causes.size() > 0, say: "Begin with: ${steps.numbers.causes}." }
                   - else: Check each node's log, clock and disk, and the network between them. Does no node win, or does the winner give up?
+                  - Run these on each node.
+                  - { when: on_raft, say: 'OTHER_NODE is each peer, and RAFT_PATH is `path` in `storage "raft"`.' }
                   - "Do not restart an unsealed node: it could come back sealed."
                 commands:
                   - ${logCommand("")}

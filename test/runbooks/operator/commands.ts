@@ -87,9 +87,11 @@ function hostsFor(environment: Environment, screen: Screen, line: string): reado
   return named;
 }
 
-/** Only the `seal` stanza has values that sealwatch cannot know, and the screen or its help must point to it. */
+/** Only commands that change nothing may have placeholders, and the screen or its help must explain them. */
 async function fillPlaceholders({ cluster, kms, phone }: Environment, screen: Screen, line: string): Promise<string> {
   if (line.match(PLACEHOLDER) === null) return line;
+  if (line.startsWith("nc ") && screen.text.includes("OTHER_NODE is")) return fillIn(line, { OTHER_NODE: "127.0.0.1" });
+  if (line.startsWith("df ") && screen.text.includes("RAFT_PATH is")) return fillIn(line, { RAFT_PATH: "." });
   const stanza = /`seal[^`]*` stanza/u;
   const isExplained = stanza.test(screen.text) || stanza.test((await phone.press(screen, "Not working?")) ?? "");
   const address = kms?.nodes[0]?.address;

@@ -67,6 +67,7 @@ export async function startHosts(fixture: DrillFixture, kms: OpenBaoCluster | un
     setcap: `test "$2" = /usr/bin/${program}`,
     hostname: 'echo "$NODE"',
     chronyc: 'echo "Leap status : Normal"',
+    nc: 'echo "not tried: the nodes use other ports"',
     sudo: 'exec "$@"',
     sealwatch: `exec "${process.execPath}" "${join(packageRoot, "src/main.ts")}" "$@"`,
   };
