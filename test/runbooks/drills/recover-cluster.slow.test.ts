@@ -1,0 +1,37 @@
+import { expect, it, jest } from "@jest/globals";
+import { describeOnBoth } from "../../support/real.ts";
+import { startDrill } from "./drill-fixture.ts";
+import { standbysOf } from "./inspect.ts";
+import { readPeers } from "./raft-of.ts";
+import { endDrill } from "./record.ts";
+import { fixedBy, runDrill } from "./run-drill.ts";
+
+jest.setTimeout(240_000);
+
+describeOnBoth(["vault", "openbao"], "recover-cluster on a real cluster", (product) => {
+  it("has a stopped node started and unsealed, and ends with three healthy voters", async () => {
+    await using fixture = await startDrill({ product, nodes: 3, tls: false });
+    const { cluster } = fixture;
+    const [stopped] = await standbysOf(cluster);
+    await stopped.kill();
+
+    const result = await runDrill(
+      fixture,
+      { command: "runbook recover-cluster prod" },
+      {
+        start_node: fixedBy(async () => await stopped.start()),
+        "each.key_shares": fixedBy(async () => await stopped.unseal()),
+      },
+    );
+
+    expect(result.ended.run).toMatchObject({ result: "resolved", gates: [] });
+    expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
+    await endDrill(fixture, result, {
+      name: "recover-cluster-stopped-node",
+      fault: "one standby killed",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook recover-cluster prod",
+      verified: "three healthy voters by autopilot",
+    });
+  });
+});
