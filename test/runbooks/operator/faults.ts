@@ -23,7 +23,8 @@ export type Faults = GroundTruth & {
   readonly nodes: readonly OpenBaoNode[];
   /** Injects the faults that are due, and returns whether there were any. The first `before` is before the run. */
   readonly inject: (moment: Fault["moment"], named?: readonly OpenBaoNode[]) => Promise<boolean>;
-  readonly pending: () => readonly Fault[];
+  /** For a cluster that has recovered before all faults were due. Returns whether any were left. */
+  readonly injectRest: () => Promise<boolean>;
 };
 
 /** Autopilot calls a silent node healthy for this long. With a much lower threshold, healthy standbys flap. */
@@ -125,12 +126,26 @@ export async function prepareFaults(
     return (await Promise.all(nodes.map(isBack))).every(Boolean);
   };
 
+  const injectAll = async (due: readonly Fault[], named: readonly OpenBaoNode[]): Promise<boolean> => {
+    for (const fault of due) {
+      pending.delete(fault);
+      const node =
+        (fault.node === "bystander" ? othersThan(cluster, leader, ...named)[0] : nodes[fault.node]) ?? leader;
+      const isApplied = await apply(fault.kind, node);
+      if (!isApplied) await node.kill();
+      transcript.add(
+        `FAULT ${isApplied ? fault.kind : `${fault.kind} is impossible now, so kill`} ${fault.kind === "seal-kms" ? "" : node.name}`,
+      );
+    }
+    return due.length > 0;
+  };
+
   await Promise.all(nodes.map(hasData));
   let pidsBefore: readonly (number | undefined)[] = [];
   return {
     nodes,
     hasData,
-    pending: () => [...pending],
+    injectRest: async () => await injectAll([...pending], []),
     inject: async (moment, named = []) => {
       if (moment === "before") {
         task++;
@@ -143,17 +158,7 @@ export async function prepareFaults(
         (fault) =>
           isLastChance || (fault.task <= task && (task === 0 || moment === "after" || fault.moment === moment)),
       );
-      for (const fault of due) {
-        pending.delete(fault);
-        const node =
-          (fault.node === "bystander" ? othersThan(cluster, leader, ...named)[0] : nodes[fault.node]) ?? leader;
-        const isApplied = await apply(fault.kind, node);
-        if (!isApplied) await node.kill();
-        transcript.add(
-          `FAULT ${isApplied ? fault.kind : `${fault.kind} is impossible now, so kill`} ${fault.kind === "seal-kms" ? "" : node.name}`,
-        );
-      }
-      return due.length > 0;
+      return await injectAll(due, named);
     },
     kmsWorks: () => !isKmsSealed,
     repairKms: async () => {

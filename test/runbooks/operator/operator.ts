@@ -20,7 +20,7 @@ const CHANGES_A_NODE = /systemctl (?:start|stop|restart)|operator unseal/u;
 /** There is no attacker, so the operator only confirms these. emergency-seal-commands.slow.test.ts runs their commands. */
 const ABOUT_THE_ATTACKER = /attacker|clients (?:out|in)\b/u;
 
-/** Does what the screens say until a run ends as resolved. Throws at a dead end. */
+/** Does what the screens say until a run ends as resolved after the last fault. Throws at a dead end. */
 export async function operate(environment: Environment, signal: AbortSignal): Promise<void> {
   const session = { ...environment, runCommands: createCommandRunner(environment), hasAcceptedLoss: false };
   const seen: Screen[] = [];
@@ -30,11 +30,16 @@ export async function operate(environment: Environment, signal: AbortSignal): Pr
     await environment.phone.screenshot(screen);
     if (seen.filter(({ title }) => title === screen.title).length > MAX_REPEATS)
       throw new Error(`the run loops at "${screen.title}"`);
-    if (screen.kind === "end" && screen.title.startsWith("Resolved")) return;
-    if (seen.filter(({ kind }) => kind === "end").length > MAX_OFFERS)
+    if (seen.filter((each) => each.kind === "end" && !isResolved(each)).length > MAX_OFFERS)
       throw new Error(`the offered runs end early too: ${screen.title}`);
-    await HANDLERS[screen.kind](session, screen);
+    if (!isResolved(screen)) await HANDLERS[screen.kind](session, screen);
+    else if (await environment.faults.injectRest()) await environment.phone.start("recover-cluster prod");
+    else return;
   }
+}
+
+function isResolved({ kind, title }: Screen): boolean {
+  return kind === "end" && title.startsWith("Resolved");
 }
 
 const HANDLERS: Readonly<Record<Screen["kind"], (session: Session, screen: Screen) => Promise<unknown>>> = {
