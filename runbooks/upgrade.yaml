@@ -91,7 +91,13 @@ goal:
     expect: result.target_names.size() >= nodes.expected
     shows:
       yes: Every node runs ${inputs.version}.
-      no: only ${result.target_names.size()} of ${nodes.expected} nodes report ${inputs.version}.
+      no:
+        [
+          {
+            say: "only ${result.target_names.size()} of ${nodes.expected} nodes report ${inputs.version}.",
+            offer: self,
+          },
+        ]
   - check: vault.cluster-nodes
     expect: result.unsealed == result.expected
     shows:

@@ -1,4 +1,5 @@
-import type { ProblemView } from "../../diagnosis/status-view.ts";
+import { RECOVERY_RUNBOOK } from "../../diagnosis/next-action.ts";
+import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Json } from "../../lib/json.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import type { Input } from "../../runbook/input-schema.ts";
@@ -27,13 +28,18 @@ type Entry = { readonly runbook: Pick<Runbook, "title" | "inputs">; readonly dig
 export type OfferContext = {
   /** Undefined for a runbook that cannot be started. */
   readonly findRunbook?: ((id: string) => Entry | undefined) | undefined;
-  readonly facts?: { readonly problems: readonly Pick<ProblemView, "runbook" | "node">[] } | undefined;
+  readonly facts?: OfferFacts | undefined;
+};
+
+type OfferFacts = Partial<Pick<ClusterStatusView, "at" | "next">> & {
+  readonly problems: readonly Pick<ProblemView, "runbook" | "node">[];
 };
 
 const MAX_OFFERS = 3;
 
 export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): readonly RunbookOffer[] {
-  const offers = offeredIds(run).flatMap((id) => {
+  const own = offeredIds(run);
+  const offers = (own.length === 0 && leavesOutage(run, facts) ? [RECOVERY_RUNBOOK] : own).flatMap((id) => {
     const entry = findRunbook?.(id);
     if (entry === undefined) return [];
     const { title, inputs: declared } = entry.runbook;
@@ -47,6 +53,12 @@ export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): rea
     return { id, title, digest: entry.digest, inputs, nodes, isReady: isComplete && id !== REOPEN_RUNBOOK };
   });
   return offers.slice(0, MAX_OFFERS);
+}
+
+/** A fault that no step foresaw, such as one during the last check, has stopped the run. */
+function leavesOutage(run: AnyRun, { at = 0, next }: Partial<OfferFacts> = {}): boolean {
+  if (run.status !== "finished" || run.result !== "stopped" || at < run.finishedAt) return false;
+  return next?.runbook?.id === RECOVERY_RUNBOOK;
 }
 
 /** The run's cluster, and its inputs of the same name and type. An `affected` node replaces one that is not. */

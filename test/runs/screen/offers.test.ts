@@ -46,6 +46,16 @@ it.each([
   expect([offer?.inputs, offer?.isReady]).toEqual([{ cluster: "prod", node }, isReady]);
 });
 
+it.each([
+  { runbook: { id: "recover-cluster", inputs: {} }, after: 0, offered: ["recover-cluster"] },
+  { runbook: { id: "recover-cluster", inputs: {} }, after: -1, offered: [] },
+  { runbook: null, after: 0, offered: [] },
+])("offers $offered at a stop without an offer, for $runbook read $after ms later", ({ runbook, after, offered }) => {
+  const run = loaded(playBook(bookOf([{ id: "end", finish: "stopped", say: "Over." }]), {}).events()).run;
+  const facts = { problems: [], at: run.finishedAt + after, next: { runbook } };
+  expect(offersIn(run, { findRunbook: () => run, facts }).map(({ id }) => id)).toEqual(offered);
+});
+
 it("never starts the reopening with one click", () => {
   const run = stoppedRun("reopen-after-seal");
   expect(offersIn(run, { findRunbook: () => run })).toMatchObject([{ isReady: false }]);
