@@ -246,6 +246,26 @@ tests:
       outcome: stopped
       says: [prod still has no leader]
 
+  - name: an election that cannot be fixed leads on to the voter that is down
+    cluster: { faults: [{ stop: vault-0 }, { sever: vault-1 }] }
+    people:
+      - { at: start_node, skip: it does not start }
+      - { at: go_on, answer: true }
+      - { at: repair, skip: no cause found }
+      - { at: way, answer: "no" }
+      - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
+      - { at: replace, answer: finish }
+      - { at: saved_by_hand, confirm: true }
+    changes:
+      - { when: stop, after: 1s, do: [{ stop: [vault-1, vault-2] }, { mend: vault-1 }] }
+      - { when: peers, after: 1s, do: [{ recover: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
+    expect:
+      failures: [{ step: election, reason: timeout }]
+      outcome: resolved
+      cluster: { members: [vault-1, vault-2] }
+      says: [Can 1 of them come back, "vault-1, vault-2 elect no leader"]
+
   - name: the lead comes and goes, and the network is mended
     changes: &flapping
       - { when: views, do: [{ lead: vault-1 }] }

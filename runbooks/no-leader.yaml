@@ -69,6 +69,9 @@ names:
   found_leader: has(steps.lead) || has(steps.step_down) || has(steps.repair)
   interrupted: steps.?leadership_stop.?stopped.orValue(false)
   gave_up: "!found_leader && !interrupted"
+  election_failed: attended && gave_up && has(steps.next) && steps.next.subject == "election"
+  # An election that cannot be fixed may need a voter that is down.
+  lacks_voter: election_failed && has(steps.after) && steps.after.voters_left < steps.after.quorum
   is_recovered: '!interrupted && steps.?after.?kind.orValue("done") == "done"'
   session: steps.?next.?session.orValue("")
   was_fine: steps.attempts.round == 1 && steps.recovery.round == 1 && has(steps.lead) && !has(steps.hand_over)
@@ -96,10 +99,10 @@ steps:
   - id: attempts
     phase: Recover
     repeat:
-      until: is_recovered || gave_up || !attended
+      until: is_recovered || (gave_up && !lacks_voter) || !attended
       max: 20
       remember:
-        session: session
+        session: "lacks_voter ? steps.after.session : session"
         outgoing: outgoing_leader
         examined: 'interrupted && !has(steps.step_down) ? steps.attempts.examined : "yes"'
     steps:
@@ -110,7 +113,7 @@ steps:
         stop:
           title: Has another fault appeared?
           check: cluster.next-step
-          with: &resumed { session: "${session}", outcome: withdrawn }
+          with: { session: "${session}", outcome: withdrawn }
           when: attended && !(result.kind in ["done", "wait"]) && result.subject != "election"
           say: ${result.summary}
           ends: block
@@ -208,7 +211,7 @@ steps:
                   - { when: "!steps.k8s.configured", run: chronyc tracking }
                   - { when: on_raft, run: nc -vz OTHER_NODE 8201 }
                   - { when: on_raft, run: df -h RAFT_PATH }
-                ifSkipped: The run ends, and ${inputs.cluster} stays without a stable leader.
+                ifSkipped: ${inputs.cluster} stays without a stable leader. The run ends, unless the election may need a voter that is down.
                 help:
                   - when: on_raft
                     say: |
@@ -232,7 +235,10 @@ steps:
             timeout: 30s
             fold: true
             onFailure: continue
-      - { id: after, title: Check all nodes again, check: cluster.next-step, with: *resumed }
+      - id: after
+        title: Check all nodes again
+        check: cluster.next-step
+        with: { session: "${session}", outcome: '${election_failed ? "skipped" : "withdrawn"}' }
   - id: fine
     title: The leader is stable
     when: was_fine

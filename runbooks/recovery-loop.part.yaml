@@ -437,6 +437,7 @@ steps:
                 ifSkipped: ${inputs.cluster} stays one node short for now. Do not start `${next.node}` with its old data.
                 help:
                   - "- `retry_join` must name a running node. Without it, run `${program} operator raft join ${next.leader_address}` on the new node."
+                  - "- Check the network: it must reach the leader's API, and the leader its cluster port (8201)."
                   - "- The old node ID and address can be used again. If its address is new, update sealwatch's configuration."
                   - "- Its log: `${logCommand(next.node)}`"
                 watch: *effect
@@ -447,6 +448,7 @@ steps:
             ask:
               - ${next.reason} Can ${next.quorum - next.voters_left} of them come back with the same data and address?
               - That loses nothing, and is worth hours of trying.
+              - &advice { when: next.advice != "", say: "${next.advice}" }
               - when: next.survivor_names.size() > 0
                 warning: "Do not wipe, initialize, remove or upgrade ${next.survivor_names}: that may be the only copy."
             answer: { type: enum, options: ["yes", "no"] }
@@ -478,6 +480,7 @@ steps:
             when: kind == "copy-data"
             manual:
               - First get the owner's agreement to go on without ${next.lost_names}.
+              - *advice
               - Run this on ${next.nodes}, and note any `Raft Applied Index`. Copy the archive to another machine, and verify it.
               - { when: next.newest_names.size() > 0, say: "The highest index is on ${next.newest_names}." }
               - *raft_path
@@ -491,6 +494,7 @@ steps:
             remedy:
               kind: peers.json
               node: ${next.nodes}
+              despite: [no-leader]
               typed: true
               irreversible: >-
                 You stop ${next.nodes} and rebuild the cluster without ${next.lost_names}. Writes that only the lost nodes
@@ -513,7 +517,7 @@ steps:
           - id: peers
             title: ${next.title}
             when: kind == "peers-json"
-            remedy: { kind: peers.json, node: "${next.nodes}", irreversible: false }
+            remedy: { kind: peers.json, node: "${next.nodes}", despite: [no-leader], irreversible: false }
             manual:
               - when: in_pods
                 say: >-

@@ -1,6 +1,6 @@
 import { exhaustive } from "../lib/exhaustive.ts";
 import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
-import { NON_MEMBER } from "../lib/raft.ts";
+import { NO_LEADER, NON_MEMBER } from "../lib/raft.ts";
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
 import { hasConfirmedLeader, viewOf } from "./leader-status.ts";
 import { isUnsealed } from "./node-state.ts";
@@ -169,11 +169,13 @@ function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string |
   if (!hasConfirmedLeader(leaderStatus))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
   if (nodes.includes(leaderStatus.node)) return `${leaderStatus.node} is the active node.`;
-  // While the node stops, starts and joins, it has problems of its own. So has one that raft no longer lists.
-  const excused = nodes.filter((name) => query.begun || evaluation.topology.nonMembers.includes(name));
+  // While the node stops, starts and joins, it has problems of its own. So has one without a vote.
+  const { nonMembers, members: listed } = evaluation.topology;
+  const voteless = [...nonMembers, ...listed.flatMap(({ name, voter }) => (voter ? [] : name))];
+  const excused = nodes.filter((name) => query.begun || voteless.includes(name));
   const problems = objectionsForNodes(withoutProblemsOf(evaluation, excused), "remove", nodes);
   const voting = nodes.filter((name) => !isKnownToBeOut(evaluation, query, name));
-  const members = voting.filter((name) => evaluation.topology.members.some((member) => member.name === name));
+  const members = voting.filter((name) => listed.some((member) => member.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
   const known = voting.filter((name) => !hasLeft(evaluation, name));
   return (
@@ -204,7 +206,8 @@ function without(evaluation: Evaluation, isIgnored: (problem: FoundProblem) => b
 }
 
 /** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
-function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: InstructionQuery): string | undefined {
+function objectToRecovery(evaluation: Evaluation, query: InstructionQuery): string | undefined {
+  const { nodes: survivors, begun, despite = [] } = query;
   const { topology, leaderStatus } = evaluation;
   const others = topology.members.filter(({ name, voter }) => voter && !survivors.includes(name));
   const back = others.find(({ state }) => state === "sealed" || state === "unsealed");
@@ -215,6 +218,8 @@ function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: I
   const problems = objectionsForNodes(relevant, "peers.json", []);
   if (begun) return describeWorst(problems);
   if (hasConfirmedLeader(leaderStatus)) return `${leaderStatus.node} is active, so the quorum is there.`;
-  const needless = objectToPeersJson(topology) ?? (topology.recovery === "none" ? "a quorum is unsealed" : undefined);
+  // The member list is from before the outage, and an election that fails may disprove it.
+  const hasQuorum = topology.recovery === "none" && !(despite.includes(NO_LEADER) && others.length > 0);
+  const needless = objectToPeersJson(topology) ?? (hasQuorum ? "a quorum is unsealed" : undefined);
   return needless === undefined ? describeWorst(problems) : `${needless}.`;
 }

@@ -6,6 +6,9 @@ export function quorum(voters: number): number {
 /** The problem of a node that raft does not list. As `despite`, it says that the node was emptied. */
 export const NON_MEMBER = "non-member";
 
+/** The problem of a cluster without a leader. As `despite`, it says that the unsealed voters have failed to elect one. */
+export const NO_LEADER = "no-leader";
+
 /** A configured node. `raftNodeId` defaults to the node's name, which raft may not know. */
 export type ConfiguredNode = {
   readonly name: string;

@@ -1,9 +1,10 @@
+import { NO_LEADER } from "../../lib/raft.ts";
 import { defineProblem } from "../problem.ts";
 import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 
 /** The fallback if no cause is known. Each specific cause hides this problem. */
 export const noLeader = defineProblem({
-  name: "no-leader",
+  name: NO_LEADER,
   severity: "critical",
   traits: { impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "{cluster} has no leader: all requests fail.",

@@ -2,7 +2,7 @@ import { buildContext } from "./context.ts";
 import { dropPeers, refreshHistory, without, type History, type Intent } from "./history.ts";
 import { nextStep } from "./next-step.ts";
 import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts";
-import { isDown, namesOf, type RecoveryState } from "./state.ts";
+import { isDown, namesOf, unsealedVoters, type RecoveryState } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 /** How a step ended. `yes` is also a task that was done, and `skipped` one that timed out or that people gave up. */
@@ -74,7 +74,7 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   "stop-survivors": ({ state, history, step }) => {
     const lost = without(namesOf(buildContext(state, {}, history).members), step.nodes);
     const peers = { survivors: step.nodes, lost, stage: "stopped" } as const;
-    return { peers, excluded: [...history.excluded, ...lost], attempts: [], gone: [] };
+    return { peers, excluded: [...history.excluded, ...lost], attempts: [], gone: [], deadlocked: [] };
   },
   "peers-json": ({ history: { peers, starting }, step }) => ({
     peers: peers && { ...peers, stage: "started", decision: undefined },
@@ -101,6 +101,10 @@ const ON_SKIP: Partial<Record<StepKind, Update>> = {
     if (step.subject === "kms") return { kms: undefined };
     return { attempts: withAttempt(ended, true), starting: without(history.starting, step.nodes) };
   },
+  fix: (ended) => ({
+    ...fail(ended),
+    ...(ended.step.subject === "election" && { deadlocked: unsealedVoters(ended.state) }),
+  }),
   start: (ended) => (ended.step.subject === "quorum" ? { ...fail(ended), ...giveUpData(ended) } : fail(ended)),
   "ask-lost": (ended) => (ended.step.subject === "quorum" ? giveUpData(ended) : fail(ended)),
   "ask-rejoin": leave,

@@ -13,6 +13,8 @@ export type RecoveryContext = RecoveryState & {
   readonly needed: number;
   /** The voters that are not missing are too few for a leader. */
   readonly isQuorumLost: boolean;
+  /** The quorum counts as lost only because the election has failed. A removal that nobody saw looks like that. */
+  readonly isDeadlocked: boolean;
 };
 
 export function buildContext(state: RecoveryState, intent: Intent, before: History): RecoveryContext {
@@ -22,7 +24,7 @@ export function buildContext(state: RecoveryState, intent: Intent, before: Histo
     .map((node) => withRole(node, history))
     .toSorted((left, right) => rankOf(left, intent) - rankOf(right, intent));
   const members = nodes.filter(({ role }) => role !== "non-member");
-  const { needed, tolerance } = tally({
+  const counts = tally({
     ha: state.ha,
     members: members.map((node) => ({
       name: node.name,
@@ -33,8 +35,15 @@ export function buildContext(state: RecoveryState, intent: Intent, before: Histo
   const seals = state.seals.filter(({ isReopening }) => !(isReopening && intent.isReopening === true));
   const spared = state.leader === undefined || intent.spare === undefined ? [] : [intent.spare];
   const untouchable = [...history.left, ...spared, ...seals.flatMap(({ node }) => node ?? [])];
-  const isQuorumLost = state.leader === undefined && tolerance < 0;
-  return { ...state, intent, history, nodes, members, seals, untouchable, needed, isQuorumLost };
+  const isDeadlocked = counts.tolerance >= 0 && mayLackVoter(state, history, members);
+  const needed = isDeadlocked ? counts.healthy + 1 : counts.needed;
+  const isQuorumLost = state.leader === undefined && counts.healthy < needed;
+  return { ...state, intent, history, nodes, members, seals, untouchable, needed, isQuorumLost, isDeadlocked };
+}
+
+function mayLackVoter({ ha }: RecoveryState, { deadlocked }: History, members: readonly RecoveryNode[]): boolean {
+  const absent = members.filter(({ role, state }) => role === "voter" && state !== "unsealed");
+  return ha === "raft" && deadlocked.length > 0 && absent.length > 0 && absent.every(isMissing);
 }
 
 /** Discovery drops a node that raft has removed. */

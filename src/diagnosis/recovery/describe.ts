@@ -65,6 +65,7 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
 
 export function titleOf({ kind, nodes, subject }: RecoveryStep, cluster: string): string {
   if (subject === "kms") return "Wait for the active node's KMS test";
+  if (subject === "join") return `Find out why ${nodes.join(", ")} gets no data`;
   if (subject === "election") return kind === "fix" ? "Fix what prevents an election" : "Wait for an election";
   return TITLES[kind](nodes.join(", "), cluster);
 }
@@ -79,7 +80,7 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     problem: problem?.name,
     title: titleOf(step, evaluation.cluster),
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
-    advice: problem?.helps ?? generalAdvice(evaluation, step),
+    advice: problem?.helps ?? generalAdvice(evaluation, context, step),
     warning: warningOf(context, step),
     version: isRequired(evaluation, step, version) ? version : undefined,
   };
@@ -92,8 +93,14 @@ function isRequired({ layout, operations }: Evaluation, { kind }: RecoveryStep, 
   return version === layout?.activeVersion || (upgrade?.isVersionRequired === true && version === upgrade.version);
 }
 
-function findProblem(evaluation: Evaluation, { kind, nodes: [node], problem }: RecoveryStep): FoundProblem | undefined {
-  if (kind === "fix" && node !== undefined) return problemOf(evaluation, node);
+function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem | undefined {
+  const {
+    kind,
+    subject,
+    nodes: [node],
+    problem,
+  } = step;
+  if (kind === "fix" && subject !== "join" && node !== undefined) return problemOf(evaluation, node);
   return evaluation.problems.find(({ name }) => name === (kind === "stay-sealed" ? SEALED_ON_PURPOSE : problem));
 }
 
@@ -109,8 +116,17 @@ export function describeNodes({ leader }: RecoveryContext, nodes: readonly Recov
     .join(" ");
 }
 
-function generalAdvice(evaluation: Evaluation, { kind, subject, nodes: [node = ""] }: RecoveryStep): string {
+function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: RecoveryStep): string {
+  const {
+    kind,
+    subject,
+    nodes: [node = ""],
+  } = step;
+  if (context.isDeadlocked && (kind === "ask-lost" || kind === "copy-data"))
+    return `${context.history.deadlocked.join(", ")} elect no leader, so one may have been removed from raft. A recovery fixes no network, disk or clock.`;
   if (kind !== "fix" && kind !== "wait") return "";
+  if (subject === "join")
+    return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (8201).`;
   if (subject === "kms") return "It repeats every minute.";
   const { ha, storage = "other storage" } = evaluation.topology;
   const link = ha === "raft" ? "the network between the nodes on the cluster port (8201)" : `the storage (${storage})`;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isDown, isMissing, namesOf, runsWithData, type RecoveryState } from "./state.ts";
+import { isDown, isMissing, namesOf, runsWithData, unsealedVoters, type RecoveryState } from "./state.ts";
 import { RecoveryStep } from "./step.ts";
 
 const Names = z.array(z.string()).readonly().default([]);
@@ -50,6 +50,8 @@ const History = z.object({
   starting: Names,
   /** Nodes that the quorum needs, and that a person wants to bring back. */
   returning: Names,
+  /** The unsealed voters, if they should have a quorum but elect no leader, and people have found no cause. */
+  deadlocked: Names,
   /** Nodes whose data a person has given up. */
   gone: Names,
   /** Nodes that were removed or left out, whatever the last list of members says. */
@@ -108,6 +110,10 @@ export function without(names: readonly string[], others: readonly string[]): re
   return names.filter((name) => !others.includes(name));
 }
 
+function isSameSet(names: readonly string[], others: readonly string[]): boolean {
+  return names.length === others.length && without(names, others).length === 0;
+}
+
 /** Forgets what the cluster's state has disproved. */
 export function refreshHistory(state: RecoveryState, before: History): History {
   const history = { ...before, ...refreshPeers(state, before) };
@@ -126,6 +132,8 @@ export function refreshHistory(state: RecoveryState, before: History): History {
       ),
     ),
     returning: hasLeader ? [] : without(history.returning, running),
+    deadlocked:
+      state.leader === undefined && isSameSet(history.deadlocked, unsealedVoters(state)) ? history.deadlocked : [],
     gone: without(history.gone, running),
     excluded: without(history.excluded, namesOf(listed)),
     kms: history.kms === "restored" && hasLeader && !isKmsFailing ? "works" : history.kms,

@@ -16,6 +16,7 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
   if (node.mayBeStale && context.membership === "assumed" && hasFailed(context.history, "fix", node.name))
     return { kind: "rejoin" };
   if (node.mayBeStale) return waitThenFix(context, node);
+  if (isHalfJoined(context, node)) return joinAgain(context, node);
   if (isStarting(context, node)) return { kind: "wait", subject: "startup" };
   switch (node.state) {
     case "unsealed":
@@ -48,6 +49,22 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
   }
 }
 
+/** The leader has accepted the node, but its data has not arrived. Neither key shares nor a restart can replace that. */
+function isHalfJoined(context: RecoveryContext, node: RecoveryNode): boolean {
+  const isClosed = node.state === "sealed" || node.state === "hanging";
+  return isClosed && isDispensable(context, node) && hasFailed(context.history, "rejoin", node.name);
+}
+
+/** No write depends on a node without a vote, so it can start afresh. */
+function isDispensable({ leader, membership }: RecoveryContext, { role }: RecoveryNode): boolean {
+  return role === "non-voter" && leader !== undefined && membership === "current";
+}
+
+function joinAgain({ history }: RecoveryContext, { name }: RecoveryNode): MemberStep {
+  const last = history.attempts.findLast(({ node }) => node === name);
+  return last?.kind === "fix" ? { kind: "rejoin" } : { kind: "fix", subject: "join" };
+}
+
 function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: RecoveryNode): boolean {
   const isOnItsWay = node.state === "sealed" ? seal === "auto" : isOnKubernetes && isDown(node);
   return isOnItsWay && history.starting.includes(node.name);
@@ -68,8 +85,9 @@ function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
 }
 
-function restart({ history }: RecoveryContext, { name }: RecoveryNode): MemberStep {
-  return hasFailed(history, "restart", name) ? RETRY : { kind: "restart" };
+function restart(context: RecoveryContext, node: RecoveryNode): MemberStep {
+  if (!hasFailed(context.history, "restart", node.name)) return { kind: "restart" };
+  return isDispensable(context, node) ? { kind: "rejoin" } : RETRY;
 }
 
 function start(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {

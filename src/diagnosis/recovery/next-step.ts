@@ -2,7 +2,7 @@ import { buildContext, type RecoveryContext } from "./context.ts";
 import { hasEffect } from "./effects.ts";
 import { hasFailed, without, type History, type Intent } from "./history.ts";
 import { memberStep } from "./member-step.ts";
-import { isMissing, namesOf, runsWithData, type RecoveryNode, type RecoveryState } from "./state.ts";
+import { isMissing, namesOf, runsWithData, unsealedVoters, type RecoveryNode, type RecoveryState } from "./state.ts";
 import { isFinal, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
 
 type Rule = (context: RecoveryContext) => RecoveryStep | undefined;
@@ -148,8 +148,7 @@ function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
 function restoreLeader(context: RecoveryContext): RecoveryStep | undefined {
   const { leader, members, needed, history, untouchable } = context;
   if (leader !== undefined) return undefined;
-  const unsealed = members.filter(({ role, state }) => role === "voter" && state === "unsealed");
-  if (unsealed.length >= needed) return awaitElection(context);
+  if (unsealedVoters(context).length >= needed) return awaitElection(context);
   if (!context.isQuorumLost || members.some(({ name }) => untouchable.includes(name))) return end(context);
   const unasked = without(namesOf(members.filter(isMissing)), history.gone);
   const isEmpty = members.every(({ state }) => state === "uninitialized");

@@ -114,7 +114,9 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
 function roleOf({ topology, nodes }: Evaluation, name: string, member?: TopologyMember): RecoveryNode["role"] {
   const isRemoved = viewOf(nodes, name)?.status?.state === "removed" && (topology.isAssumed || member === undefined);
   if (isRemoved || topology.nonMembers.includes(name)) return "non-member";
-  return member?.voter === false ? "non-voter" : "voter";
+  // The list may be older than a join, so an unlisted node is still started. It only counts for no quorum.
+  const isUnlisted = member === undefined && topology.members.every((each) => viewOf(nodes, each.name) !== undefined);
+  return member?.voter === false || (isUnlisted && !topology.isAssumed) ? "non-voter" : "voter";
 }
 
 function isHealthy(evaluation: Evaluation, member: TopologyMember | undefined): boolean {
@@ -181,6 +183,10 @@ export function isDown({ state }: RecoveryNode): boolean {
 /** It cannot vote again unless its machine or its data comes back. NEVER true of a node that may only be slow. */
 export function isMissing(node: RecoveryNode): boolean {
   return isDown(node) || node.state === "uninitialized" || node.state === "removed";
+}
+
+export function unsealedVoters({ nodes }: Pick<RecoveryState, "nodes">): readonly string[] {
+  return namesOf(nodes.filter(({ role, state }) => role === "voter" && state === "unsealed"));
 }
 
 export function namesOf(nodes: readonly RecoveryNode[]): readonly string[] {

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
+import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
 import { advanceRecovery } from "../../../src/diagnosis/recovery/advance.ts";
 import { currentStep } from "../../../src/diagnosis/recovery/current-step.ts";
 import { NO_HISTORY } from "../../../src/diagnosis/recovery/history.ts";
 import { recoveryStateOf } from "../../../src/diagnosis/recovery/state.ts";
+import { isQuestion } from "../../../src/diagnosis/recovery/step.ts";
 import { evaluateSketch, member, NOW, type Sketch } from "../cluster-state.ts";
 
 const members = ["vault-0", "vault-1", "vault-2"].map((name) => member(name));
@@ -102,6 +104,83 @@ describe("after a step", () => {
     const joining = (state): Sketch => ({ nodes: { "vault-0": transit, "vault-2": { state, ...transit } } });
 
     expect(follow([joining("uninitialized"), "yes"], [joining("sealed"), "yes"])).toBe("wait");
+  });
+});
+
+describe("when steps have no effect", () => {
+  /** Skips every task, and says yes to every question. */
+  const stepsOf = (sketch: Sketch, count: number, from = NO_HISTORY) => {
+    const state = recoveryStateOf(evaluateSketch({ last, ...sketch }));
+    let history = from;
+    return Array.from({ length: count }, () => {
+      const outcome = history.pending !== undefined && isQuestion(history.pending) ? "yes" : "skipped";
+      ({ history } = advanceRecovery(state, {}, history, outcome));
+      return history.pending?.kind;
+    }).filter((kind) => kind !== "ask-continue");
+  };
+  const LEADER_DEAD = { "vault-0": "closed" } as const;
+  const joining = { facts: { members: [...members.slice(0, 2), member("vault-2", { voter: false, healthy: false })] } };
+
+  it("leads from an election that cannot be fixed to the voter that is down", () => {
+    expect(stepsOf({ leaderStatus: { by: "nobody" }, nodes: LEADER_DEAD }, 6)).toEqual([
+      "start",
+      "wait",
+      "fix",
+      "ask-lost",
+      "copy-data",
+    ]);
+  });
+
+  it("gives up no data while every voter is unsealed", () => {
+    const steps = stepsOf({ nodes: { "vault-0": { state: "standby" } }, leaderStatus: { by: "nobody" } }, 9);
+
+    expect(new Set(steps)).toEqual(new Set(["wait", "fix"]));
+  });
+
+  it("awaits no election from a standby that raft does not list", () => {
+    const layout = { storage: "raft", members: [members[0], members[2]] };
+
+    expect(stepsOf({ leaderStatus: { by: "nobody" }, nodes: LEADER_DEAD, facts: { layout } }, 3)).toEqual([
+      "start",
+      "ask-lost",
+      "copy-data",
+    ]);
+  });
+
+  it.each([{ state: "sealed" }, "silent"] as const)(
+    "checks a node that joined in vain and is %j, then rejoins it",
+    (node) => {
+      const history = { ...NO_HISTORY, attempts: [{ kind: "rejoin", node: "vault-2", hasFailed: true }] } as const;
+
+      expect(stepsOf({ nodes: { "vault-2": node }, ...joining }, 5, history)).toEqual(["fix", "rejoin", "fix"]);
+    },
+  );
+
+  it("rejoins a non-voter that no restart unseals, but never a voter", () => {
+    const nodes = { "vault-2": { state: "sealed" } } as const;
+
+    expect(stepsOf({ nodes, ...joining }, 5)).toEqual(["unseal", "restart", "rejoin"]);
+    expect(stepsOf({ nodes, facts: { members } }, 12)).not.toContain("rejoin");
+  });
+
+  it.each([
+    [LEADER_DEAD, ["no-leader"], true],
+    [LEADER_DEAD, [], false],
+    [{ "vault-0": { state: "standby" } }, ["no-leader"], false],
+  ] as const)("guards peers.json beside a quorum, with %j and despite %j", (nodes, despite, isAllowed) => {
+    const evaluation = evaluateSketch({ last, nodes, leaderStatus: { by: "nobody" } });
+    const query = { kind: "peers.json", nodes: ["vault-1", "vault-2"], outage: false, despite, begun: false } as const;
+
+    expect(objectToInstruction(evaluation, query) === undefined).toBe(isAllowed);
+  });
+
+  it("allows wiping a node that times out only if it has no vote", () => {
+    const query = { kind: "wipe", nodes: ["vault-2"], outage: false, begun: false } as const;
+    const objectTo = (sketch: Sketch) =>
+      objectToInstruction(evaluateSketch({ nodes: { "vault-2": "silent" }, ...sketch }), query);
+
+    expect(objectTo(joining)).toBeUndefined();
+    expect(objectTo({ facts: { members } })).toBeDefined();
   });
 });
 

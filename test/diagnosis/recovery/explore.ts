@@ -150,6 +150,12 @@ const REMEDIES = {
 function checkGuard(model: Model, { kind, nodes }: RecoveryStep): void {
   if (!(kind in REMEDIES)) return;
   const outage = kind === "stop" || (kind === "restart" && model.leader === -1);
-  const objection = objectToInstruction(diagnose(model), { kind: REMEDIES[kind], nodes, outage, begun: false });
+  const objection = objectToInstruction(diagnose(model), {
+    kind: REMEDIES[kind],
+    nodes,
+    outage,
+    despite: ["no-leader"],
+    begun: false,
+  });
   if (objection !== undefined) throw new Error(`${kind} ${nodes.join(",")} is withdrawn (${objection})`);
 }

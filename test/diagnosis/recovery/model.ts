@@ -10,8 +10,8 @@ export type Setup = {
 
 export type ModelNode = {
   process: "stopped" | "sealed" | "unsealed" | "frozen";
-  /** `dead`: nobody can start it, but its data is intact, and it may return. */
-  disk: "intact" | "empty" | "dead";
+  /** `dead`: nobody can start it, but its data is intact, and it may return. `partial`: it joined, and got no data. */
+  disk: "intact" | "empty" | "dead" | "partial";
   isCutOff: boolean;
   /** The members, and the voters among them, according to its own data. */
   members: number;
@@ -128,8 +128,12 @@ export function join(model: Model, index: number): void {
   const [node, leader] = [model.nodes[index], model.nodes[model.leader]];
   if (leader === undefined || node.process !== "sealed" || node.disk !== "empty") return;
   leader.members |= bit(index);
+  if (node.isCutOff) {
+    node.disk = "partial";
+    return;
+  }
   if (index < model.setup.voters) leader.voters |= bit(index);
-  Object.assign(node, { process: "unsealed", disk: "intact", isCutOff: false, lineage: leader.lineage });
+  Object.assign(node, { process: "unsealed", disk: "intact", lineage: leader.lineage });
 }
 
 export function remove(model: Model, index: number): void {
@@ -160,9 +164,15 @@ export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) 
     start(model, index);
   },
   "is removed": (model, index) => {
-    // A removal that nobody has seen a leader list cannot be known.
     if (!isRaft(model) || model.leader === -1 || index === model.leader) return;
     if (changed(model, (copy) => remove(copy, index)).leader !== -1) remove(model, index);
+  },
+  "is removed just before the leader dies": (model, index) => {
+    const { leader } = model;
+    if (!isRaft(model) || leader === -1 || index === leader || !has(model.nodes[leader].members, index)) return;
+    if (changed(model, (copy) => remove(copy, index)).leader !== leader) return;
+    remove(model, index);
+    Object.assign(model.nodes[leader], { process: "stopped", disk: "dead" });
   },
   returns: (model, index) => {
     const node = model.nodes[index];

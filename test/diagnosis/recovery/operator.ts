@@ -46,7 +46,11 @@ const WORK: Partial<Record<StepKind, Work>> = {
     return step.subject === "quorum" ? "no" : onEach(start)(model, nodes, step);
   },
   "ask-rejoin": () => "yes",
-  "ask-continue": () => "yes",
+  // The question says to power off a node whose data is broken.
+  "ask-continue": (model, nodes, { subject }) => {
+    for (const index of nodes) if (subject === "retry" && model.nodes[index].disk === "partial") wipe(model, index);
+    return "yes";
+  },
   "ask-recovery": (model, survivors) => {
     const hasBegun = survivors.some((index) => model.nodes[index].lineage === model.recoveries);
     if (hasBegun || survivors.some((index) => model.nodes[index].file !== 0)) {
