@@ -421,6 +421,14 @@ tests:
       outcome: resolved
       cluster: { sealed: [] }
 
+  - name: a node that stays sealed behind a load balancer is not resolved
+    cluster: { balancer: true, unconfigured: [vault-0, vault-1], faults: [{ seal: vault-1 }] }
+    people:
+      - { at: inspect, skip: no access }
+      - { at: gone, skip: its data is intact }
+      - { at: go_on, answer: false }
+    expect: { failures: [{ step: listed, reason: refused }], outcome: stopped, says: [vault-1 is not answering] }
+
   - name: on PostgreSQL one unsealed node serves, and the others are started
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
     changes:

@@ -54,6 +54,13 @@ goal:
   - check: vault.leader
     expect: result.known
     shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
+  # A load balancer that answers says nothing about the node behind it.
+  - check: cluster.next-step
+    when: nodes.blind_spot != ""
+    expect: result.full_strength
+    timeout: 20s
+    shows: { yes: Every member is healthy., no: "${result.summary}" }
+    unverified: [{ when: "!result.verified", say: "${nodes.blind_spot}" }]
   - check: vault.caught-up
     when: has(steps.listed)
     with: *node
