@@ -70,8 +70,10 @@ function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: Re
   return isOnItsWay && history.starting.includes(node.name);
 }
 
-function waitThenFix({ history }: RecoveryContext, { name, isStuck }: RecoveryNode): MemberStep {
-  return isStuck === true || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
+/** Autopilot still reports a node as lost for some seconds after its repair. */
+function waitThenFix({ history }: RecoveryContext, { name, isStuck = false }: RecoveryNode): MemberStep {
+  const wasRepaired = history.attempts.some((attempt) => attempt.node === name && !attempt.hasFailed);
+  return (isStuck && !wasRepaired) || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
 /** Key holders are not woken for a node that certainly cannot bring the quorum back. */

@@ -100,6 +100,16 @@ describe("after a step", () => {
     expect(follow([{ nodes: ONE_LEFT }, "yes"], [{}, "yes"], [{}, "skipped"])).toBe("done");
   });
 
+  it("waits for a node that autopilot still calls lost only if it was just repaired", () => {
+    const lost = {
+      nodes: { "vault-2": { health: { haConnectionHealthy: false } } },
+      facts: { members: [...members.slice(0, 2), member("vault-2", { healthy: false, lastContactMs: 60_000 })] },
+    };
+
+    expect(follow([lost, "yes"])).toBe("fix");
+    expect(follow([{ nodes: { "vault-2": "closed" } }, "yes"], [lost, "yes"])).toBe("wait");
+  });
+
   it("does not restart an empty node that is sealed while it joins", () => {
     const joining = (state): Sketch => ({ nodes: { "vault-0": transit, "vault-2": { state, ...transit } } });
 
