@@ -23,9 +23,10 @@ export function currentStep(evaluation: Evaluation): CurrentStep {
     return { ...describeStep(evaluation, buildContext(state, intent, history), step), run: undefined };
   }
   const { intent, history } = session;
+  const remaining = remainingNodes(state, pending);
   const step =
     progressOf(state, intent, history) === "pending"
-      ? { ...pending, nodes: remainingNodes(state, pending) }
+      ? { ...pending, nodes: remaining.length > 0 ? remaining : pending.nodes }
       : nextStep(state, intent, { ...history, failed: undefined });
   return { ...describeStep(evaluation, buildContext(state, intent, history), step), run: recovery?.run };
 }

@@ -156,10 +156,10 @@ function isHeard(evaluation: Evaluation, name: string): boolean {
   return members?.at === at && healthy === true && lastContactMs < LAST_CONTACT_MS;
 }
 
-/** From the newest list of members, which may be from before the outage. */
+/** From the newest list of members that has it, which may be from before the outage. */
 export function raftMemberOf({ layout, members, at }: Evaluation, name: string): Member | undefined {
-  const list = (members?.at === at ? undefined : layout?.members) ?? members?.value;
-  return list?.find(({ id, node }) => (node ?? id) === name);
+  const ofStandbys = members?.at === at ? undefined : layout?.members;
+  return [...(ofStandbys ?? []), ...(members?.value ?? [])].find(({ id, node }) => (node ?? id) === name);
 }
 
 /** The problem that best explains why a node does not serve. */

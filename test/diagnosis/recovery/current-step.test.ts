@@ -194,6 +194,20 @@ describe("when steps have no effect", () => {
   });
 });
 
+it("keeps naming survivors that have stopped, until the run has seen that", () => {
+  const state = recoveryStateOf(evaluateSketch({ nodes: ONE_LEFT, last }));
+  const history = (["withdrawn", "skipped", "yes", "yes"] as const).reduce(
+    (before, outcome) => advanceRecovery(state, {}, before, outcome).history,
+    NO_HISTORY,
+  );
+  const recovery = { run: "r", session: JSON.stringify({ intent: {}, history }), status: "open" } as const;
+
+  expect(stepOf({ nodes: ALL_STOPPED, facts: { operations: { ...operations, recovery } } })).toMatchObject({
+    kind: "stop-survivors",
+    nodes: ["vault-0"],
+  });
+});
+
 describe("between the stop for peers.json and the first leader", () => {
   const state = recoveryStateOf(evaluateSketch({ nodes: ONE_LEFT, last }));
   const history = (["withdrawn", "skipped", "yes", "yes", "yes"] as const).reduce(
