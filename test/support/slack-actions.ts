@@ -66,9 +66,9 @@ async function newRunOf({ app }: Pick<SlackFixture, "app">, action: () => Promis
   );
 }
 
-/** Presses "Done" under a manual step. */
+/** Presses "Done" under a manual step, or under the command for a call that failed. */
 export async function confirmWork(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await findPrompt(fixture, run.id, `manual:${stepOf(run)}:`);
+  const message = await findPrompt(fixture, run.id, questionOf(run));
   await press(fixture, person, message, ACTIONS.manualDone);
 }
 

@@ -4,12 +4,16 @@ import { expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import { createDirectoryLists } from "../../../src/audit-log/directory-lists.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { openFallback } from "../../../src/runs/engine/fallback.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { adviceOf } from "../../../src/runs/screen/failure.ts";
 import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
 import { ACTOR, aList } from "../../audit-log/a-list.ts";
+import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
+import { confirmWork } from "../../support/slack-actions.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
+import { handOver, logsIn, makeIrrevocable, mountDatabase, PASSWORD } from "../../runbooks/drills/database-mount.ts";
 import { startDrill, type DrillFixture } from "../../runbooks/drills/drill-fixture.ts";
 import { reconfigureFromInit } from "../../runbooks/drills/from-init.ts";
 import { prepareLogin } from "../../runbooks/drills/intruder.ts";
@@ -30,6 +34,9 @@ const CALLS = {
   "seal-cluster": { cluster: "prod" },
   "raft-remove-peer": { node: TARGET },
   "seal-node": { node: TARGET },
+  "revoke-irrevocable": { mount: "database/" },
+  "database-reconnect": { mount: "database", connection: "orders" },
+  "database-rotate-root": { mount: "database", connection: "orders", user: "vault" },
 };
 
 async function writeRunbooks({ directory }: DrillFixture): Promise<void> {
@@ -53,36 +60,45 @@ function byHand(admin: Account): StepHandler {
     const { fixture, loaded } = moment;
     const { gate, stateText } = viewRun(loaded.run);
     if (gate !== undefined) return await approvedBy(...(["bob", "carol"] as const).slice(0, gate.approvals))(moment);
-    const command = await waitFor(`a command after: ${stateText}`, async () => {
+    const { command, isConfirmable } = await waitFor(`a command after: ${stateText}`, async () => {
       const run = (await fixture.app.core.runs.get(loaded.run.id))?.run;
-      return (run?.status === "open" && adviceOf(run)?.command) || undefined;
+      if (run?.status !== "open" || !adviceOf(run)?.command) return undefined;
+      return { command: adviceOf(run).command, isConfirmable: openFallback(run)?.instruction?.needsConfirmation };
     });
     await runLine(command, admin);
+    if (isConfirmable) await confirmWork(fixture, await fixture.app.core.runs.get(loaded.run.id), "alice");
   };
+}
+
+/** With the configuration from `init`, and without the token roles that sealwatch mints its tokens from. */
+async function prepareCalls(fixture: DrillFixture) {
+  const { cluster } = fixture;
+  await writeRunbooks(fixture);
+  const admin = await reconfigureFromInit(fixture);
+  const cli = async (line: string) =>
+    await runLine(
+      `VAULT_ADDR=${(await cluster.activeNode()).address} ${cluster.product === "vault" ? "vault" : "bao"} ${line}`,
+      admin,
+    );
+  const tryCall = async (name: keyof typeof CALLS, target = "none"): Promise<void> => {
+    const { ended } = await runDrill(
+      fixture,
+      { command: `runbook try-${name} prod target=${target}` },
+      { call: byHand(admin) },
+    );
+    expect(ended.run).toMatchObject({ result: "resolved", attempts: 1, briefings: { call: { failure: {} } } });
+  };
+  for (const role of JSON.parse(await cli("list -format=json auth/token/roles")))
+    await cli(`delete auth/token/roles/${role}`);
+  return { cli, tryCall };
 }
 
 describeOnBoth(["vault", "openbao", "openssl"], "an approved call that gets no token", (product) => {
   it("is made with the printed command, and the run sees its effect", async () => {
     await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 }, { runbooks: ["move-leader"] });
     const { cluster, directory } = fixture;
-    await writeRunbooks(fixture);
-    const admin = await reconfigureFromInit(fixture);
-    const cli = async (line: string) =>
-      await runLine(
-        `VAULT_ADDR=${(await cluster.activeNode()).address} ${product === "vault" ? "vault" : "bao"} ${line}`,
-        admin,
-      );
-    const tryCall = async (name: keyof typeof CALLS, target = "none"): Promise<void> => {
-      const { ended } = await runDrill(
-        fixture,
-        { command: `runbook try-${name} prod target=${target}` },
-        { call: byHand(admin) },
-      );
-      expect(ended.run).toMatchObject({ result: "resolved", attempts: 1, briefings: { call: { failure: {} } } });
-    };
+    const { cli, tryCall } = await prepareCalls(fixture);
     const newAccessor = async () => (await cli("token create -policy=default -field=token_accessor")).trim();
-    for (const role of JSON.parse(await cli("list -format=json auth/token/roles")))
-      await cli(`delete auth/token/roles/${role}`);
     const { token } = await (await prepareLogin(cluster))();
     const items = [{ id: 1, accessor: await newAccessor(), ...ACTOR }];
     await createDirectoryLists(join(directory, "investigations")).save(aList({ cluster: "prod", items }));
@@ -115,5 +131,28 @@ describeOnBoth(["vault", "openbao", "openssl"], "an approved call that gets no t
     await tryCall("raft-remove-peer", lost.name);
     expect(await cli("operator raft list-peers")).not.toContain(lost.name);
     await tryCall("seal-node", leader);
+  });
+});
+
+describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a database call that gets no token", (product) => {
+  it("is made with the printed command", async () => {
+    await using fixture = await startDrill({ product, nodes: 1 }, { runbooks: ["move-leader"] });
+    await using database = await startPostgresql();
+    const lent = await (await mountDatabase(fixture.cluster, database)).lend();
+    await makeIrrevocable(fixture.cluster, database, lent);
+    await handOver(database, lent);
+    const { tryCall } = await prepareCalls(fixture);
+    const root = { lease_id: "", data: { username: "vault", password: PASSWORD } };
+    const sessions = async () =>
+      await database.execute("postgres", "SELECT pid FROM pg_stat_activity WHERE usename = 'vault'");
+
+    await tryCall("revoke-irrevocable");
+    expect(await logsIn(database, lent)).toBe(false);
+    const before = await sessions();
+    await tryCall("database-reconnect");
+    expect(await sessions()).not.toEqual(before);
+    expect(await logsIn(database, root)).toBe(true);
+    await tryCall("database-rotate-root");
+    expect(await logsIn(database, root)).toBe(false);
   });
 });
