@@ -4,6 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ASTNode } from "@marcbachmann/cel-js";
 import { parse } from "yaml";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { EXPRESSIONS } from "../../src/runbook/assembly/use-part.ts";
 import { splitTemplate } from "../../src/runbook/expression/split-template.ts";
 import { parseTree, visitTree } from "../../src/runbook/expression/syntax-tree.ts";
 
@@ -11,17 +12,6 @@ const MAX_IN_STEP = 3;
 /** A name says what its expression means. */
 const MAX_NAMED = 5;
 
-const EXPRESSION_KEYS = new Set([
-  "when",
-  "elseWhen",
-  "expect",
-  "until",
-  "forEach",
-  "outage",
-  "typed",
-  "textFirst",
-  "secrets",
-]);
 const LOOPS = new Set(["all", "exists", "exists_one", "filter", "map"]);
 
 /** One point for each `&&`, `||`, `? :` and loop, and for five items of a list; two for a negated group. */
@@ -41,7 +31,7 @@ function expressionsIn(value: unknown, key = ""): readonly string[] {
   if (typeof value === "object")
     return Object.entries(value ?? {}).flatMap(([name, inner]) => expressionsIn(inner, name));
   if (typeof value !== "string") return [];
-  if (EXPRESSION_KEYS.has(key) && !value.includes("${")) return [value];
+  if (EXPRESSIONS.has(key) && !value.includes("${")) return [value];
   return splitTemplate(value).flatMap((piece) => (piece.kind === "expression" ? [piece.text] : []));
 }
 

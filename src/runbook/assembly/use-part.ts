@@ -93,7 +93,7 @@ function rewriteStep(step: Step, using: UseContext): Step & Marks {
 }
 
 /** The keys of steps that hold a bare expression. Any other text has its expressions in `${…}`. */
-const EXPRESSIONS: ReadonlySet<string> = new Set([
+export const EXPRESSIONS: ReadonlySet<string> = new Set([
   "when",
   "elseWhen",
   "expect",
