@@ -60,6 +60,21 @@ describe("runbooks.directories", () => {
     }
   });
 
+  it.each([
+    { when: "has(steps.views)", notes: 1 },
+    { when: 'inputs.cluster == "prod"', notes: 0 },
+  ])("names the runbooks that lack a step before peers.json which reads $when", async ({ when, notes }) => {
+    const step = JSON.stringify({ id: "acme_owner", when, manual: "Ask the owner." });
+    const extension = `extends: no-leader\nadd: { before-recovery: [${step}] }`;
+    await using own = await site({ directories: ["a"] }, { "a/no-leader.yaml": extension });
+    const { code, out } = await call(["config", "check", own.file]);
+
+    expect([code, out.split("\n").filter((line) => /lost-peer.*before-recovery/u.test(line)).length]).toEqual([
+      0,
+      notes,
+    ]);
+  });
+
   it("does not start the shipped runbook in place of a broken replacement, and says so", async () => {
     await using own = await site({ directories: ["a"] }, { "a/diagnose.yaml": "steps: [" });
     const { runbooks, broken } = await own.load();

@@ -46,7 +46,17 @@ async function checkRunbooks(
 ): Promise<{ readonly findings: readonly Finding[]; readonly notes: readonly string[] }> {
   if (usable === undefined) return { findings: [], notes: [] };
   const catalog = await loadRunbooks(usable);
-  return { findings: catalog.findings, notes: [...replacements(catalog), ...destinationNotes(usable.config, catalog)] };
+  const notes = [...replacements(catalog), ...inheritanceNotes(catalog), ...destinationNotes(usable.config, catalog)];
+  return { findings: catalog.findings, notes };
+}
+
+/** No finding, because such steps were valid when only no-leader could reach `peers.json`. */
+function inheritanceNotes({ runbooks }: LoadedCatalog): readonly string[] {
+  const errors = [...runbooks].flatMap(([id, { inheritanceError: error }]) => (error ? { id, error } : []));
+  return [...Map.groupBy(errors, ({ error }) => error.message)].map(
+    ([why, same]) =>
+      `${same.map(({ id }) => id).join(", ")} can reach peers.json without your steps at before-recovery of no-leader: ${why}. Let those steps have ids of their own, and read only inputs.cluster and each other.`,
+  );
 }
 
 /** No warning, because backups may be taken elsewhere. Without people, no runbook gets as far as a snapshot. */

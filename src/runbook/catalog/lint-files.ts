@@ -17,6 +17,8 @@ export type LintedRunbook = {
   readonly text: string;
   /** SHA-256 in hex of the text and of the digests of all included runbooks. */
   readonly digest: string;
+  /** Why the team's steps before a recovery with `peers.json` are missing from this runbook. */
+  readonly inheritanceError?: Finding;
 };
 
 type LintResult =
@@ -36,7 +38,13 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
   if (part?.ok !== true || extensions.length === 0) return plain.lint;
   const { lint } = createLinter(new Map(files).set(INHERITED.part, { ...part, extensions }), rules, listed, plain);
   // Steps that were written for another runbook must not keep this one from loading.
-  return (name) => (lint(name).ok ? lint(name) : plain.lint(name));
+  return (name) => {
+    const inheriting = lint(name);
+    if (inheriting.ok) return inheriting;
+    const without = plain.lint(name);
+    const [inheritanceError] = [lint(INHERITED.part), inheriting].flatMap((each) => (each.ok ? [] : each.findings));
+    return without.ok && inheritanceError ? { ok: true, entry: { ...without.entry, inheritanceError } } : without;
+  };
 }
 
 /** A file's extensions, cut down to the inherited point. */

@@ -118,7 +118,7 @@ describe("steps at before-recovery of no-leader", () => {
   ])("are left out where they do not compile: %s", async (step) => {
     const { runbooks, findings } = await load(before("no-leader", step), ["lost-member"]);
     expect(findings).toEqual([]);
-    expect(runbooks.get("lost-member")).toEqual(await entryOf({}, "lost-member"));
+    expect(runbooks.get("lost-member")).toMatchObject({ ...(await entryOf({}, "lost-member")) });
   });
 });
 
