@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
@@ -13,7 +13,7 @@ import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
 import { versionsOf } from "./rollback-steps.ts";
 import { preparedBy, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
-import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
+import { countEvictions, newImageOf, SEALS, startOldPods } from "./upgrade-pods.ts";
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
 
@@ -48,11 +48,16 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
 describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
   it("goes on without evicting a pod that somebody else recreates while its gate is open", async () => {
     await using fixture = await startOldPods("vault");
+    let deleted: OpenBaoNode | undefined;
 
     const carried = await upgrade(fixture, {
-      "rolling[0].restart": async (moment) => await recreatePod(fixture, currentNode(moment)),
+      // The new pod stays sealed until the run asks. If it were back between two readings, only an approval would end the gate.
+      "rolling[0].restart": async (moment) => {
+        deleted = currentNode(moment);
+        await fixture.api.admin("DELETE", `/api/v1/namespaces/${fixture.pods.namespace}/pods/${deleted.name}`);
+      },
       "rolling.recovery.start_node": async () => {},
-      "rolling.recovery.each.key_shares": async () => {},
+      "rolling.recovery.each.key_shares": async () => await deleted?.unseal(),
     });
 
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
