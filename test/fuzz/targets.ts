@@ -4,6 +4,7 @@ import { configuration } from "./targets/configuration.ts";
 import { exposition } from "./targets/exposition.ts";
 import { expression } from "./targets/expression.ts";
 import { runbook } from "./targets/runbook.ts";
+import { serverLog } from "./targets/server-log.ts";
 import { slack } from "./targets/slack.ts";
 import { snapshot } from "./targets/snapshot.ts";
 import { webhook } from "./targets/webhook.ts";
@@ -14,6 +15,7 @@ export const TARGETS: Readonly<Record<string, Fuzzer>> = {
   exposition,
   expression,
   runbook,
+  "server-log": serverLog,
   slack,
   snapshot,
   webhook,

@@ -1,0 +1,118 @@
+import type { Timestamp } from "../lib/clock.ts";
+import { createUnwrapper, MAX_LINE_BYTES, type Payload, type Unwrapper } from "./envelope.ts";
+import { fromText, isContinuation, isLeveledText, type LeveledLine } from "./log-line.ts";
+import { classifyPlain, continuesError, type PlainKind } from "./plain-line.ts";
+
+/** One message of a server, with its continuation lines. `text` is NOT REDACTED. */
+export type LogEntry = {
+  readonly at: Timestamp;
+  readonly kind: LeveledLine["level"] | Exclude<PlainKind, "notice" | "banner-end" | "ignored">;
+  readonly module: string;
+  readonly text: string;
+};
+
+/** Reads one node's log, in any format and envelope. */
+export type EntryReader = {
+  readonly read: Unwrapper;
+  /** Ends the open entry. Entries without a time, and without a later line that has one, get this one. */
+  readonly flush: (at: Timestamp) => void;
+};
+
+type Untimed = Pick<LogEntry, "kind" | "text"> & { readonly at: Timestamp | undefined };
+
+/** A crash loop may write nothing but lines without a time. */
+const MAX_UNTIMED = 20;
+
+/** What follows a message after a longer pause is no part of it. */
+const SAME_OUTPUT_MS = 1000;
+
+export function createEntryReader(onEntry: (entry: LogEntry) => void): EntryReader {
+  const state = new ReaderState(onEntry);
+  return { read: createUnwrapper((payload) => state.add(payload)), flush: (at) => state.flush(at) };
+}
+
+class ReaderState {
+  readonly #onEntry: (entry: LogEntry) => void;
+  /** A line in the text format, which continuation lines may follow. */
+  #open: string | undefined;
+  #untimed: Untimed[] = [];
+  /** The rest of a text without a level: advice, a stack or the banner. `isError` while its cause may still follow. */
+  #skipping: { readonly at: Timestamp | undefined; readonly isError: boolean } | undefined;
+  /** The banner has ended, and the server has not yet said that it has started. */
+  #isStarting = false;
+  #lastUntimedAt = 0;
+
+  constructor(onEntry: (entry: LogEntry) => void) {
+    this.#onEntry = onEntry;
+  }
+
+  add({ content, at }: Payload): void {
+    if (typeof content === "string" && this.#open !== undefined && isContinuation(content)) {
+      if (this.#open.length < MAX_LINE_BYTES) this.#open += `\n${content}`;
+      return;
+    }
+    this.#close();
+    if (typeof content !== "string")
+      this.#addLeveled({ ...content, at: Number.isNaN(content.at) ? (at ?? NaN) : content.at });
+    else if (isLeveledText(content)) this.#open = content;
+    else if (content.trim() !== "") this.#addPlain(content.trimEnd(), at);
+  }
+
+  flush(at: Timestamp): void {
+    this.#close();
+    this.#date(at);
+    this.#skipping = undefined;
+  }
+
+  #close(): void {
+    const line = this.#open === undefined ? undefined : fromText(this.#open);
+    this.#open = undefined;
+    if (line !== undefined) this.#addLeveled(line);
+  }
+
+  #addLeveled({ at, level, module, text }: LeveledLine): void {
+    [this.#skipping, this.#isStarting] = [undefined, false];
+    if (Number.isNaN(at)) return;
+    this.#date(at);
+    this.#onEntry({ at, kind: level, module, text });
+  }
+
+  #addPlain(line: string, at: Timestamp | undefined): void {
+    if ((at ?? 0) - (this.#skipping?.at ?? Infinity) > SAME_OUTPUT_MS) this.#skipping = undefined;
+    const kind = classifyPlain(line);
+    if (this.#extendError(line) || kind === "ignored" || this.#isRest(kind, line)) return;
+    if (kind === "banner-end") [this.#skipping, this.#isStarting] = [undefined, true];
+    else this.#begin(kind === "output" && this.#isStarting ? "exit" : kind, line, at);
+  }
+
+  #begin(kind: Exclude<PlainKind, "banner-end" | "ignored">, line: string, at: Timestamp | undefined): void {
+    if (kind === "started") this.#isStarting = false;
+    const hasRest = kind !== "stop" && kind !== "started";
+    this.#skipping = hasRest ? { at, isError: kind === "exit" || kind === "output" } : undefined;
+    if (kind !== "notice") this.#untimed = [...this.#untimed.slice(1 - MAX_UNTIMED), { at, kind, text: line }];
+  }
+
+  /** Returns false if the line does not continue the last error. */
+  #extendError(line: string): boolean {
+    const last = this.#untimed.at(-1);
+    if (this.#skipping?.isError !== true || last === undefined || !continuesError(last.text, line)) return false;
+    if (last.text.length < MAX_LINE_BYTES) this.#untimed.splice(-1, 1, { ...last, text: `${last.text}\n${line}` });
+    return true;
+  }
+
+  #isRest(kind: PlainKind, line: string): boolean {
+    if (this.#skipping === undefined) return false;
+    // The runtime repeats a panic that it has recovered, and says more about a fatal error.
+    const followsCrash = kind === "crash" && this.#untimed.at(-1)?.kind === "crash" && !line.startsWith("panic");
+    return kind === "output" || followsCrash;
+  }
+
+  /** Each is later than the one before, because their order tells whether the server has started since it exited. */
+  #date(fallback: Timestamp): void {
+    for (const { at = fallback, kind, text } of this.#untimed) {
+      this.#lastUntimedAt = Math.max(at, this.#lastUntimedAt + 1);
+      this.#onEntry({ at: this.#lastUntimedAt, kind, module: "", text });
+    }
+    this.#untimed = [];
+  }
+}

@@ -1,0 +1,48 @@
+/** One line of advice for the errors that contain `match`, in any letter case. */
+export type Hint = { readonly match: string; readonly advice: string };
+
+/** The first match wins. A log must not choose a command or a link, so no advice has one. */
+const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])[] = [
+  [
+    "Give the binary the capability cap_ipc_lock, or set disable_mlock = true.",
+    "failed to lock memory",
+    "unable to set CAP_SETFCAP",
+  ],
+  ["Since Vault 1.20, raft needs disable_mlock set to true or false.", "disable_mlock must be configured"],
+  ["etcd is full. Compact and defragment it, and disarm its alarm.", "database space exceeded"],
+  ["A disk is full. Free space, but delete nothing in the raft directory.", "no space left on device"],
+  ["Raise the server's limit of open files (LimitNOFILE).", "too many open files"],
+  ["Another process has this port, perhaps an earlier server.", "address already in use"],
+  ["Another process has the raft database open, perhaps an earlier server.", "failed to open bolt file: timeout"],
+  [
+    "Its raft database is damaged, so another start will fail too. Treat its data as lost.",
+    "invalid database",
+    "page expected to be",
+    "freepages: failed",
+    "invalid freelist page",
+    "checksum error",
+  ],
+  ["The volume is mounted read-only, which often follows a disk error.", "read-only file system"],
+  ["The server ran out of memory. Raise its limit, or it will again.", "out of memory", "OOM killer"],
+  ["A certificate has expired, or a clock is wrong.", "certificate has expired or is not yet valid"],
+  ["The CA that signed the other side's certificate is not trusted here.", "signed by unknown authority"],
+  ["The certificate and the key file do not belong together.", "private key does not match public key"],
+  ["The transit server that unseals this cluster is sealed. Unseal it first.", "Errors: * Vault is sealed"],
+  ["A node seals itself if it cannot read a lease, so fix that before you unseal.", "error restoring leases"],
+  ["This data is damaged, or was encrypted with another key.", "message authentication failed"],
+  [
+    "The storage refuses more connections. Lower max_parallel, or raise its limit.",
+    "too many connections",
+    "too many clients",
+  ],
+  ["A name does not resolve. Check DNS on that host.", "no such host"],
+  ["Correct the configuration file, or restore its last version.", "error loading configuration"],
+];
+
+const BUILT_IN: readonly Hint[] = HINTS.flatMap(([advice, ...matches]) => matches.map((match) => ({ match, advice })));
+
+/** The team's own hints come first. Empty if none matches. */
+export function hintFor(text: string, own: readonly Hint[]): string {
+  const lower = text.toLowerCase();
+  return [...own, ...BUILT_IN].find(({ match }) => lower.includes(match.toLowerCase()))?.advice ?? "";
+}

@@ -1,0 +1,63 @@
+import type { Pod, Workload } from "../../kubernetes/workload.ts";
+import type { Clock, Timestamp } from "../../lib/clock.ts";
+import { FailureError } from "../../lib/failure.ts";
+import { MAX_LINE_BYTES } from "../envelope.ts";
+import type { LogSink, LogSource } from "./log-source.ts";
+
+export type PodReader = Pick<Workload, "pod" | "log">;
+
+/** How far back the first read goes. */
+const FIRST_SECONDS = 3600;
+
+/** The kubelet's clock may be behind ours. */
+const OVERLAP_SECONDS = 15;
+
+/** The kubelet's prefix. It has a fixed length, so two compare as texts. */
+const TIME = /^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{9}(?:Z|[+-][\d:]{5}) ?/u;
+
+/** Follows the server's container in a pod. A restart between two reads loses nothing, because the previous one is read too. */
+export function followPod(name: string, pods: PodReader, sink: LogSink, clock: Clock): LogSource {
+  let known: Pod | undefined;
+  let [readAt, lastTime] = [undefined as Timestamp | undefined, ""];
+  return async (signal) => {
+    const beganAt = clock.now();
+    const elapsed = readAt === undefined ? Infinity : Math.ceil((beganAt - readAt) / 1000);
+    const sinceSeconds = Math.max(1, Math.min(FIRST_SECONDS, elapsed + OVERLAP_SECONDS));
+    const readNew = async ({ container }: Pod, previous: boolean): Promise<readonly string[]> => {
+      const log = await pods.log({ pod: name, container, sinceSeconds, previous, timestamps: true }, { signal });
+      const lines = log?.lines.filter((line) => timeOf(line) > lastTime) ?? [];
+      if (log?.isCut === true && readAt !== undefined && lines.length === log.lines.length) sink.noteDropped();
+      return lines;
+    };
+    const before = known;
+    const pod = before ?? (await findPod(name, pods, signal));
+    const current = await readNew(pod, false);
+    known = before !== undefined && current.length > 0 ? await findPod(name, pods, signal) : pod;
+    const hasRestarted = known.restarts > (known.uid === before?.uid ? before.restarts : 0);
+    const previous = hasRestarted ? await readNew(known, true) : [];
+    // While a container waits for its restart, both logs are the same.
+    const lines = [...previous.filter((line) => current.length === 0 || timeOf(line) < timeOf(current[0])), ...current];
+    for (const line of lines) {
+      const time = timeOf(line);
+      const bytes = Buffer.from(line.slice(time.length));
+      sink.read(
+        { bytes: bytes.subarray(0, MAX_LINE_BYTES), cut: bytes.length > MAX_LINE_BYTES },
+        Date.parse(time.trim()),
+      );
+      if (time > lastTime) lastTime = time;
+    }
+    sink.flush(clock.now());
+    readAt = beganAt;
+  };
+}
+
+function timeOf(line = ""): string {
+  return TIME.exec(line)?.[0] ?? "";
+}
+
+async function findPod(name: string, pods: PodReader, signal: AbortSignal): Promise<Pod> {
+  const pod = await pods.pod(name, { signal });
+  if (pod !== undefined) return pod;
+  const message = `cannot read the log of the pod ${name}: there is no such pod; check the StatefulSet, and nodes[].pod`;
+  throw new FailureError({ reason: "not-found", retryable: true, message });
+}

@@ -1,0 +1,146 @@
+import { z } from "zod";
+import type { Timestamp } from "../lib/clock.ts";
+import type { LogEntry } from "./entry-reader.ts";
+import { fingerprintOf, toQuote } from "./message.ts";
+
+const KINDS = ["warn", "error", "crash", "exit", "stop", "output"] as const;
+
+/** Messages that differ only in ids and numbers. */
+const LogGroup = z.object({
+  kind: z.enum(KINDS),
+  /** The first of the current burst, redacted. */
+  text: z.string(),
+  /** Since when it has been logged without a pause of `EPISODE_GAP_MS`, and of `BURST_GAP_MS`. */
+  episodeAt: z.number(),
+  burstAt: z.number(),
+  lastAt: z.number(),
+  /** The newest intervals in which it was logged, each with its start and a count. */
+  counts: z.array(z.tuple([z.number(), z.number()])).readonly(),
+});
+
+export type LogGroup = Readonly<z.infer<typeof LogGroup>>;
+
+/** All that is kept of one node's log. It is stored, so a new field needs a default. */
+export const LogSummary = z.object({
+  /** What was logged before this is unknown. */
+  coveredFrom: z.number(),
+  /** The newest line of any kind, and the newest with a level; 0 if there is none. */
+  lastLineAt: z.number(),
+  lastLeveledAt: z.number(),
+  /** When the server last said that it has started; 0 if unknown. */
+  startedAt: z.number(),
+  /** When lines were last left out because they came too fast; 0 if never. */
+  droppedAt: z.number(),
+  groups: z.array(LogGroup).readonly(),
+});
+
+export type LogSummary = Readonly<z.infer<typeof LogSummary>>;
+
+export const INTERVAL_MS = 10_000;
+const MAX_INTERVALS = 12;
+const BURST_GAP_MS = 60_000;
+const EPISODE_GAP_MS = 15 * 60_000;
+const MAX_TEXT = 280;
+
+/** For each kind, so that a flood of errors cannot push out an exit message. */
+const MAX_GROUPS: Readonly<Record<LogGroup["kind"], number>> = {
+  error: 24,
+  warn: 12,
+  crash: 3,
+  exit: 3,
+  output: 3,
+  stop: 1,
+};
+
+export function emptySummary(coveredFrom: Timestamp): LogSummary {
+  return { coveredFrom, lastLineAt: 0, lastLeveledAt: 0, startedAt: 0, droppedAt: 0, groups: [] };
+}
+
+/** Summarises one source. Its memory is bounded, whatever is added. */
+export type Summarizer = {
+  readonly add: (entry: LogEntry) => void;
+  readonly noteDropped: () => void;
+  readonly summary: () => LogSummary;
+};
+
+export function createSummarizer(now: () => Timestamp): Summarizer {
+  const times = { ...emptySummary(now()) };
+  let groups = new Map<string, LogGroup>();
+  let quoted = { message: "", text: "" };
+  return {
+    add: ({ kind, module, text, ...entry }) => {
+      // A node's clock may be ahead.
+      const at = Math.min(entry.at, now() + 1000);
+      times.coveredFrom = Math.min(times.coveredFrom, at);
+      times.lastLineAt = Math.max(times.lastLineAt, at);
+      if (["debug", "info", "warn", "error"].includes(kind)) times.lastLeveledAt = Math.max(times.lastLeveledAt, at);
+      if (kind === "started") times.startedAt = Math.max(times.startedAt, at);
+      if (kind === "debug" || kind === "info" || kind === "started") return;
+      const message = module === "" ? text : `${module}: ${text}`;
+      if (message !== quoted.message) quoted = { message, text: toQuote(message, MAX_TEXT) };
+      const counts = [[at - (at % INTERVAL_MS), 1]] as LogGroup["counts"];
+      const group = { kind, text: quoted.text, episodeAt: at, burstAt: at, lastAt: at, counts };
+      const key = keyOf(group);
+      groups.set(
+        key,
+        mergeGroups(groups.get(key), group, (left, right) => left + right),
+      );
+      if (groups.size > 200) groups = new Map(newest([...groups.values()]).map((each) => [keyOf(each), each]));
+    },
+    noteDropped: () => void (times.droppedAt = now()),
+    summary: () => ({ ...times, groups: newest([...groups.values()]) }),
+  };
+}
+
+/**
+ * Joins what two readers have seen of one log. The order does not matter, and neither does a repetition, so replicas
+ * need no lock. Counts are lower bounds if each has seen other lines.
+ */
+export function mergeSummaries(left: LogSummary, right: LogSummary): LogSummary {
+  const groups = new Map<string, LogGroup>();
+  for (const group of [...left.groups, ...right.groups])
+    groups.set(keyOf(group), mergeGroups(groups.get(keyOf(group)), group, Math.max));
+  const latest = (name: Exclude<keyof LogSummary, "groups">): number => Math.max(left[name], right[name]);
+  return {
+    coveredFrom: Math.min(left.coveredFrom, right.coveredFrom),
+    lastLineAt: latest("lastLineAt"),
+    lastLeveledAt: latest("lastLeveledAt"),
+    startedAt: latest("startedAt"),
+    droppedAt: latest("droppedAt"),
+    groups: newest([...groups.values()]),
+  };
+}
+
+/** How often it was logged since then, as far as the kept intervals tell. */
+export function countSince({ counts }: LogGroup, since: Timestamp): number {
+  return counts.reduce((sum, [start, count]) => (start + INTERVAL_MS > since ? sum + count : sum), 0);
+}
+
+function keyOf({ kind, text }: LogGroup): string {
+  return `${kind} ${fingerprintOf(text)}`;
+}
+
+function mergeGroups(
+  known: LogGroup | undefined,
+  group: LogGroup,
+  combine: (a: number, b: number) => number,
+): LogGroup {
+  if (known === undefined) return group;
+  const isOlder = known.burstAt < group.burstAt || (known.burstAt === group.burstAt && known.text <= group.text);
+  const [older, newer] = isOlder ? [known, group] : [group, known];
+  const burst = newer.burstAt - older.lastAt > BURST_GAP_MS ? newer : older;
+  const isNewEpisode = newer.episodeAt - older.lastAt > EPISODE_GAP_MS;
+  const counts = new Map(older.counts);
+  for (const [start, count] of newer.counts) counts.set(start, combine(counts.get(start) ?? 0, count));
+  return {
+    ...burst,
+    episodeAt: isNewEpisode ? newer.episodeAt : Math.min(older.episodeAt, newer.episodeAt),
+    lastAt: Math.max(older.lastAt, newer.lastAt),
+    counts: [...counts].toSorted(([left], [right]) => left - right).slice(-MAX_INTERVALS),
+  };
+}
+
+function newest(groups: readonly LogGroup[]): readonly LogGroup[] {
+  const sorted = groups.toSorted((left, right) => right.lastAt - left.lastAt || (left.text < right.text ? -1 : 1));
+  return KINDS.flatMap((kind) => sorted.filter((group) => group.kind === kind).slice(0, MAX_GROUPS[kind]));
+}

@@ -1,0 +1,45 @@
+import { expect, it } from "@jest/globals";
+import fc from "fast-check";
+import { countSince, mergeSummaries } from "../../src/server-log/summary.ts";
+import { logged, PANIC, summarize, T0 } from "./samples.ts";
+
+const NOW = T0 + 3_600_000;
+const errorAt = (seconds: number, text = "dial tcp 10.0.0.1:8201") =>
+  logged(T0 + seconds * 1000, "ERROR", `core: ${text}`);
+
+it("groups lines that differ in ids, and begins a burst after a pause", () => {
+  const lines = [0, 10, 200, 210].map((seconds) => errorAt(seconds, `dial tcp 10.0.0.${seconds}:8201`));
+  const { groups } = summarize(lines, NOW);
+
+  expect(groups).toMatchObject([{ text: "core: dial tcp 10.0.0.200:8201", episodeAt: T0, burstAt: T0 + 200_000 }]);
+  expect(countSince(groups[0], T0 + 100_000)).toBe(2);
+});
+
+it("stays small under a flood of distinct errors, and keeps the panic", () => {
+  const word = (number: number) => String(number).replaceAll(/\d/gu, (digit) => "abcdefghij"[digit]);
+  const flood = Array.from({ length: 1500 }, (_, index) => errorAt(index, `${word(index)} ${"long ".repeat(80)}`));
+  const summary = summarize([...PANIC, ...flood], NOW);
+
+  expect(JSON.stringify(summary).length).toBeLessThan(16_000);
+  expect(summary.groups.filter(({ kind }) => kind === "crash")).toHaveLength(1);
+});
+
+it("merges what replicas have seen in any order, and any number of times", () => {
+  const Log = fc
+    .array(fc.tuple(fc.nat(3000), fc.constantFrom("a", "b 1", "b 2")), { minLength: 1, maxLength: 20 })
+    .map((lines) =>
+      summarize(
+        lines.toSorted(([left], [right]) => left - right).map(([at, text]) => errorAt(at, text)),
+        NOW,
+      ),
+    );
+
+  fc.assert(
+    fc.property(Log, Log, (left, right) => {
+      const merged = mergeSummaries(left, right);
+      expect(mergeSummaries(right, left)).toEqual(merged);
+      expect(mergeSummaries(mergeSummaries(merged, left), right)).toEqual(merged);
+    }),
+    { seed: 84, numRuns: 300 },
+  );
+});
