@@ -68,6 +68,8 @@ names:
   outgoing_leader: "handing_over && !has(steps.repair) ? steps.now.node : steps.attempts.outgoing"
   found_leader: has(steps.lead) || has(steps.step_down) || has(steps.repair)
   interrupted: steps.?leadership_stop.?stopped.orValue(false)
+  # While leadership flaps, some node times out again and again.
+  tolerated: 'steps.attempts.round == 1 ? ["done", "wait"] : ["done", "wait", "fix"]'
   gave_up: "!found_leader && !interrupted"
   election_failed: attended && gave_up && has(steps.next) && steps.next.subject == "election"
   # An election that cannot be fixed may need a voter that is down.
@@ -114,7 +116,7 @@ steps:
           title: Has another fault appeared?
           check: cluster.next-step
           with: { session: "${session}", outcome: withdrawn }
-          when: attended && !(result.kind in ["done", "wait"]) && result.subject != "election"
+          when: attended && !(result.kind in tolerated) && result.subject != "election"
           say: ${result.summary}
           ends: block
         steps:
