@@ -19,6 +19,7 @@ names:
   next_sentence: 'next.title.endsWith("?") ? next.title : next.title + "."'
   in_pods: steps.k8s.configured
   for_quorum: next.subject == "quorum"
+  exits_at_start: next.subject == "exit"
   # A dry run has one round, and would otherwise never show the call.
   removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
   needs_shares: "!next.auto_unseal"
@@ -192,6 +193,7 @@ steps:
             remedy: &unseals { kind: unseal, node: "${next.nodes}" }
             manual: &how_to_start
               - { when: next.kms_works, say: The KMS works. }
+              - { when: exits_at_start, say: Every start fails until the cause in its log is fixed. Do that first. }
               - { when: in_pods, say: "Fix what keeps the pod from running, and keep its volume claim." }
               - elseWhen: next.node_state == "unreachable"
                 say: Power on the machine or fix its network. Then run this on ${next.nodes}.
@@ -204,6 +206,7 @@ steps:
               - elseWhen: next.target_version != "" && !in_pods
                 say: Keep the version that is installed there, even if it is not ${next.target_version}.
               - &warning { when: next.warning != "", warning: "${next.warning}" }
+            textFirst: exits_at_start
             commands: &start_commands
               - { when: install_first, run: "${installCommand(next.nodes, next.version)}" }
               - { when: in_pods, run: "kubectl get pods -n ${steps.k8s.namespace} -o wide" }

@@ -272,6 +272,8 @@ export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) =>
 /** The services that checks and actions may use besides the cluster. */
 export type ActionServices = {
   readonly diagnose?: PollCluster;
+  /** What the nodes' logs said at the last `diagnose`, for a run's record. Makes no request. */
+  readonly logQuotes?: (cluster: string) => readonly string[];
   readonly lastProgress?: LastProgress;
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];

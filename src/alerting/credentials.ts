@@ -45,7 +45,7 @@ function configuredSchemes(credentials: Credentials): readonly (typeof AUTH_SCHE
 }
 
 /** Reads only the secret of the scheme that was sent. An empty secret admits no one. */
-async function hasValidSecret(header: string, { token, basicAuth }: Credentials): Promise<boolean> {
+export async function hasValidSecret(header: string, { token, basicAuth }: Credentials): Promise<boolean> {
   const { scheme = "", given = "" } = /^(?<scheme>\w+) +(?<given>\S+) *$/u.exec(header)?.groups ?? {};
   if (scheme.toLowerCase() === "bearer" && token !== undefined) return isSame(given, (await token()).reveal());
   if (scheme.toLowerCase() !== "basic" || basicAuth === undefined) return false;

@@ -5,6 +5,7 @@ import { startSubsystems, startScheduler, syncSnapshotAgents, rerenderAlerts } f
 import type { Core } from "./core.ts";
 import { createLazyRunService } from "./lazy-runs.ts";
 import type { ConfigSettings } from "./load-settings.ts";
+import { startLogs } from "./logs-subsystem.ts";
 import type { SubsystemStatus } from "./subsystems.ts";
 import { createReloadable } from "./reload.ts";
 import { createSlackRouter, startServer } from "./start-server.ts";
@@ -68,6 +69,7 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
     await applyConfig(monitoring);
     startScheduler(context);
     syncSnapshotAgents(context);
+    startLogs(context);
     await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     return isGood;
   };

@@ -22,6 +22,7 @@ import { identifyAgain } from "./open-people.ts";
 import { openStore } from "./open-store.ts";
 import { createReadAccess } from "./read-access.ts";
 import { createRestoreDrills } from "./restore-drill-service.ts";
+import { withLogQuoting } from "./quote-logs.ts";
 import { holderName, systemClock, systemIds, systemTimers } from "./system.ts";
 
 /** The built-in checks and actions. `registryFor` adds those of a configuration. */
@@ -132,7 +133,7 @@ export function openRuns(
     holder: options.holder ?? holderName(),
     ...registry,
     clusters,
-    services: mergeServices(services, { ...createDiagnosisServices(diagnosis), restoreDrills, readAccess }),
+    services: mergeServices(services, { ...createDiagnosisServices(diagnosis, config), restoreDrills, readAccess }),
     catalog,
     ...(files === undefined ? {} : { files }),
     compile: (runbook, included) => compileProgram(runbook, included, registry, registry.actions),
@@ -160,15 +161,13 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
 }
 
 /** Without stored readings, counters must be polled twice. */
-function createDiagnosisServices(diagnosis: Diagnosis): ActionServices {
+function createDiagnosisServices(diagnosis: Diagnosis, config: Pick<Config, "signIn">): ActionServices {
   const services = diagnosisServices(diagnosis, systemClock);
-  return {
-    ...services,
-    diagnose: pollTwiceIf(
-      ({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"),
-      services.diagnose,
-    ),
-  };
+  const diagnose = pollTwiceIf(
+    ({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"),
+    services.diagnose,
+  );
+  return { ...services, ...withLogQuoting(diagnose, config) };
 }
 
 /** Copies property descriptors instead of spreading, so that the getters of `services` stay getters. */

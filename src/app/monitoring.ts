@@ -20,6 +20,7 @@ import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Expo
 import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createSubsystems, subsystemFamily, whyNoStore, type Subsystems } from "./subsystems.ts";
 import type { Reloadable } from "./reload.ts";
+import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 /** Flags of `serve`; they take precedence over the configuration. */
@@ -61,6 +62,8 @@ export type MonitoringContext = MonitoringOptions & {
   readonly snapshots: {
     agents?: { readonly states: () => readonly AgentState[]; readonly follow: () => void } | undefined;
   };
+  /** `service` is undefined unless the subsystem `logs` runs. */
+  readonly logs: { service?: ServerLogs };
   readonly exporter: Exporter;
   /** Scrape results, for the web UI. */
   readonly vitals: Vitals;
@@ -83,7 +86,8 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
   const drills = createDrillRecords(store.store.records);
   const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);
   const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
-  const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all });
+  const logs: MonitoringContext["logs"] = {};
+  const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all, logs });
   // All collectors, because a reload may enable any of them.
   const collectors = createCollectors({
     backups: watches.all,
@@ -121,7 +125,7 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     logger,
   });
   const metrics = { runMetrics, slackMetrics, schedules, snapshots, exporter, vitals };
-  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, bot };
+  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, bot, logs };
 }
 
 function diagnosisOf(

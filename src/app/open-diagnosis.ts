@@ -8,11 +8,14 @@ import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../d
 import { usedCollectors } from "../exporter/modules.ts";
 import type { KeyWatch } from "../kms/watch.ts";
 import { cachedRead } from "../lib/cache.ts";
-import { abortable } from "../lib/deadline.ts";
+import { abortable, finishesInTime } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { siteOf } from "../lib/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
+import { hasLogSource } from "./log-targets.ts";
+import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
 
@@ -24,7 +27,11 @@ export type DiagnosisOptions = {
   readonly memories: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
   readonly view: ViewStore;
   /** Only the server has watches. Any other process reads the state that the server stores. */
-  readonly watches?: { readonly backups: readonly BackupWatch[]; readonly keys: readonly KeyWatch[] };
+  readonly watches?: {
+    readonly backups: readonly BackupWatch[];
+    readonly keys: readonly KeyWatch[];
+    readonly logs?: { readonly service?: ServerLogs };
+  };
   /** For a command that queries the keys anyway. */
   readonly readKeys?: KmsKeyReader["request"] | undefined;
 };
@@ -42,6 +49,7 @@ export type Diagnoses = {
 
 const SCRAPE_STORE_MS = 250;
 const STORE_MS = 2000;
+const LOGS_MS = 2500;
 const RECALL_MS = 1000;
 const RECALL_EVERY_MS = 15_000;
 
@@ -50,9 +58,10 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const { config, memories: store, logger, watches } = options;
   const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
   const diagnosis = createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory);
-  const [runsOf, keysOf] = [runSource(options), keySource(options)];
+  const [runsOf, keysOf, logsOf] = [runSource(options), keySource(options), logSource(options)];
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
-    withSources(diagnosis, ({ cluster: { name }, collectors }) => ({
+    withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
+      logs: logsOf(cluster),
       backups: backupsOf(options, name),
       keys: keysOf(name, isFresh()),
       runs: runsOf(name, storeMs),
@@ -108,6 +117,24 @@ function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: numb
   return (cluster, withinMs) => async (since) => {
     const reading = view(async ({ runs }) => await read(runs, cluster, since));
     return (await abortable(reading, AbortSignal.timeout(withinMs), lateStore)) ?? [];
+  };
+}
+
+/** The server follows the logs in the background. Any other process reads them at each poll, and keeps nothing open. */
+function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: VaultCluster) => Sources["logs"] {
+  return (cluster) => {
+    const { name } = cluster;
+    if (!config().clusters.some((each) => each.name === name && hasLogSource(each, config()))) return undefined;
+    if (watches !== undefined) return async () => await Promise.resolve(watches.logs?.service?.current(name));
+    return async (signal) => {
+      const logs = (await import("./server-logs.ts")).openServerLogs(config, env);
+      const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGS_MS)]);
+      const stored = view(async ({ records }) => await logs.sync(name, records));
+      await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline), stored]), { signal: deadline });
+      const read = logs.current(name);
+      void logs.close();
+      return read;
+    };
   };
 }
 

@@ -91,8 +91,9 @@ function storeParts({ runs, store }: SlackDependencies["core"]) {
   return { runs, alerts, messages, records, outbox, inbox, lock: timedLock };
 }
 
-function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, logger }: SlackDependencies) {
+function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, slack, logger }: SlackDependencies) {
   return createSlackInsight({
+    quotesLogs: slack.quoteLogs,
     clusters: clusters.all,
     poll: createPollCluster(diagnosis, systemClock, READ_TIMEOUT_MS),
     lastOperations: diagnosis.lastOperations,

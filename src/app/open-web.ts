@@ -2,7 +2,7 @@ import express, { type Request, type RequestHandler, type Router } from "express
 import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
-import { buildStatusView } from "../diagnosis/status-view.ts";
+import { buildStatusView, withoutLogs } from "../diagnosis/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
@@ -101,7 +101,7 @@ function assistants(sources: Sources, signIn: SignIn): RequestHandler {
     const reach = {
       ...sources,
       runs: { ...sources.runs, start: signIn.runs.start },
-      poll: createClusterReader(sources.poll, systemClock),
+      poll: createClusterReader(async (cluster) => withoutLogs(await sources.poll(cluster)), systemClock),
       metrics: allMetrics,
       publicUrl: signIn.publicUrl,
       timers: systemTimers,

@@ -24,6 +24,7 @@ const RELOADABLE: readonly string[] = [
   "exporter.timeout",
   "exporter.timeoutOffset",
   "runbooks",
+  "serverLogs",
   "schedule",
 ];
 

@@ -16,6 +16,7 @@ import { parseHealthListen } from "../web/server/listen.ts";
 import { verifyClient, type ClientVerdict } from "../web/server/node-server.ts";
 import { startHttpServer, type HttpServer } from "../web/server/server.ts";
 import type { LazyRunService } from "./lazy-runs.ts";
+import { logsRouter } from "./logs-subsystem.ts";
 import { formatSubsystems } from "./subsystems.ts";
 import { systemClock } from "./system.ts";
 import type { MonitoringContext } from "./monitoring.ts";
@@ -46,7 +47,7 @@ export async function startServer(context: ServerContext, healthListen: string |
   const server: HttpServer = await startHttpServer({
     listen: config.listen,
     externalUrl: config.externalUrl,
-    routers: [lifecycle, ...exporter.routers, ...webhook(context), ...slack, pages(web)],
+    routers: [lifecycle, ...exporter.routers, ...webhook(context), logsRouter(context), ...slack, pages(web)],
     logger,
     ...(reloadable.web === undefined ? {} : { web: { access: reloadable.web, clock: systemClock } }),
   });

@@ -12,6 +12,7 @@ import type { AlertStore } from "../runs/runner/ports.ts";
 import { createFileWatch } from "../runs/store/sqlite/check-file.ts";
 import type { SlackBotConfig } from "../slack/bot.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
+import { startLogs } from "./logs-subsystem.ts";
 import { openStore } from "./open-store.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { pruningSubsystem } from "./pruning-subsystem.ts";
@@ -42,6 +43,7 @@ export function startSubsystems(options: SubsystemContext): void {
     parts.begin(pruningSubsystem(store.store.pruning, { afterMs, clock: systemClock, logger }));
   startScheduler(options);
   syncSnapshotAgents(options);
+  startLogs(options);
 }
 
 /** Starts the subsystem once the configuration has a schedule, at the start or after a reload. Each check starts what is due. */

@@ -35,7 +35,9 @@ export function describeRun({ run }: LoadedRun, publicUrl: string | undefined): 
     steps: listedSteps(run)
       .filter(({ attempts, status }) => attempts > 0 || status === "planned")
       .map(({ title: step, status, text, printed }) => ({ step, status, text, printed: printed?.text })),
-    notes: run.notes.map(({ at, by, text }) => ({ at: toIso(at), by: by?.name, text })),
+    notes: run.notes
+      .filter(({ kind }) => kind !== "log")
+      .map(({ at, by, text }) => ({ at: toIso(at), by: by?.name, text })),
     evidence: run.evidence.map(({ name, by, text }) => ({ name, by: by.name, text })),
     page: publicUrl && `${publicUrl}/runs/${encodeURIComponent(id)}`,
   };

@@ -1,6 +1,9 @@
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
+import type { ShipperName } from "./init/log-shippers.ts";
 import type { InitFlags } from "./init/questions.ts";
 import { collect, type Cli } from "./options.ts";
+
+const SHIPPERS: readonly ShipperName[] = ["opentelemetry", "fluent-bit", "vector", "syslog-ng"];
 
 export function addInitCommand(program: Command, cli: Cli): void {
   program
@@ -20,6 +23,11 @@ export function addInitCommand(program: Command, cli: Cli): void {
     .option("--prometheus-config <file>", "write a copy of this prometheus.yml with the additions")
     .option("--alertmanager-config <file>", "write a copy of this alertmanager.yml with the additions")
     .option("--slack-channel <id>", "the channel for cards, such as C0123ABCD; also writes the app's manifest")
+    .addOption(
+      new Option("--log-shipper <name>", "also write each node's fragment for this shipper of its log").choices(
+        SHIPPERS,
+      ),
+    )
     .option("--listen <host:port>", "default: 127.0.0.1:9410, or 0.0.0.0:9410 if one of those two is on another host")
     .option("--external-url <url>", "the https address at which people reach sealwatch; default: on loopback")
     .option("--helm <namespace>", "write values for the Helm chart instead, for a release in this namespace")

@@ -2,11 +2,12 @@ import { stringify } from "yaml";
 import { kubernetesNeedsFor } from "../actions/policy.ts";
 import { registryFor } from "../actions/registry.ts";
 import type { Settings } from "../app/load-settings.ts";
+import { podLogLocation } from "../app/log-targets.ts";
 import { scratchPodGrants } from "../backup/drill/pod/grants.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { grantsFor, type Grant } from "../lib/kubernetes-role.ts";
+import { grantsFor, PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
 import { withIncluded } from "../runbook/catalog/load.ts";
 
 type InUse = Pick<Settings, "runbooks" | "config">;
@@ -19,6 +20,7 @@ export function kubernetesGrants({ runbooks, config }: InUse, name: string): rea
   const sources = { runbooks: withIncluded(runbooks), ...registryFor(config.calls) };
   return distinct([
     ...discoveryGrants(cluster, config),
+    ...podLogGrants(cluster, config),
     ...cronJobGrants(cluster),
     ...scratchPodGrants(cluster),
     ...(kubernetes === undefined ? [] : grantsFor(kubernetesNeedsFor(sources, kubernetes), kubernetes)),
@@ -31,6 +33,12 @@ function discoveryGrants({ discovery }: ClusterConfig, config: Config): readonly
   const pods = (["list", "watch"] as const).map((verb) => ({ verb, apiGroup: "", resource: "pods", namespace }));
   const policies = { verb: "list", apiGroup: "networking.k8s.io", resource: "networkpolicies", namespace } as const;
   return usedCollectors(config).has("hardening") ? [...pods, policies] : pods;
+}
+
+function podLogGrants(cluster: ClusterConfig, config: Config): readonly Grant[] {
+  const { namespace } = podLogLocation(cluster, config) ?? {};
+  if (namespace === undefined) return [];
+  return grantsFor([PERMISSIONS.getPod, PERMISSIONS.getLog], { namespace, statefulSet: "", selfHealing: [] });
 }
 
 function cronJobGrants({ backups }: ClusterConfig): readonly Grant[] {

@@ -1,6 +1,7 @@
+import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
 import { runCommand, type NextAction } from "../diagnosis/next-action.ts";
 
-/** The next action as `status` and `doctor` print it. */
+/** The next action, after what the logs say, as `status` and `doctor` print it. */
 export function nextActionLines(action: NextAction | undefined): readonly string[] {
   if (action === undefined) return [];
   const { title, advice, where, command, warning, run } = action;
@@ -12,5 +13,13 @@ export function nextActionLines(action: NextAction | undefined): readonly string
     warning,
     guided && `${run === null ? "Step by step" : "In the open run"}: ${guided}`,
   ];
-  return lines.filter((line) => line !== "").map((line, index) => `  ${(index === 0 ? "NEXT" : "").padEnd(9)}${line}`);
+  return [...quoteLines(action.logQuotes), ...labelled("NEXT", lines)];
+}
+
+export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {
+  return quotes.flatMap(({ caption, text, hint }) => labelled("LOG", [`${caption}: ${text}`, hint]));
+}
+
+function labelled(label: string, lines: readonly string[]): readonly string[] {
+  return lines.filter((line) => line !== "").map((line, index) => `  ${(index === 0 ? label : "").padEnd(9)}${line}`);
 }

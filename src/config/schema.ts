@@ -8,6 +8,7 @@ import { Cluster } from "./sections/cluster.ts";
 import { Exporter } from "./sections/exporter.ts";
 import { Exec, Investigations, Probe, Prometheus } from "./sections/runbook-services.ts";
 import { Schedule } from "./sections/schedule.ts";
+import { ServerLogs } from "./sections/server-logs.ts";
 import { SignIn } from "./sections/sign-in.ts";
 import { Slack } from "./sections/slack.ts";
 import { Store, type StoreConfig } from "./sections/store.ts";
@@ -51,6 +52,7 @@ export const Config = z.strictObject({
     .partialRecord(z.enum(Object.keys(ALERT_THRESHOLDS) as (keyof AlertThresholds)[]), z.number().min(0))
     .optional()
     .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#thresholds)."),
+  serverLogs: ServerLogs.optional().describe("How the nodes' own logs are read; see [logs.md](logs.md)."),
   probes: z.array(Probe).default([]).describe("URLs that runbooks may request by name."),
   exec: z.array(Exec).default([]).describe("Programs that runbooks may run by name, without a shell."),
   calls: z.array(Call).default([]).describe("Checks and actions of your own; see [calls.md](calls.md)."),

@@ -106,16 +106,18 @@ export function createDiagnosis(
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = buildObservation(cluster, probes, at);
       const observation = await withLeaderStatus(reads, view);
-      const [facts] = await Promise.all([
+      const [facts, logs] = await Promise.all([
         readFacts(
           { ...reads, observation, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
           { before, denials },
         ),
+        reads.logs?.(reads.signal),
         rememberIdentity(reads, view),
       ]);
       const state: ClusterState = {
         ...observation,
         thresholds: reads.thresholds,
+        logs,
         facts,
         last: { ...before?.last, ...valuesToRemember(facts) },
       };

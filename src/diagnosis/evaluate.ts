@@ -8,6 +8,7 @@ import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
 import { leaderOf } from "./leader-status.ts";
 import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
+import { findLogEvidence } from "./logs/evidence.ts";
 import { fill, followsFrom, type Finding, type Problem, type Remedy, type ClusterState } from "./problem.ts";
 import { updateRaftHistory } from "./raft-history.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
@@ -67,6 +68,7 @@ export function evaluateCluster(
       }),
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
       unchecked: unknown.filter(({ reason }) => reason === "collector-off"),
+      ...(state.logs && { logs: findLogEvidence(state, state.logs, found) }),
       clients: buildClientDependencyStatus(state),
       auditing: state.facts.auditing,
       namespaces: state.facts.namespaces,

@@ -6,6 +6,7 @@ import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
 import type { LeaderStatus } from "./leader-status.ts";
+import type { LogEvidence } from "./logs/log-quote.ts";
 import type { NodeView } from "./observation.ts";
 import type { Problem, Remedy, ClusterState } from "./problem.ts";
 import type { RaftHistory } from "./raft-history.ts";
@@ -62,6 +63,8 @@ export type Evaluation = {
   /** Only in polls that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
   readonly site?: Site | undefined;
+  /** Absent if no node has a log source. Its text must NEVER reach an alert or a metric. */
+  readonly logs?: LogEvidence;
   readonly clients?: ClientDependencyStatus;
   readonly auditing?: ClusterState["facts"]["auditing"];
   readonly namespaces?: ClusterState["facts"]["namespaces"];

@@ -1,10 +1,13 @@
 import { tailor } from "../lib/cluster-setup.ts";
 import { nodeCommand, type NodeCommand } from "../lib/node-command.ts";
+import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { viewOf } from "./leader-status.ts";
+import { firstQuotes, type LogQuote } from "./logs/log-quote.ts";
 import type { Remedy } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
+import { leaderErrors } from "./problems/leader-errors.ts";
 import type { Prohibition } from "./prohibitions.ts";
 import type { CurrentStep } from "./recovery/current-step.ts";
 import { problemOf } from "./recovery/state.ts";
@@ -25,13 +28,13 @@ export type NextAction = {
   /** Only for a step that needs no confirmation. It may have several lines. */
   readonly command: string;
   readonly warning: string;
+  /** What the nodes' logs say about it; absent without a log source, and for readers who may not see logs. */
+  readonly logQuotes?: readonly LogQuote[];
   /** The open run to follow. */
   readonly run: string | null;
   /** Null if a run is open, or none helps. */
   readonly runbook: { readonly id: string; readonly inputs: Readonly<Record<string, string>> } | null;
 };
-
-export const RECOVERY_RUNBOOK = "recover-cluster";
 
 /** They lead through the same steps. */
 export const RECOVERY_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
@@ -65,6 +68,15 @@ export function buildNextAction(
   return isRecovery && step.kind !== "done"
     ? { ...action, runbook: { id: RECOVERY_RUNBOOK, inputs: { cluster } } }
     : action;
+}
+
+export function withLogQuotes(action: NextAction, quotes: readonly LogQuote[] | undefined): NextAction {
+  if (quotes === undefined) return action;
+  const logQuotes = firstQuotes(quotes, action.nodes);
+  // A problem's advice was written without the log, and may send people to look for what it says.
+  const isKnown =
+    action.step === "advice" && action.problem !== leaderErrors.name && logQuotes[0]?.relevance === "shared";
+  return { ...action, logQuotes, ...(isKnown && { advice: `Begin with the error in the log. ${action.advice}` }) };
 }
 
 /** SAFETY: a rollback stops nodes whose data must not be started again, and only its run knows which. */
@@ -145,7 +157,7 @@ function hintOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): s
   if (hidden !== undefined) return hidden.says;
   if (step.kind === "test-kms") return "No node unseals without it.";
   if (step.kind === "inspect") return "`vault status` on each machine shows which of the two it needs.";
-  if (step.kind !== "start") return "";
+  if (step.kind !== "start" || step.subject === "exit") return "";
   if (site?.placement?.kubernetes) return "Kubernetes does that by itself, so find out what prevents it.";
   return step.nodes.every((name) => viewOf(nodes, name)?.contact === "closed")
     ? "If a start fails, read the node's log<auto-unseal> and check the KMS</auto-unseal>."
@@ -173,18 +185,25 @@ const COMMANDS: Readonly<Partial<Record<StepKind, readonly [onHosts: NodeCommand
 
 function commandOf(
   { setup = {}, site, nodes: views }: Evaluation,
-  { kind, nodes, version }: CurrentStep,
+  { kind, subject, nodes, version }: CurrentStep,
 ): Pick<NextAction, "where" | "command"> {
   const namespace = site?.placement?.kubernetes?.namespace;
   const inPods = namespace !== undefined;
-  if (inPods && kind === "start") return { where: "Run:", command: `kubectl get pods -n ${namespace} -o wide` };
+  if (inPods && kind === "start") return podStartCommand(namespace, subject);
   const name = COMMANDS[kind]?.[Number(inPods)];
   // A certificate or proxy that keeps sealwatch out needs no command on the node.
   const hasTarget = nodes.some((node) => viewOf(views, node)?.contact !== "refuses-us");
   if (name === undefined || !hasTarget) return { where: "", command: "" };
   const names: readonly NodeCommand[] = name === "start" && version !== undefined ? ["install", name] : [name];
   const command = names.map((each) => nodeCommand(each, nodes, { product: setup.product, site }, version)).join("\n");
-  return { where: introduce(name, inPods ? [] : nodes, site), command };
+  const where = introduce(name, inPods ? [] : nodes, site);
+  return { where: subject === "exit" ? `Only then ${where.replace("Run", "run")}` : where, command };
+}
+
+/** Kubernetes starts a pod by itself, so a command only helps to find out why it has not. */
+function podStartCommand(namespace: string, subject: CurrentStep["subject"]): Pick<NextAction, "where" | "command"> {
+  if (subject === "exit") return { where: "", command: "" };
+  return { where: "Run:", command: `kubectl get pods -n ${namespace} -o wide` };
 }
 
 /** A team's command that names its node reaches it from anywhere. */

@@ -3,6 +3,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { tailor, type ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
+import type { ClusterLogs } from "../server-log/node-log.ts";
 import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
@@ -42,6 +43,8 @@ export type ClusterState = Observation & {
   readonly leaderStatus: LeaderStatus;
   /** Those that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
+  /** Absent if no node has a log source. */
+  readonly logs?: ClusterLogs | undefined;
   readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
 };

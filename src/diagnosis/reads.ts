@@ -3,6 +3,7 @@ import type { KeyReport } from "../kms/report.ts";
 import type { AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import type { Failure } from "../lib/failure.ts";
+import type { ClusterLogs } from "../server-log/node-log.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { VaultNode } from "../vault/node.ts";
@@ -34,6 +35,8 @@ export type Sources = {
   readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
   /** The runs that are open or have ended since then; absent without a store. */
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
+  /** Absent if no node has a log source. Never throws. */
+  readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
   /** The collectors in use; default: none. */
   readonly collectors?: ReadonlySet<string> | undefined;
   readonly thresholds?: Partial<AlertThresholds> | undefined;

@@ -7,7 +7,15 @@ import { alertsWithoutProblem, isAlertOfProblem, type FiringAlertSummary } from 
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluate.ts";
 import { hasConfirmedLeader } from "./leader-status.ts";
-import { adviceAction, buildNextAction, coversProblem, withoutStepBan, type NextAction } from "./next-action.ts";
+import type { LogQuote } from "./logs/log-quote.ts";
+import {
+  adviceAction,
+  buildNextAction,
+  coversProblem,
+  withLogQuotes,
+  withoutStepBan,
+  type NextAction,
+} from "./next-action.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { SEALED_ON_PURPOSE, upgradeSentence } from "./intentional-seal.ts";
@@ -34,6 +42,8 @@ export type ClusterStatusView = {
   readonly problems: readonly ProblemView[];
   /** Undefined if nothing is wrong. */
   readonly next?: NextAction | undefined;
+  /** Of all nodes with a problem; absent without a log source. `withoutLogs` removes them, and those of `next`. */
+  readonly logQuotes?: readonly LogQuote[] | undefined;
   /** The current prohibitions with their reasons: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
   /** The same as data. */
@@ -133,7 +143,7 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
 
 function buildAdvice(
   evaluation: Evaluation,
-): Pick<ClusterStatusView, "problems" | "next" | "doNot" | "prohibitions" | "hasOldData"> {
+): Pick<ClusterStatusView, "problems" | "next" | "logQuotes" | "doNot" | "prohibitions" | "hasOldData"> {
   const { problems, consequences, nodes, at } = evaluation;
   const step = currentStep(evaluation);
   const present = onThisStorage(evaluation, [...problems, ...consequences]).map((each) =>
@@ -144,7 +154,8 @@ function buildAdvice(
   const lead = leadProblem({ problems: views, next });
   return {
     problems: views.map((view) => (view === lead ? { ...view, isLead: true } : view)),
-    next,
+    next: next && withLogQuotes(next, evaluation.logs?.quotes),
+    ...(evaluation.logs && { logQuotes: evaluation.logs.quotes }),
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),
     hasOldData: isMidRecovery(evaluation) || nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
@@ -171,7 +182,15 @@ export function leadProblem({ problems, next }: Pick<ClusterStatusView, "problem
 
 /** For the card or page of one problem: the next action, unless the cluster is up and that is about something else. */
 export function actionFor(view: ClusterStatusView, problem: ProblemView): NextAction | undefined {
-  return problem.isCovered === true || view.condition === "Down" ? view.next : adviceAction(view, problem);
+  if (problem.isCovered === true || view.condition === "Down") return view.next;
+  return withLogQuotes(adviceAction(view, problem), problem.isMaintenance ? undefined : view.logQuotes);
+}
+
+/** For readers who may not see the nodes' logs (P18). */
+export function withoutLogs({ logQuotes: _all, ...view }: ClusterStatusView): ClusterStatusView {
+  if (view.next === undefined) return view;
+  const { logQuotes: _own, ...next } = view.next;
+  return { ...view, next };
 }
 
 /** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */

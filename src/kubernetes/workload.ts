@@ -127,6 +127,8 @@ export type LogQuery = {
   readonly sinceSeconds: number;
   /** The container that ran before the last restart. */
   readonly previous: boolean;
+  /** The kubelet puts its time before each line. */
+  readonly timestamps?: true;
 };
 
 /** `isCut`: the log of that time is longer than what was read. */

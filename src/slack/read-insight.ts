@@ -5,7 +5,7 @@ import { committedIndexOf } from "../diagnosis/facts/progress.ts";
 import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/intentional-seal.ts";
 import { alertActionSelector } from "../diagnosis/alert-action.ts";
 import { backupFacts } from "../diagnosis/backup-view.ts";
-import { buildStatusView } from "../diagnosis/status-view.ts";
+import { buildStatusView, withoutLogs } from "../diagnosis/status-view.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { cachedRead } from "../lib/cache.ts";
@@ -23,6 +23,8 @@ export type SlackInsightOptions = {
   /** Diagnoses a cluster; must return within `READ_TIMEOUT_MS`. */
   readonly poll: PollCluster;
   readonly lastOperations?: Diagnosis["lastOperations"];
+  /** Whether Slack may show lines of the nodes' logs; default: yes. */
+  readonly quotesLogs?: boolean | undefined;
   /** The watches that the collector `backup` started. */
   readonly backups: readonly BackupWatch[];
   /** The exporter's own instances, because `lease-walk` holds the result of its last walk. */
@@ -47,7 +49,11 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   const statusReaders = byCluster(clusters, (cluster) => {
     const poll = async (signal: AbortSignal) => {
       const evaluation = await options.poll(cluster, { signal });
-      return { view: buildStatusView(evaluation), committedIndex: committedIndexOf(evaluation) };
+      const view = buildStatusView(evaluation);
+      return {
+        view: options.quotesLogs === false ? withoutLogs(view) : view,
+        committedIndex: committedIndexOf(evaluation),
+      };
     };
     return cachedRead(async () => await readOr(poll, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
   });

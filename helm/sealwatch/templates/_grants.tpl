@@ -59,7 +59,7 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- end -}}
 
 {{/*
-What the service account needs for `kubernetes` and `restoreDrill.pod` of all clusters: a JSON list of `verb`,
+What the service account needs for `kubernetes`, pod logs and `restoreDrill.pod` of all clusters: a JSON list of `verb`,
 `apiGroup`, `resource`, `namespace` (not for the whole cluster) and `name` (not for any object).
 */}}
 {{- define "sealwatch.grants" -}}
@@ -73,6 +73,12 @@ What the service account needs for `kubernetes` and `restoreDrill.pod` of all cl
       {{- with get $facts.steps . -}}
         {{- if not (and $place.readOnly (eq .kind "action")) }}{{ $needs = concat $needs .needs }}{{ end -}}
       {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $pods := $place | default (eq (toString (.discovery).type) "kubernetes" | ternary .discovery dict) -}}
+  {{- if and $pods $pods.namespace (not $pods.kubeconfigFile) (ne (toString ($.Values.config.serverLogs).pods) "false") -}}
+    {{- range list "pods" "pods/log" -}}
+      {{- $grants = append $grants (dict "verb" "get" "apiGroup" "" "resource" . "namespace" $pods.namespace) -}}
     {{- end -}}
   {{- end -}}
   {{- $pod := (.restoreDrill).pod -}}

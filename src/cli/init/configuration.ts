@@ -3,6 +3,7 @@ import type { Config } from "../../config/schema.ts";
 import { commentedYaml, type Comments } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
 import { raftPathOf } from "./raft-path.ts";
+import type { NodeEntry } from "./read-cluster.ts";
 
 type ConfigInput = z.input<typeof Config>;
 type ClusterInput = ConfigInput["clusters"][number];
@@ -10,6 +11,7 @@ type ClusterInput = ConfigInput["clusters"][number];
 /** The names of the files in `secrets/`, which with Helm are the keys of one Secret. */
 export const SECRETS = {
   webhook: "webhook-token",
+  logs: "log-push-token",
   session: "session-key",
   slackApp: "slack-app-token",
   slackBot: "slack-bot-token",
@@ -47,6 +49,7 @@ export function configurationOf(plan: Plan): ConfigInput {
         botToken: secret(plan, SECRETS.slackBot),
       },
     }),
+    ...(plan.logShipper !== undefined && { serverLogs: { push: { token: secret(plan, SECRETS.logs) } } }),
     investigations: { directory: helm === undefined ? "investigations" : "/var/lib/sealwatch/investigations" },
     signIn: { sessionKey: secret(plan, SECRETS.session) },
     access: accessOf(plan),
@@ -66,13 +69,22 @@ function clusterOf(plan: Plan): ClusterInput {
     name,
     product,
     namespace,
-    ...(pods === undefined ? { nodes: [...nodes] } : discoveryOf(pods, found.tls.serverName)),
+    ...(pods === undefined
+      ? { nodes: nodes.map((node) => withLogFile(node, plan)) }
+      : discoveryOf(pods, found.tls.serverName)),
     raftPath: found.raft && found.pods === undefined ? raftPathOf(found.raft, nodes) : undefined,
     ...(isShort && { expectedNodes: size }),
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
     auth: login("sealwatch"),
     operator: { auth: login("sealwatch-operator") },
   };
+}
+
+/** `--node` may have renamed the nodes. A pod of sealwatch cannot read this host's files. */
+export function withLogFile(node: NodeEntry, { found, helm }: Plan): NodeEntry & { readonly log?: { file: string } } {
+  const name = found.nodes.find(({ address }) => address === node.address)?.name;
+  const file = helm === undefined && name !== undefined ? found.logFiles?.get(name) : undefined;
+  return file === undefined ? node : { ...node, log: { file } };
 }
 
 function discoveryOf(

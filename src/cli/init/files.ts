@@ -8,6 +8,7 @@ import { loginScript } from "../login-script.ts";
 import { rulesText } from "../subcommands/alerts.ts";
 import { manifestText } from "../subcommands/slack-manifest.ts";
 import { AUDIENCE, configurationText, helmValuesText, RELEASE, SECRETS } from "./configuration.ts";
+import { SHIPPERS } from "./log-shippers.ts";
 import { alertmanagerFile, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
@@ -37,8 +38,24 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
     },
     ...(helm === undefined ? await monitoringFiles(plan, flags, webhookToken) : []),
     ...(slackChannel === undefined ? [] : [{ path: MANIFEST_FILE, text: manifest, purpose: "the Slack app" }]),
+    ...shipperFiles(plan),
     ...secretFiles(plan, webhookToken),
   ];
+}
+
+/** A fragment holds the token. */
+function shipperFiles({ logShipper, name: cluster, nodes, externalUrl, found }: Plan): readonly NewFile[] {
+  if (logShipper === undefined) return [];
+  const { extension, fragment } = SHIPPERS[logShipper];
+  const token = randomSecret();
+  const server = { unit: `${found.product}.service`, program: found.product === "vault" ? "vault" : "bao" };
+  const fragments = nodes.map(({ name }) => ({
+    path: `logs/${encodeURIComponent(name)}.${extension}`,
+    text: fragment({ ...server, token, url: `${externalUrl}/logs/${cluster}/${encodeURIComponent(name)}` }),
+    isSecret: true,
+    purpose: `for ${logShipper} on ${name}`,
+  }));
+  return [...fragments, { path: `secrets/${SECRETS.logs}`, text: token, isSecret: true }];
 }
 
 /** Each program has a directory, whose files can be copied beside that program's own. */

@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
+import type { ShipperName } from "./log-shippers.ts";
 import { EVERY_ADDRESS, ownName, splitPair, type Answers } from "./questions.ts";
 import type { DiscoveredCluster, NodeEntry } from "./read-cluster.ts";
 
@@ -22,6 +23,7 @@ export type Plan = {
   /** With Slack and no Alertmanager, the bot posts problems itself. A webhook would turn that off. */
   readonly hasWebhook: boolean;
   readonly slackChannel: string | undefined;
+  readonly logShipper?: ShipperName | undefined;
   readonly helm: { readonly namespace: string; readonly image: string } | undefined;
 };
 

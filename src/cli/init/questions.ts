@@ -8,6 +8,7 @@ import { readBindAddress } from "../../lib/address.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { Cli } from "../options.ts";
+import type { ShipperName } from "./log-shippers.ts";
 import type { DiscoveredCluster } from "./read-cluster.ts";
 
 type Single =
@@ -27,6 +28,7 @@ export type Answers = { readonly [Key in Single]?: string } & { readonly [Key in
 
 export type InitFlags = Answers & {
   readonly out: string;
+  readonly logShipper?: ShipperName;
   readonly prometheusConfig?: string;
   readonly alertmanagerConfig?: string;
 };

@@ -7,6 +7,7 @@ import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
 import type { Env } from "../settings.ts";
+import { findLogFiles } from "./log-files.ts";
 import { readRaftStanza, type RaftStanza } from "./raft-path.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
@@ -26,6 +27,8 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   /** Vault's standbys do not report it, nor does a node to a token that may not read `sys/metrics`. */
   readonly telemetry: "on" | "off" | "unknown";
   readonly raft?: RaftStanza | undefined;
+  /** Of the nodes that run on this host, by name. */
+  readonly logFiles?: ReadonlyMap<string, string>;
 };
 
 type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
@@ -58,7 +61,17 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
   const product = health.hasVaultOnlyKeys ? "vault" : "openbao";
   const members = await readMembers(cluster, entry);
   const raft = await readRaftStanza(entry, members.nodes, PACKAGED_CONFIG[product]);
-  return { product, version, clusterId, clusterName, ...members, raft, telemetry: await readTelemetry(entry) };
+  const logFiles = await findLogFiles(members.nodes);
+  return {
+    product,
+    version,
+    clusterId,
+    clusterName,
+    ...members,
+    raft,
+    logFiles,
+    telemetry: await readTelemetry(entry),
+  };
 }
 
 async function readMembers(

@@ -1,6 +1,6 @@
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
-import { RELEASE, SECRETS, TELEMETRY_STANZA } from "./configuration.ts";
+import { RELEASE, SECRETS, TELEMETRY_STANZA, withLogFile } from "./configuration.ts";
 import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
@@ -22,6 +22,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
     telemetryNote(plan.found),
     teamNote(plan),
     listenNote(plan),
+    logNote(plan),
     BACKUP_NOTE,
     ...files.map(({ warning }) => warning),
   ];
@@ -88,6 +89,14 @@ function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
   return telemetry === "off"
     ? `Telemetry is off, so Vault's own metrics are missing, and the alerts on leases and latency cannot fire. Seals, quorum and leader are watched anyway. To turn it on, ${fix}`
     : `This node did not report whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
+}
+
+function logNote(plan: Plan): string | undefined {
+  const { logShipper, pods, nodes, externalUrl } = plan;
+  if (logShipper !== undefined)
+    return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}.`;
+  if (pods !== undefined || nodes.every((node) => withLogFile(node, plan).log !== undefined)) return undefined;
+  return "Failures are shown without Vault's own error until you connect each node's log: set nodes[].log, or use --log-shipper.";
 }
 
 function teamNote({ people }: Plan): string | undefined {

@@ -7,6 +7,7 @@ import { systemClock, systemTimers } from "../../app/system.ts";
 import { createWorkloads } from "../../app/workloads.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
+import { moreQuotes } from "../../diagnosis/logs/log-quote.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
@@ -23,7 +24,7 @@ import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
 import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
 import { EXIT, type Io } from "../io.ts";
-import { nextActionLines } from "../next-action.ts";
+import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
 import { usedActions } from "./policy.ts";
@@ -94,7 +95,9 @@ type ClusterReport = { readonly rows: readonly ReportRow[]; readonly view: Clust
 export function summaryLines(view: ClusterStatusView): readonly string[] {
   const { cluster, state, next } = view;
   const { says = "" } = leadProblem(view) ?? {};
-  return next === undefined ? [] : [`${cluster}: ${state}. ${says}`.trim(), ...nextActionLines(next), ""];
+  if (next === undefined) return [];
+  const more = quoteLines(moreQuotes(view.logQuotes, next.logQuotes));
+  return [`${cluster}: ${state}. ${says}`.trim(), ...nextActionLines(next), ...more, ""];
 }
 
 async function checkCluster(

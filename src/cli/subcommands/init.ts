@@ -41,14 +41,17 @@ async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   if (signal.aborted) throw refusal("stopped; nothing was written");
   for (const mistake of mistakes) io.err(`sealwatch init: ${mistake}`);
   if (mistakes.length > 0) return EXIT.badInput;
-  const plan = makePlan(found, answers, flags.alertmanagerConfig !== undefined);
+  const plan = { ...makePlan(found, answers, flags.alertmanagerConfig !== undefined), logShipper: flags.logShipper };
   const files = await filesOf(plan, await addRunbooks(io, { file: mainFile(flags), config: checked(plan) }), flags);
   await writeNewFiles(flags.out, files);
   for (const line of summary(plan, files, flags)) io.out(line);
   return EXIT.fine;
 }
 
-function refuseStrayFlags({ helm, image, podNamespace, prometheusConfig, alertmanagerConfig }: InitFlags): void {
+function refuseStrayFlags(flags: InitFlags): void {
+  const { helm, image, podNamespace, prometheusConfig, alertmanagerConfig, logShipper } = flags;
+  if (helm !== undefined && logShipper !== undefined)
+    throw refusal("the chart reads the logs of pods by itself; leave out --log-shipper");
   if (helm === undefined && (image ?? podNamespace) !== undefined)
     throw refusal("--image and --pod-namespace are for the Helm chart; add --helm NAMESPACE");
   if (helm !== undefined && (prometheusConfig ?? alertmanagerConfig) !== undefined)

@@ -7,7 +7,7 @@ import { allMetrics } from "../../app/metric-sections.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";
 import type { AssistantContext } from "../../assistant/tool.ts";
-import { buildStatusView } from "../../diagnosis/status-view.ts";
+import { buildStatusView, withoutLogs } from "../../diagnosis/status-view.ts";
 import { cacheFirstSuccess } from "../../lib/cache.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";
@@ -40,7 +40,10 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
       summaries: registryFor(config.calls),
       files: { broken: () => broken, isLoaded: () => true },
       clusters: () => [...clusters.values()],
-      poll: createClusterReader(async (cluster) => buildStatusView(await poll(cluster, { signal })), systemClock),
+      poll: createClusterReader(
+        async (cluster) => withoutLogs(buildStatusView(await poll(cluster, { signal }))),
+        systemClock,
+      ),
       alerts: config.alertmanager && (async () => await readFiringAlerts(store, runbooks)),
       metrics: allMetrics,
       publicUrl: config.externalUrl?.replace(/\/+$/u, ""),

@@ -6,6 +6,7 @@ import { RestoreDrill } from "./backup/restore-drill.ts";
 import { Clients } from "./clients.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
+import { NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
@@ -105,6 +106,7 @@ const Node = z.strictObject({
   raftNodeId: z.string().optional().describe("Its node id in raft's configuration; default: its name."),
   serverName: z.string().optional().describe("Overrides tls.serverName for this node."),
   pod: KubernetesName.optional().describe("With `kubernetes`: the name of its pod; default: its name."),
+  log: NodeLog.optional().describe("Its log, if sealwatch can read that as a file."),
 });
 
 export const Cluster = z.strictObject({

@@ -31,6 +31,7 @@ export const Slack = z.strictObject({
     .describe(
       "Post critical problems without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
     ),
+  quoteLogs: z.boolean().optional().describe("Show lines of the nodes' logs, redacted; default: yes."),
   steps: z
     .enum(["classic", "plan"])
     .default("classic")

@@ -36,6 +36,7 @@ import { keyringOld } from "./keyring-old.ts";
 import { kmsKeyDisabled } from "./kms-key-disabled.ts";
 import { kmsKeyExpires } from "./kms-key-expires.ts";
 import { kmsKeyPendingDeletion } from "./kms-key-pending-deletion.ts";
+import { leaderErrors } from "./leader-errors.ts";
 import { leaderRestarts } from "./leader-restarts.ts";
 import { leaderWritesNothing } from "./leader-writes-nothing.ts";
 import { leaseQuotaNear } from "./lease-quota-near.ts";
@@ -136,6 +137,7 @@ export const PROBLEMS: readonly Problem[] = [
   kmsKeyDisabled,
   kmsKeyExpires,
   kmsKeyPendingDeletion,
+  leaderErrors,
   leaderRestarts,
   leaderWritesNothing,
   leaseQuotaNear,

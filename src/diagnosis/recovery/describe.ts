@@ -65,6 +65,7 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
 
 export function titleOf({ kind, nodes, subject }: RecoveryStep, cluster: string): string {
   if (subject === "kms") return "Wait for the active node's KMS test";
+  if (subject === "exit") return `Fix why ${nodes.join(", ")} ${nodes.length === 1 ? "exits" : "exit"} at startup`;
   if (subject === "join") return `Find out why ${nodes.join(", ")} gets no data`;
   if (subject === "election") return kind === "fix" ? "Fix what prevents an election" : "Wait for an election";
   return TITLES[kind](nodes.join(", "), cluster);
@@ -117,22 +118,21 @@ export function describeNodes({ leader }: RecoveryContext, nodes: readonly Recov
 }
 
 function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: RecoveryStep): string {
-  const {
-    kind,
-    subject,
-    nodes: [node = ""],
-  } = step;
+  const { kind, subject } = step;
   if (context.isDeadlocked && (kind === "ask-lost" || kind === "copy-data"))
     return `${context.history.deadlocked.join(", ")} elect no leader, so one may have been removed from raft. A recovery fixes no network, disk or clock.`;
   if (kind !== "fix" && kind !== "wait") return "";
   if (subject === "join")
     return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (8201).`;
   if (subject === "kms") return "It repeats every minute.";
-  const { ha, storage = "other storage" } = evaluation.topology;
+  return objectToOldData(evaluation, step.nodes[0] ?? "") ?? listSuspects(evaluation, step);
+}
+
+function listSuspects({ topology }: Evaluation, { kind, subject }: RecoveryStep): string {
+  const { ha, storage = "other storage" } = topology;
   const link = ha === "raft" ? "the network between the nodes on the cluster port (8201)" : `the storage (${storage})`;
   const suspects = `${subject === "election" ? "each node's" : "its"} log, disk and clock, and ${link}.`;
-  const advice = kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
-  return objectToOldData(evaluation, node) ?? advice;
+  return kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
 }
 
 function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: RecoveryStep): string {

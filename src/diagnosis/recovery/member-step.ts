@@ -97,7 +97,11 @@ function start(context: RecoveryContext, node: RecoveryNode): MemberStep | undef
   if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
   const isReplacedMachine = !node.isConfigured && leader !== undefined && !isOnKubernetes;
   const isHopeless = history.gone.includes(node.name) || hasFailed(history, "start", node.name);
-  return isHopeless || isReplacedMachine || isSuspected(context, node) ? giveUp(context, node) : { kind: "start" };
+  if (isHopeless || isReplacedMachine || isSuspected(context, node)) return giveUp(context, node);
+  // Its last exit may be from before the KMS was restored.
+  return node.failsToStart === true && history.kms !== "restored"
+    ? { kind: "start", subject: "exit" }
+    : { kind: "start" };
 }
 
 /** An empty member joins again by itself if its `retry_join` finds a leader. Or its volume is merely not mounted. */

@@ -127,6 +127,11 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "rejoin",
 ];
 
+/** A node that only needs a start comes before one that needs a fix too. */
+function rankOf({ kind, subject }: RecoveryStep): number {
+  return MEMBER_ORDER.indexOf(kind) + (subject === "exit" ? 0.5 : 0);
+}
+
 /** Steps that people can do on several nodes at once. */
 const SHARED: ReadonlySet<StepKind> = new Set(["unseal", "start", "inspect", "wait"]);
 
@@ -137,7 +142,7 @@ function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
       const step = memberStep(context, node);
       return step === undefined ? [] : { ...step, nodes: [node.name] };
     })
-    .toSorted((left, right) => MEMBER_ORDER.indexOf(left.kind) - MEMBER_ORDER.indexOf(right.kind));
+    .toSorted((left, right) => rankOf(left) - rankOf(right));
   const [first] = steps;
   if (first === undefined || !SHARED.has(first.kind)) return first;
   const same = steps.filter(({ kind, subject }) => kind === first.kind && subject === first.subject);

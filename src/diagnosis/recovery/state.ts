@@ -27,6 +27,8 @@ export type RecoveryNode = {
   readonly isHealthy: boolean;
   /** Its problem is unlikely to pass by itself. */
   readonly isStuck?: boolean;
+  /** Its log ends with an error that another start would meet again. */
+  readonly failsToStart?: boolean;
   /** The leader has had contact with it in the last seconds. */
   readonly isInContact?: boolean;
   /** False for a raft member that matches no node. */
@@ -104,6 +106,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     role,
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
     isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
+    failsToStart: evaluation.logs?.failingStarts.includes(name) === true,
     isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     isConfigured: view !== undefined,
     mayStop: objectToInstruction(evaluation, stop) === undefined,

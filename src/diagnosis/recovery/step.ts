@@ -32,9 +32,10 @@ export type StepKind = (typeof STEP_KINDS)[number];
  * What a step is about, where its kind leaves that open:
  * - `wait` and `fix`: an `election`, a node's `startup`, `join` or `health`, the leader's test of the `kms`, or a `problem`.
  * - `start` and `ask-lost`: `quorum`, if the alternative is to go on without these nodes and their writes.
+ * - `start`: `exit`, if the node's log shows that a start fails until its cause is fixed.
  * - `ask-continue`: `retry`, if no stronger step is left.
  */
-export const SUBJECTS = ["election", "startup", "join", "health", "kms", "problem", "quorum", "retry"] as const;
+export const SUBJECTS = ["election", "startup", "join", "health", "kms", "problem", "quorum", "exit", "retry"] as const;
 
 export const RecoveryStep = z.object({
   kind: z.enum(STEP_KINDS),

@@ -120,6 +120,7 @@ type RunnerCommand =
       /** It got no credential, or timed out before it was sent. */
       readonly isUnsent?: true;
     }
+  | { readonly type: "quote-logs"; readonly lines: readonly string[] }
   | { readonly type: "record-progress"; readonly attempt: string; readonly text: string }
   | (ProbeReading & { readonly type: "record-probe" })
   | (ProbeReading & {

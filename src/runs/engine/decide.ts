@@ -10,6 +10,7 @@ import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
+import { quoteLogs } from "./decide-quote.ts";
 import { decideStop } from "./decide-stop.ts";
 import { approve, reject } from "./decide-vote.ts";
 import { followedBy, emit, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
@@ -74,6 +75,8 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return recordPerformed(command, run, program);
     case "record-progress":
       return recordProgress(command, run);
+    case "quote-logs":
+      return quoteLogs(command, run);
     case "record-probe":
       return recordProbe(command, run, program);
     case "record-fallback":

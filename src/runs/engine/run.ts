@@ -387,7 +387,7 @@ export type Evidence = {
 
 /** The notes of the engine that are shown in a way of their own. */
 export type NoteKind =
-  "break-glass" | "confirmed" | "few-approvers" | "token-revoked" | "token-unverified" | "no-effect";
+  "break-glass" | "confirmed" | "few-approvers" | "token-revoked" | "token-unverified" | "no-effect" | "log";
 
 export type Note = {
   readonly kind?: NoteKind | undefined;

@@ -221,6 +221,8 @@ class DriverState {
   async #execute({ run, cluster }: RunOnCluster, effect: Effect, controllers: EffectControllers): Promise<void> {
     const command = await this.#answer({ run, cluster }, effect, controllers);
     if (command === undefined) return;
+    // A call's result comes first. Any other may end the run, whose record then takes no more lines.
+    if (effect.type !== "perform") await this.#quoteLogs(run);
     await this.#record(run.id, command);
     this.wake(run.id);
     if (effect.type === "perform") return await this.#endCall(run.id, effect);
@@ -281,6 +283,14 @@ class DriverState {
     const command = { type: "record-progress", attempt: effect.attempt.id, text, at: clock.now() } as const;
     await timeline.dispatch(runId, command).catch(() => undefined);
     this.wake(runId);
+  }
+
+  /** Lines that the store does not take are offered again after the next reading. */
+  async #quoteLogs({ id, cluster }: OpenRun): Promise<void> {
+    const { services, timeline, clock } = this.#deps;
+    const lines = services.logQuotes?.(cluster) ?? [];
+    if (lines.length > 0)
+      await timeline.dispatch(id, { type: "quote-logs", lines, at: clock.now() }).catch(() => undefined);
   }
 
   /** SAFETY: a call's result must not be lost, so this retries until the store takes it or the instance stops. */

@@ -1,6 +1,6 @@
-import { RECOVERY_RUNBOOK } from "../../diagnosis/next-action.ts";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Json } from "../../lib/json.ts";
+import { RECOVERY_RUNBOOK } from "../../lib/recovery-runbook.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import type { Input } from "../../runbook/input-schema.ts";
 import { defaultText, readInputText } from "../../runbook/input-value.ts";

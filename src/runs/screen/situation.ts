@@ -1,4 +1,5 @@
 import type { Condition } from "../../diagnosis/condition.ts";
+import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
@@ -7,7 +8,11 @@ import type { OpenRun, StepRecord } from "../engine/run.ts";
 import { isRemark, isWarning, latestRemarks, type AnyRun } from "./remarks.ts";
 
 /** The cluster as it is now: its state, what is wrong, and what that forbids. */
-export type Situation = { readonly condition: Condition; readonly sentences: readonly string[] };
+export type Situation = {
+  readonly condition: Condition;
+  readonly sentences: readonly string[];
+  readonly logQuotes?: readonly LogQuote[];
+};
 
 /** An older reading is not shown as the present. */
 const STALE_MS = 60_000;
@@ -25,8 +30,8 @@ export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, no
       : describeView(run, view);
   if (view.at < run.finishedAt) return undefined;
   // Nothing refreshes the card of a finished run.
-  const { condition, sentences } = describeView(run, view);
-  return { condition, sentences: [...sentences, `As of ${formatMinute(view.at)} UTC.`] };
+  const situation = describeView(run, view);
+  return { ...situation, sentences: [...situation.sentences, `As of ${formatMinute(view.at)} UTC.`] };
 }
 
 function describeView(run: AnyRun, view: ClusterStatusView): Situation {
@@ -39,7 +44,9 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
     worst === undefined ? (firing ?? maintenanceLine(view) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
   const prohibition =
     worst?.hasProhibition === true || (condition === "Degraded" && hasOwnWarning(run)) ? undefined : doNot[0];
-  return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
+  const { logQuotes } = view.next ?? {};
+  const sentences = [wrong, prohibition].filter((sentence) => sentence !== undefined);
+  return { condition, sentences, ...(logQuotes && { logQuotes }) };
 }
 
 /** A screen has one warning at most. "Not working?" lists all of the cluster's. */

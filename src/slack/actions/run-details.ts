@@ -4,6 +4,7 @@ import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";
 import { describeCluster } from "../render/cluster-status.ts";
+import { allQuotes } from "../render/log-quotes.ts";
 import { context, section } from "../render/content.ts";
 import { describeRequirement, isAwaitingApproval, planBlocks } from "../render/gate.ts";
 import { bold, code, cut, line, link, time } from "../render/mrkdwn.ts";
@@ -31,7 +32,7 @@ export const showDetails = runModalButton({ title: "Details", role: "viewer", ve
           ...planBlocks(gate.plan),
           context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
         ]),
-    ...(clusterStatus === undefined ? [] : [section(describeCluster(clusterStatus))]),
+    ...(clusterStatus === undefined ? [] : [section(describeCluster(clusterStatus)), ...allQuotes(clusterStatus)]),
     ...traceBlocks(run),
     context(
       link(page, "Run on the web"),
@@ -51,7 +52,10 @@ export const showHelp = runModalButton(
       ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${renderText(text)}`)),
       ...(clusterStatus === undefined
         ? []
-        : [section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
+        : [
+            section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n")),
+            ...allQuotes(clusterStatus),
+          ]),
     ]);
   },
 );

@@ -11,7 +11,8 @@ import {
   problemLine,
   upgradeLines,
 } from "../render/cluster-status.ts";
-import { type Block, context, type Content } from "../render/content.ts";
+import { type Block, context, type Content, section } from "../render/content.ts";
+import { quoteLines } from "../render/log-quotes.ts";
 import { bold, code, line } from "../render/mrkdwn.ts";
 import { startRow } from "../render/start-button.ts";
 import { refusalLines } from "../refused-channels.ts";
@@ -61,22 +62,23 @@ async function readRefusals({ messages, clock }: Bot): Promise<readonly string[]
 
 type RenderOptions = { readonly oldest: Timestamp | undefined; readonly now: Timestamp; readonly externalUrl: string };
 
-/** A problem's lines, with the runbook that its button opens. */
-type Row = { readonly lines: readonly string[]; readonly fix: Fix | undefined };
+/** A problem's lines, with the runbook that its button opens. With `isWhole` they are not shortened. */
+type Row = { readonly lines: readonly string[]; readonly fix?: Fix | undefined; readonly isWhole?: boolean };
 
 /** Each takes up to two of the 50 blocks that Slack allows. */
-const MAX_BUTTONS = 20;
+const MAX_ROWS = 20;
 
 function toBlocks(all: readonly (string | Row)[], more: (left: number) => string): readonly Block[] {
   const blocks: Block[] = [];
-  const rows = all.map((each): Row => (typeof each === "string" ? { lines: [each], fix: undefined } : each));
+  const rows = all.map((each): Row => (typeof each === "string" ? { lines: [each] } : each));
   let plain: string[] = [];
-  let [budget, buttons] = [BUDGET, 0];
-  for (const { lines, fix } of rows) {
+  let [budget, count] = [BUDGET, 0];
+  for (const { lines, fix, isWhole = fix !== undefined } of rows) {
     const size = [...plain, ...lines].join("\n").length;
-    if (fix === undefined || size > budget || buttons++ >= MAX_BUTTONS) plain.push(...lines);
+    if (!isWhole || size > budget || count++ >= MAX_ROWS) plain.push(...lines);
     else {
-      blocks.push(...fitLines(plain, Infinity, more), startRow(lines.join("\n"), fix, "Runbook…"));
+      const text = lines.join("\n");
+      blocks.push(...fitLines(plain, Infinity, more), fix ? startRow(text, fix, "Runbook…") : section(text));
       budget -= size;
       plain = [];
     }
@@ -111,7 +113,8 @@ function clusterLines(
     `${bold(name)} ${clusterState(view)}`,
     ...upgradeLines(view),
     ...(lead === undefined ? [] : [datedLine(lead)]),
-    ...(next === undefined ? [] : [{ lines: [nextActionText(next, bot.externalUrl)], fix: nextFix(bot, view) }]),
+    ...quoteLines(next?.logQuotes).map((quote) => ({ lines: [quote], isWhole: true })),
+    ...(next ? [{ lines: [nextActionText(next, bot.externalUrl)], fix: nextFix(bot, view), isWhole: true }] : []),
     ...problems
       .filter(({ isCovered }) => !isCovered)
       .map((problem) => ({

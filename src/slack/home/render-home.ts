@@ -12,6 +12,7 @@ import type { Catalog } from "../bot.ts";
 import { nextFix } from "../current-fixes.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
 import { clusterState, firingLines, nextActionText, problemLine, upgradeLines } from "../render/cluster-status.ts";
+import { quoteBlocks } from "../render/log-quotes.ts";
 import { buttons, context, header, section, type Block } from "../render/content.ts";
 import { bold, code, line, link, mentions, time } from "../render/mrkdwn.ts";
 import { formatModePrefix, stepTitle } from "../render/run-status.ts";
@@ -181,7 +182,11 @@ function clusterBlocks({ state: { clusters }, actor, catalog, externalUrl }: Hom
     const summary = section(clusterText(cluster));
     if (view?.next === undefined) return [summary];
     const [text, fix] = [nextActionText(view.next, externalUrl), nextFix({ catalog }, view)];
-    return [summary, fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text)];
+    return [
+      summary,
+      ...quoteBlocks(view.next.logQuotes?.slice(0, 1)),
+      fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text),
+    ];
   });
   const rest = limited(sorted.slice(LIMITS.actions).map(clusterText), LIMITS.clusters - LIMITS.actions);
   return first.length === 0

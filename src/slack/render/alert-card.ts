@@ -6,6 +6,7 @@ import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
 import { nextActionText } from "./cluster-status.ts";
+import { quoteLines } from "./log-quotes.ts";
 import {
   buttons,
   context,
@@ -261,7 +262,9 @@ function nodeText(node: string | undefined, alerts: readonly SignedAlert[], name
 function adviceTexts(card: AlertCard): readonly string[] {
   const { next, runs, externalUrl } = card;
   if (next === undefined) return descriptions(card);
-  return runs.some(({ id }) => id === next.run) ? [] : [nextActionText(next, externalUrl)];
+  return runs.some(({ id }) => id === next.run)
+    ? []
+    : [...quoteLines(next.logQuotes), nextActionText(next, externalUrl)];
 }
 
 /** A run outside the card's thread, such as an upgrade, leads the recovery. */

@@ -8,10 +8,12 @@ import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { failureText, progressText } from "../../runs/screen/failure.ts";
 import { currentTitle, mayReportDone, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
+import { situationOf } from "../../runs/screen/situation.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
 import { adviceBlocks } from "./advice.ts";
 import { buttons, context, section, type Block, type Content, type DesiredMessage } from "./content.ts";
 import { isAwaitingApproval, describeShortage } from "./gate.ts";
+import { quoteBlocks } from "./log-quotes.ts";
 import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { programOutputBlocks } from "./program-output.ts";
 import type { Question } from "./reminders.ts";
@@ -32,8 +34,12 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
   const mention = [...new Set([mentionAssignee(run, runContext), ...mentionKeyHolders(run, runContext)])]
     .join(" ")
     .trim();
-  const toPrompt = (kind: PromptKind, which: string, content: Content): PromptMessage =>
-    buildPrompt({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, runContext)] });
+  const quotes = quoteBlocks(situationOf(run, runContext.facts, runContext.now)?.logQuotes);
+  const toPrompt = (kind: PromptKind, which: string, { blocks, ...content }: Content): PromptMessage =>
+    buildPrompt(
+      { run, kind, which, mention },
+      { ...content, blocks: [...blocks.toSpliced(1, 0, ...quotes), choices(run, runContext)] },
+    );
   switch (phase.name) {
     case "manual": {
       const { message, question } = toPrompt("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));

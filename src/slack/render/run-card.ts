@@ -11,6 +11,7 @@ import { clusterState } from "./cluster-status.ts";
 import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
 import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { MAX } from "./limits.ts";
+import { quoteBlocks } from "./log-quotes.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -45,9 +46,12 @@ export function outcomeLine(run: FinishedRun): string {
 
 function situationBlocks({ situation }: Screen): readonly Block[] {
   if (situation === undefined) return [];
-  const { condition, sentences } = situation;
+  const { condition, sentences, logQuotes } = situation;
   const state = clusterState({ condition, state: condition, serves: false });
-  return [section(sentences.length === 0 ? state : `${state}: ${sentences.map((each) => line(each, 500)).join(" ")}`)];
+  return [
+    section(sentences.length === 0 ? state : `${state}: ${sentences.map((each) => line(each, 500)).join(" ")}`),
+    ...quoteBlocks(logQuotes),
+  ];
 }
 
 /** How long a call has been running, or why the open gate cannot be passed. */

@@ -22,10 +22,13 @@ function traceEntries(run: AnyRun): readonly string[] {
     { at: run.startedAt, text: `${bold(run.startedBy.name)} started ${code(run.id)}: ${inputs.join(", ")}` },
     ...steps.map((step) => ({ at: step.startedAt ?? 0, text: stepEntry(run, step) })),
     ...run.gates.flatMap(gateEntries),
-    ...run.notes.map(({ at, by, text }) => ({
-      at,
-      text: `${by === undefined ? "" : `${bold(by.name)}: `}${escape(text)}`,
-    })),
+    // Slack gets the logs' lines from the cluster's status, which may leave them out.
+    ...run.notes
+      .filter(({ kind }) => kind !== "log")
+      .map(({ at, by, text }) => ({
+        at,
+        text: `${by === undefined ? "" : `${bold(by.name)}: `}${escape(text)}`,
+      })),
     ...run.evidence.map(({ at, by, name, sha256 }) => ({
       at,
       text: `${bold(by.name)} attached ${code(name, 200)}, ${code(`sha256:${sha256}`)}`,

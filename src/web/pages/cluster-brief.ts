@@ -3,6 +3,7 @@ import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from
 import { html, type Html } from "../../lib/html.ts";
 import type { Remedy } from "../../lib/remedy.ts";
 import { actionButton, actionText, stateChip, summaryOf, type ClusterPanelData } from "./cluster-panel.ts";
+import { logQuotes } from "./log-quotes.ts";
 import { inline, type Reader } from "./text.ts";
 
 type Brief = { readonly state: Html; readonly next: NextAction | undefined; readonly forbidden: readonly Remedy[] };
@@ -26,7 +27,7 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }:
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}
-    ${next && html`${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
+    ${next && html`${logQuotes(next.logQuotes?.slice(0, 1))}${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
   return { state, next, forbidden: all.flatMap(forbiddenRemedies) };
 }
 

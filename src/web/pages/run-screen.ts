@@ -10,6 +10,7 @@ import { progressText } from "../../runs/screen/failure.ts";
 import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { stateSentence, type Screen } from "../../runs/screen/screen.ts";
+import { logQuotes } from "./log-quotes.ts";
 import { runChip } from "./run-list.ts";
 import { INPUT_FIELD } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
@@ -39,7 +40,7 @@ export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Sc
   const working =
     next !== undefined &&
     html`${runChip("running")} ${inline(next.action)} ${inline(formatRunText(run, progress ?? "", currentStep))}`;
-  return html`${situation !== undefined && html`<p><span class="chip ${CONDITIONS[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>`}
+  return html`${situation !== undefined && html`<p><span class="chip ${CONDITIONS[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>${logQuotes(situation.logQuotes)}`}
     <p class="soft">${phases.map(({ name, tone }) => html`<span class="phase ${tone}">${TONE_MARKS[tone]} ${name}</span> `)}${checks}</p>
     ${run.status === "finished" ? outcome(run) : html`<p>${next?.who === undefined ? working : html`${runChip("waiting")} for <b>${next.who}</b>`}</p>`}`;
 }

@@ -12,7 +12,7 @@ export function showOverview(web: Web): RequestHandler {
     const readRuns = async (open: boolean, limit: number) =>
       await readStore(web, response, async () => (await web.runs.list({ open, limit })).map(redactRun));
     const [clusters, alerts, open, finished] = await Promise.all([
-      Promise.all(web.clusters().map(async (cluster) => await readCluster(web, cluster))),
+      Promise.all(web.clusters().map(async (cluster) => await readCluster(web, response, cluster))),
       web.alerts && readStore(web, response, web.alerts),
       readRuns(true, MAX_RUNS),
       readRuns(false, MAX_FINISHED),

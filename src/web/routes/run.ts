@@ -17,7 +17,7 @@ import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportFormat } from "../sources.ts";
-import { MAX_RUNS, type Web } from "./web.ts";
+import { pollFor, MAX_RUNS, type Web } from "./web.ts";
 
 type Params = { readonly id: string };
 
@@ -65,7 +65,7 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
   const atGate = run.status === "open" && run.phase.name === "gate";
   const around = {
     ...notices,
-    ...(await surroundingsOf(web, run)),
+    ...(await surroundingsOf(web, response, run)),
     now,
     actor: person?.actor,
     signInUrl: signInUrl(response),
@@ -78,10 +78,10 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
   sendPage(response, runPage(redactRun(loaded), around));
 }
 
-async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<ScreenContext, "now">> {
+async function surroundingsOf(web: Web, response: Response, run: AnyRun): Promise<Omit<ScreenContext, "now">> {
   const cluster = hasSituation(run) ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
   const [facts, blocker] = await Promise.all([
-    cluster && web.poll(cluster).catch(() => undefined),
+    cluster && pollFor(web, response, cluster).catch(() => undefined),
     findBlocker(web.runs, run),
   ]);
   return { facts, blocker: blocker && redactTexts(blocker), findRunbook: (id) => web.catalog().get(id) };

@@ -46,7 +46,9 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
     await readStore(web, response, async () => (await web.runs.list({ runbook: id, open, limit })).map(redactRun));
   const [clusters, open, past] = await Promise.all([
     Promise.all(
-      (prepared.cluster === undefined ? known : [prepared.cluster]).map(async (each) => await readCluster(web, each)),
+      (prepared.cluster === undefined ? known : [prepared.cluster]).map(
+        async (each) => await readCluster(web, response, each),
+      ),
     ),
     readRuns(true, MAX_RUNS),
     readRuns(false, MAX_PAST),

@@ -1,9 +1,11 @@
 import { adviceAction } from "../../diagnosis/next-action.ts";
+import { withoutLogs, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Response } from "express";
 import { toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Site } from "../../lib/site.ts";
+import { covers } from "../../people/access/person.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { ClusterPanelData } from "../pages/cluster-panel.ts";
 import type { StoreReadResult } from "../pages/text.ts";
@@ -31,8 +33,15 @@ export type Web = WebOptions & { readonly logger: Logger };
 export const MAX_RUNS = 50;
 
 /** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */
-export async function readCluster({ poll, measure, catalog }: Web, cluster: VaultCluster): Promise<ClusterPanelData> {
+/** Only a signed-in person with a role sees lines of the nodes' logs, whatever else is open to visitors (P18). */
+export async function pollFor({ poll }: Web, response: Response, cluster: VaultCluster): Promise<ClusterStatusView> {
   const view = await poll(cluster);
+  return covers(visitorOf(response).person?.actor.role, "viewer") ? view : withoutLogs(view);
+}
+
+export async function readCluster(web: Web, response: Response, cluster: VaultCluster): Promise<ClusterPanelData> {
+  const { measure, catalog } = web;
+  const view = await pollFor(web, response, cluster);
   const problem = view.problems.find(({ isCovered }) => isCovered);
   const next =
     problem && view.next?.runbook && !catalog().has(view.next.runbook.id)

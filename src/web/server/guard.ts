@@ -17,8 +17,8 @@ export type WebAccess = {
  */
 const WITHOUT_LOGIN = ["/alertmanager", "/slack/events"];
 
-/** The terminal and assistants need that header for their bearer tokens. */
-const WITH_BEARER = /^\/(?:api\/|mcp$)/u;
+/** The terminal, assistants and log shippers need that header for their bearer tokens. */
+const WITH_BEARER = /^\/(?:api\/|logs\/|mcp$)/u;
 
 /** Health checks need no login. `response.locals.isAnonymous` tells their router to leave out the details. */
 const PROBES = ["/-/healthy", "/-/ready"];

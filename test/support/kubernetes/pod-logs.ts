@@ -48,9 +48,16 @@ async function handleLogRequest({ node, attempts }: Kubelet, query: URLSearchPar
   const text = all
     .slice(Math.max(0, all.length - Number(query.get("tailLines") ?? Infinity)))
     .filter(({ at }) => at >= since)
-    .map((line) => (query.get("timestamps") === "true" ? `${new Date(line.at).toISOString()} ${line.text}` : line.text))
+    .map((line) =>
+      query.get("timestamps") === "true" ? `${kubeletTime(line.at, all.indexOf(line))} ${line.text}` : line.text,
+    )
     .join("");
   return { status: 200, body: Buffer.from(text).subarray(0, Number(query.get("limitBytes") ?? Infinity)) };
+}
+
+/** In nanoseconds, which no two lines share. */
+function kubeletTime(at: number, index: number): string {
+  return new Date(at).toISOString().replace("Z", `${String(index).padStart(6, "0")}Z`);
 }
 
 /** A line without a time of its own counts as written with the one before it. */

@@ -1,0 +1,16 @@
+import type { Config } from "../config/schema.ts";
+import type { ClusterConfig } from "../config/sections/cluster.ts";
+
+/** Where a cluster's pods are, if their logs are read. */
+export function podLogLocation(
+  { kubernetes, discovery }: ClusterConfig,
+  { serverLogs }: Pick<Config, "serverLogs">,
+): (Partial<Record<"container" | "kubeconfigFile", string | undefined>> & { readonly namespace: string }) | undefined {
+  if (serverLogs?.pods === false) return undefined;
+  return kubernetes ?? (discovery?.type === "kubernetes" ? discovery : undefined);
+}
+
+export function hasLogSource(cluster: ClusterConfig, config: Pick<Config, "serverLogs">): boolean {
+  const isPulled = podLogLocation(cluster, config) !== undefined || cluster.nodes.some(({ log }) => log !== undefined);
+  return isPulled || config.serverLogs?.push !== undefined;
+}

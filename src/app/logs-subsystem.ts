@@ -1,0 +1,88 @@
+import express, { type Router } from "express";
+import { hasValidSecret } from "../alerting/credentials.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
+import { toFailure } from "../lib/failure.ts";
+import { readSecret } from "../lib/files/read-secret.ts";
+import { createPeriodicTask, type PeriodicTask } from "../lib/periodic-task.ts";
+import { hasLogSource } from "./log-targets.ts";
+import type { MonitoringContext } from "./monitoring.ts";
+import type { ServerLogs } from "./server-logs.ts";
+import { systemClock, systemTimers } from "./system.ts";
+
+const REFRESH_EVERY_MS = 1000;
+
+/** Another replica, or a restart, knows what this process had read this long ago. */
+const SYNC_EVERY_MS = 5000;
+
+/** Starts the subsystem once a cluster has a log source, at the start or after a reload. It works without the store. */
+export function startLogs(context: MonitoringContext): void {
+  const { parts, reloadable, env, logs } = context;
+  if (followedClusters(context).length === 0 || parts.status().some(({ name }) => name === "logs")) return;
+  let tasks: readonly PeriodicTask[] = [];
+  parts.begin({
+    name: "logs",
+    start: async () => {
+      const service = (await import("./server-logs.ts")).openServerLogs(reloadable.config.current, env);
+      logs.service = service;
+      tasks = [refresh, sync].map((task) =>
+        createPeriodicTask(async (signal) => await task(context, service, signal), systemTimers),
+      );
+      for (const task of tasks) task.start();
+    },
+    stop: async () => {
+      await Promise.all(tasks.map(async (task) => await task.stop()));
+      await logs.service?.close();
+    },
+  });
+}
+
+function followedClusters({ reloadable, clusters }: MonitoringContext): MonitoringContext["clusters"]["all"] {
+  const config = reloadable.config.current();
+  const names = config.clusters.filter((cluster) => hasLogSource(cluster, config)).map(({ name }) => name);
+  return clusters.all.filter(({ name }) => names.includes(name));
+}
+
+/** Does not wait for the sources, so that one that hangs delays no other. */
+async function refresh(context: MonitoringContext, service: ServerLogs, signal: AbortSignal): Promise<number> {
+  const clusters = followedClusters(context);
+  for (const cluster of clusters) void service.refresh(cluster, signal);
+  await service.close(clusters.map(({ name }) => name));
+  return REFRESH_EVERY_MS;
+}
+
+async function sync(context: MonitoringContext, service: ServerLogs, _signal: AbortSignal): Promise<number> {
+  try {
+    for (const { name } of followedClusters(context)) await service.sync(name, context.store.store.records);
+    return SYNC_EVERY_MS;
+  } catch (error) {
+    // The store reports its own failures.
+    context.logger.debug("the logs' summaries are not stored yet", { why: toFailure(error).message });
+    return REFRESH_EVERY_MS;
+  }
+}
+
+/** Takes what shippers send, while `serverLogs.push` is set. Its code is loaded at the first request. */
+export function logsRouter({ reloadable, env, clusters, logs }: MonitoringContext): Router {
+  const push = () => reloadable.config.current().serverLogs?.push;
+  const load = cacheFirstSuccess(async () =>
+    (await import("../server-log/sources/push-router.ts")).createPushRouter({
+      isAuthorized: async (header) => {
+        const source = push()?.token;
+        return await hasValidSecret(header, { token: source && (async () => await readSecret(source, { env })) });
+      },
+      findSink: (name, node) => {
+        const cluster = clusters.byName.get(name);
+        return cluster && logs.service?.findSink(cluster, node);
+      },
+      clock: systemClock,
+    }),
+  );
+  const router = express.Router();
+  router.post("/logs/:cluster/:node", async (request, response, next) => {
+    if (push() === undefined) response.status(404).json({ error: "cannot take the log: set serverLogs.push" });
+    else if (logs.service === undefined)
+      response.status(503).json({ error: "cannot take the log: sealwatch is starting" });
+    else (await load())(request, response, next);
+  });
+  return router;
+}

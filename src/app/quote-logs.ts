@@ -1,0 +1,30 @@
+import type { ActionServices, PollCluster } from "../actions/services.ts";
+import type { Config } from "../config/schema.ts";
+import type { Evaluation } from "../diagnosis/evaluation.ts";
+import { formatQuote } from "../diagnosis/logs/log-quote.ts";
+import { buildStatusView } from "../diagnosis/status-view.ts";
+import { systemClock } from "./system.ts";
+
+const FRESH_MS = 15_000;
+
+/**
+ * Lets runs record the log lines that their last diagnosis has shown. Without sign-in, or with `anonymous: everything`,
+ * anyone who reaches the port reads a run's record, so it gets none (P18).
+ */
+export function withLogQuoting(diagnose: PollCluster, { signIn }: Pick<Config, "signIn">): ActionServices {
+  if (signIn === undefined || signIn.anonymous === "everything") return { diagnose };
+  const last = new Map<string, Evaluation>();
+  return {
+    diagnose: async (cluster, options) => {
+      const evaluation = await diagnose(cluster, options);
+      if (evaluation.logs?.quotes.length) last.set(cluster.name, evaluation);
+      else last.delete(cluster.name);
+      return evaluation;
+    },
+    logQuotes: (cluster) => {
+      const evaluation = last.get(cluster);
+      if (evaluation === undefined || systemClock.now() - evaluation.at > FRESH_MS) return [];
+      return buildStatusView(evaluation).next?.logQuotes?.map(formatQuote) ?? [];
+    },
+  };
+}

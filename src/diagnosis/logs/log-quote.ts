@@ -1,0 +1,64 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { innermostCause } from "../../server-log/message.ts";
+import type { ClusterLogs } from "../../server-log/node-log.ts";
+
+/**
+ * The most relevant first. `shared`: the leader logs it again and again, or any node while there is none. `known`: it
+ * has a hint. `secondary`: it follows from another failure. `usual`: the healthy past had it too.
+ */
+export const RELEVANCE = ["exit", "shared", "known", "error", "warning", "secondary", "usual"] as const;
+export type Relevance = (typeof RELEVANCE)[number];
+
+/** One message of a node's log. */
+export type LogQuote = {
+  readonly node: string;
+  readonly at: Timestamp;
+  /** Such as "vault-2 exited at 03:02 UTC". */
+  readonly caption: string;
+  /** Redacted and one line, but UNTRUSTED: show it as code. */
+  readonly text: string;
+  /** Advice for a well-known error; otherwise empty. */
+  readonly hint: string;
+  readonly relevance: Relevance;
+};
+
+export type LogEvidence = {
+  /** Of every node that has a problem, the most relevant first. */
+  readonly quotes: readonly LogQuote[];
+  /** The nodes that are down, and would exit again at the next start. */
+  readonly failingStarts: readonly string[];
+  readonly sources: ClusterLogs["nodes"];
+};
+
+const FIRST = 2;
+const MORE = 6;
+
+/** For a first screen: one or two lines on these nodes, or on any if none is given. An error that clients share is always one. */
+export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly string[] = []): readonly LogQuote[] {
+  const own = quotes.filter(
+    ({ node, relevance }) => relevance !== "usual" && (nodes.length === 0 || nodes.includes(node)),
+  );
+  const [best, ...rest] = own;
+  // Warnings and consequences add little to a clearer line.
+  const others = rest.filter(
+    ({ relevance }) => relevance === best?.relevance || !["warning", "secondary"].includes(relevance),
+  );
+  const shared = quotes.filter(({ relevance }) => relevance === "shared");
+  return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);
+}
+
+/** What is one click away. */
+export function moreQuotes(quotes: readonly LogQuote[] = [], shown: readonly LogQuote[] = []): readonly LogQuote[] {
+  return quotes.filter((quote) => !shown.includes(quote)).slice(0, MORE);
+}
+
+/** Several layers report one cause, and several nodes do. */
+function distinct(quotes: readonly LogQuote[]): readonly LogQuote[] {
+  const causes = quotes.map(({ text }) => innermostCause(text));
+  return quotes.filter((_quote, index) => causes.indexOf(causes[index] ?? "") === index);
+}
+
+/** One line for a terminal and for a run's record. */
+export function formatQuote({ caption, text, hint }: LogQuote): string {
+  return `${caption}: \`${text}\` ${hint}`.trim();
+}

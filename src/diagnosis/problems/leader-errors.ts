@@ -1,0 +1,19 @@
+import { hasConfirmedLeader } from "../leader-status.ts";
+import { sharedErrors } from "../logs/shared-errors.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Its sentences reach alerts and metrics, so they have no text of the log. Without a log source it is never found. */
+export const leaderErrors = defineProblem({
+  name: "leader-errors",
+  severity: "warning",
+  says: "{node}, the leader of {cluster}, keeps logging a new error.",
+  helps: "Fix what the error names: clients may get it too. Do not restart a node for this.",
+  // It is found only after the error has gone on for a while.
+  settlesMs: 0,
+  find: ({ logs, leaderStatus, at }) => {
+    if (!hasConfirmedLeader(leaderStatus)) return [];
+    const errors = sharedErrors(logs?.nodes.get(leaderStatus.node)?.summary, at);
+    const since = Math.min(...errors.map(({ burstAt }) => burstAt));
+    return errors.length === 0 ? [] : [{ node: leaderStatus.node, since }];
+  },
+});

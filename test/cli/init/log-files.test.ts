@@ -1,0 +1,43 @@
+import { mkdir, symlink, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "@jest/globals";
+import { findLogFiles } from "../../../src/cli/init/log-files.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
+
+const NODES = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
+const ADDRESS = 'api_addr = "https://10.0.0.1:8200"';
+
+it.each([
+  [
+    "its stderr, before log_file",
+    "vault server -config=etc",
+    `${ADDRESS}\nlog_file = "own.log"`,
+    "stderr.log",
+    "stderr.log",
+  ],
+  [
+    "log_file, if stderr is no file",
+    "/bin/bao server -config etc/a.hcl",
+    `${ADDRESS}\nlog_file = "own.log"`,
+    "etc",
+    "own.log",
+  ],
+  ["nothing in the journal", "vault server -config=etc", ADDRESS, "etc", undefined],
+  ["nothing of another node", "vault server -config=etc", ADDRESS.replace("8200", "8300"), "stderr.log", undefined],
+  ["nothing of an agent", "vault agent -config=etc", ADDRESS, "stderr.log", undefined],
+])("finds %s", async (...[, command, config, stderr, expected]) => {
+  await using directory = await temporaryDirectory();
+  const at = (name: string) => join(directory.path, name);
+  for (const folder of ["proc/7/fd", "proc/8", "etc"]) await mkdir(at(folder), { recursive: true });
+  const files = {
+    "proc/7/cmdline": command.replaceAll(" ", "\0"),
+    "etc/a.hcl": config,
+    "stderr.log": "",
+    "own.log": "",
+  };
+  for (const [name, text] of Object.entries(files)) await writeFile(at(name), text);
+  await symlink(directory.path, at("proc/7/cwd"));
+  await symlink(at(stderr), at("proc/7/fd/2"));
+
+  expect((await findLogFiles(NODES, at("proc"))).get("vault-0")).toBe(expected && at(expected));
+});
