@@ -18,9 +18,11 @@ const MAX_WRAPPERS = 3;
 const SYSLOG =
   /^(?:(?<time>\d{4}-\S{14,32})|[A-Z][a-z]{2} [ \d]\d [\d:.]{8,15}) [\w.-]+ [\w.@()-]+(?:\[\d+\])?:(?: |$)/u;
 
+const COLOR = /\p{Cc}\[[\d;]*m/gu;
+
 const TIME_KEYS = ["__REALTIME_TIMESTAMP", "time", "timestamp", "@timestamp", "date", "ISODATE"];
 
-/** Takes the envelopes of container runtimes, journald and shippers off each line. Audit records are dropped. */
+/** Takes the envelopes of container runtimes, journald and shippers off each line. Audit records and a terminal's colors are dropped. */
 export function createUnwrapper(onPayload: (payload: Payload) => void): Unwrapper {
   let at: Timestamp | undefined;
   const read = (line: LogLine): void => {
@@ -36,7 +38,7 @@ export function createUnwrapper(onPayload: (payload: Payload) => void): Unwrappe
     const content = text.slice(prefix?.[0].length ?? 0);
     const json = content.startsWith("{") && !line.cut ? parseJson(content) : undefined;
     if (isRecord(json)) readJson(json, line);
-    else for (const each of content.split(/\r?\n/u)) onPayload({ content: each, at });
+    else for (const each of content.split(/\r?\n/u)) onPayload({ content: each.replaceAll(COLOR, ""), at });
   };
   const readJson = (json: Readonly<Record<string, unknown>>, line: LogLine): void => {
     at = TIME_KEYS.map((key) => toTimestamp(json[key])).find((time) => time !== undefined) ?? at;

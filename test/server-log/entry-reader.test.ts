@@ -8,6 +8,7 @@ const json = (fields: object): string => JSON.stringify({ "@timestamp": TIME, ..
 describe("a server's log", () => {
   it.each<[string, readonly string[], readonly string[]]>([
     ["a start", started(T0), []],
+    ["an exit message in a terminal", ["\u001B[91mError: no disk\u001B[0m\r"], ["exit Error: no disk"]],
     [
       "an error, without its other fields",
       [

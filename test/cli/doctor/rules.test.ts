@@ -5,6 +5,7 @@ import * as backupRules from "../../../src/cli/doctor/rules/backups.ts";
 import * as clientRules from "../../../src/cli/doctor/rules/clients.ts";
 import * as clusterRules from "../../../src/cli/doctor/rules/cluster.ts";
 import { rules } from "../../../src/cli/doctor/rules/index.ts";
+import * as logRules from "../../../src/cli/doctor/rules/logs.ts";
 import * as metricsRules from "../../../src/cli/doctor/rules/metrics.ts";
 import * as tokenRules from "../../../src/cli/doctor/rules/tokens.ts";
 import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
@@ -35,7 +36,7 @@ function verdictLinesOf(name: string, examined: ClusterExam): readonly string[] 
 
 describe("rules", () => {
   it("are every rule of the folder, each with a name of its own", () => {
-    const defined = [backupRules, clientRules, clusterRules, metricsRules, tokenRules].flatMap((file) =>
+    const defined = [backupRules, clientRules, clusterRules, logRules, metricsRules, tokenRules].flatMap((file) =>
       Object.values<Rule>(file),
     );
     expect(rules.map(({ name }) => name).sort()).toEqual([...new Set(defined.map(({ name }) => name))].sort());

@@ -2,12 +2,13 @@ import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
 import { parse } from "yaml";
 import { loadRunbooks } from "../../../src/app/load-settings.ts";
 import { impassableGates } from "../../../src/cli/impassable-gates.ts";
+import { SHIPPERS } from "../../../src/cli/init/log-shippers.ts";
 import { podsOf } from "../../../src/cli/init/read-cluster.ts";
 import { call } from "../captured-io.ts";
 import { startInitFixture, TWO } from "./init-fixture.ts";
@@ -42,6 +43,22 @@ describe("sealwatch init", () => {
     const policies = (script = "") => script.match(/^bao policy write .*?^EOF$/gmsu);
     expect(policies(printed.out)?.length).toBeGreaterThan(10);
     expect(policies(printed.out)).toEqual(policies(files["vault-setup.sh"]));
+  });
+
+  it.each(Object.keys(SHIPPERS))("gives %s on each node its address and the configured token", async (shipper) => {
+    await using fixture = await startInitFixture();
+
+    const { out } = await fixture.init([...TWO, "--log-shipper", shipper]);
+
+    const { file } = (await fixture.config()).serverLogs.push.token;
+    const token = (await readFile(resolve(fixture.out, file), "utf8")).trim();
+    const fragments = Object.entries(await fixture.files()).filter(([path]) => path.startsWith("logs/"));
+    expect(fragments).toHaveLength(3);
+    for (const [path, text] of fragments) {
+      expect(text).toContain(`/logs/prod/${/vault-\d/u.exec(path)?.[0]}`);
+      expect([text.includes(token), (await stat(join(fixture.out, path))).mode & 0o777]).toEqual([true, 0o600]);
+    }
+    expect(out).not.toContain(token);
   });
 
   it.each([["a,b"], ["a,b,c"]])("leaves no gate that the team %s cannot pass, and no break-glass", async (team) => {
