@@ -1,6 +1,6 @@
 /*
  * `node test/incidents/healthy-hour.ts vault|openbao [MINUTES]`: lets a healthy cluster live for an hour, and reports
- * which problems were seen and which alerts fired. Exits with 1 when one did.
+ * which problems were seen and which alerts fired. Exits with 1 when one did, or the logs gave a warning.
  */
 import { liveHealthily } from "./healthy-life.ts";
 
@@ -11,4 +11,4 @@ const print = (line: string): void => void process.stdout.write(`${new Date().to
 const from = product === "vault" ? 32_000 : 32_300;
 const seen = await liveHealthily({ product, minutes: Number(minutes), ports: { from, to: from + 300 }, report: print });
 print(JSON.stringify(seen, undefined, 2));
-process.exit(seen.alerts.length > 0 ? 1 : 0);
+process.exit(seen.alerts.length > 0 || "leader-errors" in seen.problems ? 1 : 0);

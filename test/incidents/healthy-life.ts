@@ -6,6 +6,7 @@ import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { every } from "./application.ts";
+import { WITH_LOG_FILES } from "./log-files.ts";
 import { restart, rollOut, write } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
 import { startIncidentFixture, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
@@ -65,7 +66,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   await using fixture = await startIncidentFixture(
     { binary, nodes: 3, links: true, tls: false, ...clusterOptions },
     {},
-    { scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
+    { ...WITH_LOG_FILES, scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
   );
   const { cluster, prometheus, stopApp } = fixture;
   await write(cluster, "sys/mounts/load", { type: "kv" });

@@ -13,9 +13,10 @@ describeOnBoth(
   "a healthy cluster, under the rules as shipped,",
   (product) => {
     it("raises no alert, whatever is done to it, to Prometheus and to sealwatch", async () => {
-      const { alerts, scrapes } = await liveHealthily({ product, minutes: 3, report: () => {} });
+      const { alerts, problems, scrapes } = await liveHealthily({ product, minutes: 3, report: () => {} });
 
       expect(alerts.filter((alert) => alert !== TRUE_IN_HASTE)).toEqual([]);
+      expect(Object.keys(problems)).not.toContain("leader-errors");
       expect(scrapes).toBeGreaterThan(12);
     });
   },
