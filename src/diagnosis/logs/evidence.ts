@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { hintFor } from "../../server-log/hints.ts";
-import type { ClusterLogs } from "../../server-log/node-log.ts";
+import type { ClusterLogs, NodeLog } from "../../server-log/node-log.ts";
 import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
 import type { FoundProblem } from "../evaluation.ts";
 import { hasConfirmedLeader } from "../leader-status.ts";
@@ -49,9 +49,7 @@ export function findLogEvidence(state: ClusterState, logs: ClusterLogs, found: r
   });
   return {
     quotes: quotes.toSorted((left, right) => RELEVANCE.indexOf(left.relevance) - RELEVANCE.indexOf(right.relevance)),
-    failingStarts: nodes
-      .filter((view) => failsToStart(exitWhileDown(view, logs.nodes.get(view.name)?.summary)))
-      .map(({ name }) => name),
+    failingStarts: nodes.filter((view) => wouldExitAgain(view, logs.nodes.get(view.name))).map(({ name }) => name),
     sources: logs.nodes,
   };
 }
@@ -64,6 +62,12 @@ function observedOnset({ last }: ClusterState, problems: readonly FoundProblem[]
 /** A node that times out still runs. */
 function exitWhileDown({ contact }: NodeView, summary: LogSummary | undefined): LogGroup | undefined {
   return summary === undefined || contact === "answers" || contact === "silent" ? undefined : lastExit(summary);
+}
+
+function wouldExitAgain(view: NodeView, log: NodeLog | undefined): boolean {
+  const exit = exitWhileDown(view, log?.summary);
+  // A pod keeps only its last attempt's log, so a new reader sees one crash of many.
+  return failsToStart(exit) || (exit?.kind === "crash" && log?.source === "pod" && log.summary?.startedAt === 0);
 }
 
 function exitsOf(view: NodeView, summary: LogSummary): readonly Candidate[] {

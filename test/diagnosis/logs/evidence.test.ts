@@ -21,12 +21,9 @@ const repeated = (message: string, forMs: number, everyMs = 1000) =>
 function diagnose(
   nodes: Sketch["nodes"],
   logs: Record<string, readonly string[]>,
-  { hints = [], watchedMs = HOUR } = {},
+  { hints = [], source = "file", watchedMs = HOUR } = {},
 ) {
-  const summaries = Object.entries(logs).map(([node, lines]) => [
-    node,
-    { source: "file", summary: summarize(lines, NOW) },
-  ]);
+  const summaries = Object.entries(logs).map(([node, lines]) => [node, { source, summary: summarize(lines, NOW) }]);
   const state = buildClusterState({ nodes, facts: { members, watchedSince: NOW - watchedMs } });
   const { evaluation } = evaluateCluster(PROBLEMS, { ...state, logs: { nodes: new Map(summaries), hints } }, undefined);
   const view = buildStatusView(evaluation);
@@ -72,6 +69,13 @@ describe("the first screen of a node that is down", () => {
 
     expect([view.next.step, view.next.title.startsWith("Start")]).toEqual(["start", !needsFix]);
     expect(evaluation.logs.failingStarts).toEqual(needsFix ? ["vault-2"] : []);
+  });
+
+  it.each([
+    [PANIC, ["vault-2"]],
+    [[...RUNNING, ...PANIC], []],
+  ])("takes a pod's only crash for one at startup unless the server had started: %#", (lines, failing) => {
+    expect(diagnose(STOPPED, { "vault-2": lines }, { source: "pod" }).evaluation.logs.failingStarts).toEqual(failing);
   });
 
   it("starts a node that can start before it has another fixed", () => {
