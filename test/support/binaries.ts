@@ -167,6 +167,13 @@ export const TOOLS = {
   zsh: { paths: [], names: ["zsh"], versionArgs: ["--version"], get: "apt-get install zsh" },
   zstd: { paths: [], names: ["zstd"], versionArgs: ["--version"], get: "apt-get install zstd" },
   fish: { paths: [], names: ["fish"], versionArgs: ["--version"], get: "apt-get install fish" },
+  "syslog-ng": {
+    paths: [],
+    names: ["syslog-ng"],
+    directories: ["/usr/sbin"],
+    versionArgs: ["--version"],
+    get: "apt-get install syslog-ng-core syslog-ng-mod-http",
+  },
   etcd: { paths: [], names: ["etcd"], versionArgs: ["--version"], get: "apt-get install etcd-server" },
   "kube-apiserver": {
     paths: [".cache/kubernetes/kube-apiserver"],

@@ -27,7 +27,7 @@ const TABLES = `
   CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(seconds) FROM delay; RETURN NEW; END';
   CREATE TRIGGER delay BEFORE INSERT ON entries FOR EACH ROW EXECUTE FUNCTION delay();`;
 
-async function startPostgresqlStorage(): Promise<SharedStorage> {
+export async function startPostgresqlStorage() {
   const server = await startPostgresql();
   const database = await server.createDatabase();
   await server.execute(database, TABLES);
@@ -39,7 +39,33 @@ async function startPostgresqlStorage(): Promise<SharedStorage> {
       ha_table = "locks"
       ha_enabled = "true"
     }`,
-    delayWrites: async (ms) => void (await server.execute(database, `UPDATE delay SET seconds = ${ms / 1000}`)),
+    execute: async (sql: string) => await server.execute(database, sql),
+    delayWrites: async (ms: number) => void (await server.execute(database, `UPDATE delay SET seconds = ${ms / 1000}`)),
+  };
+}
+
+/** Only Vault has this storage. */
+export async function startEtcdStorage(quotaBytes: number): Promise<AsyncDisposable & Pick<SharedStorage, "stanza">> {
+  const directory = await temporaryDirectory();
+  const [peerPort] = await findFreePorts(1, portsOfWorker());
+  const server = await startLoopbackServer({
+    name: "etcd",
+    command: requireBinary("etcd"),
+    args: (port) => [
+      `--quota-backend-bytes=${quotaBytes}`,
+      `--listen-client-urls=http://127.0.0.1:${port}`,
+      `--advertise-client-urls=http://127.0.0.1:${port}`,
+      `--listen-peer-urls=http://127.0.0.1:${peerPort}`,
+    ],
+    directory: directory.path,
+    readyPath: "/health",
+  });
+  return {
+    stanza: `storage "etcd" {\n address = "${server.address}"\n ha_enabled = "true"\n}`,
+    [Symbol.asyncDispose]: async () => {
+      await server.process.kill();
+      await directory[Symbol.asyncDispose]();
+    },
   };
 }
 
