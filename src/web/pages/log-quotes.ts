@@ -8,5 +8,5 @@ export function logQuotes(shown: readonly LogQuote[] = [], all: readonly LogQuot
 }
 
 function quote({ caption, text, hint }: LogQuote): Html {
-  return html`<p>${caption}: <code>${text}</code> ${hint}</p>`;
+  return html`<p>${caption}: <code>${text}</code>${hint !== "" && html`<br>${hint}`}</p>`;
 }
