@@ -274,6 +274,8 @@ export type ActionServices = {
   readonly diagnose?: PollCluster;
   /** What the nodes' logs said at the last `diagnose`, for a run's record. Makes no request. */
   readonly logQuotes?: (cluster: string) => readonly string[];
+  /** Checks return no line of a log. */
+  readonly hidesLogs?: boolean;
   readonly lastProgress?: LastProgress;
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];

@@ -161,13 +161,13 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
 }
 
 /** Without stored readings, counters must be polled twice. */
-function createDiagnosisServices(diagnosis: Diagnosis, config: Pick<Config, "signIn">): ActionServices {
+function createDiagnosisServices(diagnosis: Diagnosis, config: Pick<Config, "signIn" | "slack">): ActionServices {
   const services = diagnosisServices(diagnosis, systemClock);
   const diagnose = pollTwiceIf(
     ({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"),
     services.diagnose,
   );
-  return { ...services, ...withLogQuoting(diagnose, config) };
+  return { ...services, ...withLogQuoting(diagnose, config), hidesLogs: config.slack?.quoteLogs === false };
 }
 
 /** Copies property descriptors instead of spreading, so that the getters of `services` stay getters. */

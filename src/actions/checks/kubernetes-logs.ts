@@ -3,6 +3,7 @@ import { parseDuration } from "../../lib/duration.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { formatCount } from "../sentence.ts";
+import { unlessHidden } from "../shared/hidden-log.ts";
 import { redactLines, shorten, Since } from "../shared/kubernetes/untrusted-text.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -48,6 +49,7 @@ export const kubernetesLogs = defineCheck({
     const matching = redactLines(log.lines).filter(
       (line) => line.trim() !== "" && (texts.length === 0 || texts.some((text) => line.toLowerCase().includes(text))),
     );
-    return { found: true, count: matching.length, lines: matching.slice(-lines).map(shorten), cut: log.isCut };
+    const shown = unlessHidden(context, matching.slice(-lines).map(shorten));
+    return { found: true, count: matching.length, lines: shown, cut: log.isCut };
   },
 });

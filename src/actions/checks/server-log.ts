@@ -8,6 +8,7 @@ import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS } from "../shared/all-mounts.ts
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { asPrefix, findMount, OptionalMount } from "../shared/clients/find-mount.ts";
 import { causeIn, groupLog, LOG_CAUSES } from "../shared/clients/log-groups.ts";
+import { unlessHidden } from "../shared/hidden-log.ts";
 
 const MAX_GROUPS = 5;
 
@@ -46,10 +47,13 @@ export const serverLog = defineCheck({
     const first = groups.find(({ isOfMount }) => isOfMount || mount === undefined);
     return {
       permitted: log !== undefined,
-      error: first?.text ?? "",
+      error: unlessHidden(context, first === undefined ? [] : [first.text]).join(""),
       count: first?.count ?? 0,
       cause: first === undefined ? "" : causeIn(first.text),
-      groups: groups.slice(0, MAX_GROUPS).map(({ count, text }) => `${count} × ${text}`),
+      groups: unlessHidden(
+        context,
+        groups.slice(0, MAX_GROUPS).map(({ count, text }) => `${count} × ${text}`),
+      ),
     } as const;
   },
 });

@@ -57,6 +57,12 @@ describe("kubernetes.logs", () => {
     `[error] ${"long ".repeat(100)}${TOKEN}`,
   ];
 
+  it("counts the lines and shows none if the team keeps logs out of Slack", async () => {
+    const result = await read("logs", NODE, { log }, { hidesLogs: true });
+    expect(result).toMatchObject({ count: 5 });
+    expect(JSON.stringify(result)).not.toMatch(/cannot/u);
+  });
+
   it("shows no secret, no colour and no endless line", async () => {
     const result = await read("logs", NODE, { log });
     expect(JSON.stringify(result)).not.toMatch(/canary/iu);
