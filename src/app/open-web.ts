@@ -2,7 +2,8 @@ import express, { type Request, type RequestHandler, type Router } from "express
 import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
-import { buildStatusView, withoutLogs } from "../diagnosis/status-view.ts";
+import { withoutLogs } from "../diagnosis/logs/without-logs.ts";
+import { buildStatusView } from "../diagnosis/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";

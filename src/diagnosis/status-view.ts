@@ -186,13 +186,6 @@ export function actionFor(view: ClusterStatusView, problem: ProblemView): NextAc
   return withLogQuotes(adviceAction(view, problem), problem.isMaintenance ? undefined : view.logQuotes);
 }
 
-/** For readers who may not see the nodes' logs (P18). */
-export function withoutLogs({ logQuotes: _all, ...view }: ClusterStatusView): ClusterStatusView {
-  if (view.next === undefined) return view;
-  const { logQuotes: _own, ...next } = view.next;
-  return { ...view, next };
-}
-
 /** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */
 export function relevantUnknowns({ problems, unknown, leaderStatus }: Evaluation): readonly UnknownProblem[] {
   return leaderStatus.by !== "itself" && problems.some(({ name }) => name === SEALED_ON_PURPOSE)

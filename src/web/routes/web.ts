@@ -1,5 +1,6 @@
 import { adviceAction } from "../../diagnosis/next-action.ts";
-import { withoutLogs, type ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Response } from "express";
 import { toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
