@@ -21,11 +21,13 @@ afterAll(async () => await directory[Symbol.asyncDispose]());
 
 const POD_DISCOVERY = { type: "kubernetes", namespace: "vault", service: "vault-internal" };
 
-/** Renders the chart for clusters with these discoveries. */
+const serverLogs = { pods: false };
+
+/** Renders the chart for clusters with these discoveries, without their logs. */
 async function render(discoveries: readonly object[], values: object = {}) {
   const clusters = discoveries.map((discovery, index) => ({ name: `c${index}`, discovery }));
   const file = join(directory.path, "values.yaml");
-  await writeFile(file, stringify({ config: { clusters }, ...values }));
+  await writeFile(file, stringify({ config: { clusters, serverLogs }, ...values }));
   const where = ["--namespace", "monitoring", "--values", file];
   const { exitCode, stdout, stderr } = await helm(["template", "watch", "helm/sealwatch", ...where]);
   if (exitCode !== 0) throw new Error(stderr);
@@ -60,7 +62,9 @@ describeWith(["helm"], "the chart, when nodes are discovered among pods", () => 
     { where: "/metrics", exporter: { collectors: ["node", "hardening"] } },
     { where: "a module", exporter: { modules: { audit: { collectors: ["hardening"] } } } },
   ])("also lets it list the network policies when $where runs the collector hardening", async ({ exporter }) => {
-    const { of } = await render([], { config: { clusters: [{ name: "prod", discovery: POD_DISCOVERY }], exporter } });
+    const { of } = await render([], {
+      config: { clusters: [{ name: "prod", discovery: POD_DISCOVERY }], exporter, serverLogs },
+    });
 
     expect(of("Role").map(({ rules }) => rules)).toEqual([
       [
@@ -68,6 +72,15 @@ describeWith(["helm"], "the chart, when nodes are discovered among pods", () => 
         { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: ["list"] },
       ],
     ]);
+  });
+
+  it("lets it read the pods' logs unless that is turned off", async () => {
+    const { of } = await render([], { config: { clusters: [{ name: "prod", discovery: POD_DISCOVERY }] } });
+
+    expect(of("Role")[1]).toMatchObject({
+      metadata: { namespace: "vault" },
+      rules: ["pods", "pods/log"].map((resource) => ({ resources: [resource], verbs: ["get"] })),
+    });
   });
 
   it("makes one role a namespace, however many clusters are in it", async () => {
