@@ -150,9 +150,11 @@ function refreshPeers({ leader, nodes }: RecoveryState, history: History): Parti
   if (peers.stage !== "copied") return {};
   const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
   const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
-  // A node that is merely unreachable may still vote, so a sealed survivor is unsealed first.
+  const voters = nodes.filter(({ role }) => role === "voter");
+  // A sealed survivor is unsealed first if that may give a quorum. A node that is merely unreachable may still vote.
   const maySuffice =
-    survivors.some(({ state }) => state === "sealed") && nodes.some(({ state }) => state === "unreachable");
+    survivors.some(({ state }) => state === "sealed") &&
+    (voters.filter(runsWithData).length > voters.length / 2 || nodes.some(({ state }) => state === "unreachable"));
   const isOutdated =
     maySuffice || leader !== undefined || hasReturned || survivors.some((node) => !runsWithData(node) && !isDown(node));
   return isOutdated ? dropPeers(history) : {};
