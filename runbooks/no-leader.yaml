@@ -202,7 +202,9 @@ steps:
                 when: attended && !has(steps.lead) && !has(steps.step_down)
                 manual:
                   - when: nodes.ha == "lock"
-                    say: "Begin with the storage (${nodes.storage}): a node must write its lock there to become active."
+                    say: >-
+                      Begin with the storage (${nodes.storage}): a node must write its lock there to become active. If it
+                      has just come back, wait up to two minutes for the old lock to expire.
                   - { elseWhen: steps.numbers.causes.size() > 0, say: "Begin with: ${steps.numbers.causes}." }
                   - else: Check each node's log, clock and disk, and the network between them. Does no node win, or does the winner give up?
                   - Run these on each node.

@@ -82,9 +82,9 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
       await eventually("the outage", async () =>
         expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
       );
-      expect(await run(fixture, "no-leader prod", "resolved", { cause: fixedBy(storage.start) })).toContain(
-        "connection refused",
-      );
+      // Consul's old lock may outlast the wait for an election, and the task then says to wait.
+      const script = { cause: fixedBy(storage.start), repair: fixedBy(async () => undefined) };
+      expect(await run(fixture, "no-leader prod", "resolved", script)).toContain("connection refused");
 
       const touched: string[] = [];
       const leader = await fixture.cluster.activeNode();

@@ -137,7 +137,7 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
 });
 
 describeWith(["openbao", "alertmanager"], "what alerts", () => {
-  it("shows everywhere: a trend, and a disabled transit key, which stops an upgrade", async () => {
+  it("shows everywhere: a trend, and a disabled transit key, which holds up an upgrade", async () => {
     await using home = await temporaryDirectory();
     await using kms = await openBaoForTest({ nodes: 1, tls: false, namePrefix: "kms", clusterName: "kms" });
     await using alertmanager = await startAlertmanager({
@@ -172,11 +172,11 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     const { ended } = await runDrill(
       fixture,
       { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" },
-      {},
+      { "first_recovery.restore_kms": abortedBy("alice", "not tonight") },
     );
     expect([ended.run, allTextOf(ended)]).toMatchObject([
-      { result: "stopped" },
-      expect.stringContaining("a node that restarts now cannot unseal"),
+      { result: "aborted", gates: [] },
+      expect.stringContaining("cannot unseal"),
     ]);
     await seeEverywhere(fixture, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
 
