@@ -172,12 +172,14 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     const { ended } = await runDrill(
       fixture,
       { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" },
-      { "first_recovery.restore_kms": abortedBy("alice", "not tonight") },
+      {
+        "first_recovery.restore_kms": async (moment) => {
+          expect(moment.loaded.run).toMatchObject({ phase: { text: expect.stringContaining("cannot unseal") } });
+          await abortedBy("alice", "not tonight")(moment);
+        },
+      },
     );
-    expect([ended.run, allTextOf(ended)]).toMatchObject([
-      { result: "aborted", gates: [] },
-      expect.stringContaining("cannot unseal"),
-    ]);
+    expect(ended.run).toMatchObject({ result: "aborted", gates: [] });
     await seeEverywhere(fixture, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
 
     await kms.call(active, "POST", "transit/keys/unseal-prod/soft-delete-restore", {});
