@@ -37,6 +37,8 @@ const INCIDENTS = [
     problem: "non-member",
     beside: ["too-few-voters"],
     harmful: ["start"],
+    finding: "are not running, and outside raft",
+    advice: "can only join with an empty data directory",
     alertCases: { "non-member": "vault" },
     make: async ({ cluster }) => {
       const { old } = await recoverLeader(cluster);
