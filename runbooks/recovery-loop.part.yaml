@@ -310,7 +310,9 @@ steps:
             manual:
               - when: next.member_address != ""
                 say: Check the machine at ${next.member_address}. If it can come back with its data, start it, and add it to `clusters[].nodes`.
-              - elseWhen: next.node_state in ["uninitialized", "removed"]
+              - elseWhen: next.node_state == "removed"
+                say: ${next.reason} Do not unseal it. It can rejoin only with empty raft data.
+              - elseWhen: next.node_state == "uninitialized"
                 say: ${next.reason} Check that the right volume is mounted.
                 warning: "Do not initialize it: that creates a second cluster."
               - elseWhen: host_is_down
@@ -322,7 +324,8 @@ steps:
               - else: "First try to start it: run this on `${next.node}`. The run goes on by itself when it is back."
               - when: next.auto_unseal && !next.was_started
                 say: "Read its log: a server that cannot reach its KMS exits at startup, and only looks lost."
-              - Confirm only if its machine is destroyed, or its data is lost or damaged. The other nodes have all data.
+              - { when: next.node_state == "removed", say: Confirm to give up its data. The other nodes have all data. }
+              - else: Confirm only if its machine is destroyed, or its data is lost or damaged. The other nodes have all data.
             commands:
               - { when: next.was_started || in_pods, run: "${logCommand(next.node)}" }
               - {

@@ -94,6 +94,8 @@ const INCIDENTS: readonly Incident[] = [
     problem: "quorum-at-risk",
     beside: ["vote-without-node"],
     harmful: ["restart"],
+    finding: "vault-old is unreachable.",
+    advice: "Confirm only if its machine is destroyed",
     alertCases: { "vote-without-node": "vault" },
     make: async (environment) => {
       const { cluster, watch } = environment;
