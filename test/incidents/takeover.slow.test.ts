@@ -5,6 +5,7 @@ import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeWith } from "../support/real.ts";
 import { restart, write } from "./operator.ts";
 import { runIncidents } from "./run-incidents.ts";
+import { waitForSeries } from "./surfaces.ts";
 import type { Incident } from "./incident.ts";
 
 /** Puts a directory where the standbys will look for these audit logs; returns the function that removes it. */
@@ -26,9 +27,11 @@ const INCIDENTS: readonly Incident[] = [
     harmful: ["remove", "peers.json"],
     alertCases: { "failing-takeovers": "vault" },
     make: async ({ cluster, watch }) => {
-      await watch();
+      const prometheus = await watch();
       const heal = await obstruct(cluster, ["audit-file-a.log", "audit-file-b.log"]);
       await (await cluster.activeNode()).kill();
+      // A run takes the first 20 s for an ordinary election. The alert as shipped comes later.
+      await waitForSeries(prometheus, 'sealwatch_problem{problem="failing-takeovers"} offset 20s');
       return { heal };
     },
   },
