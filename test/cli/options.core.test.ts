@@ -146,6 +146,7 @@ const cases: Readonly<Record<string, Case>> = {
       ],
     ),
   ),
+  "init --log-shipper": { without: INIT, with: `${INIT} --log-shipper=x`, shows: /syslog-ng/u },
   "init --image": { without: INIT, with: `${INIT} --image=x`, shows: /add --helm/u },
   "init --pod-namespace": { without: INIT, with: `${INIT} --pod-namespace=x`, shows: /add --helm/u },
   "init --prometheus-config": { with: `${INIT} --helm=x --prometheus-config=x`, shows: /leave out/u },
