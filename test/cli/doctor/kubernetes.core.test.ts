@@ -11,10 +11,10 @@ import { call } from "../captured-io.ts";
 const nodes = [{ name: "vault-0", address: "http://127.0.0.1:1" }];
 const KUBERNETES = { namespace: "secrets", statefulSet: "server" };
 
-async function withConfig<T>(cluster: object, use: (file: string) => Promise<T>): Promise<T> {
+async function withConfig<T>(cluster: object, use: (file: string) => Promise<T>, sections = {}): Promise<T> {
   await using directory = await temporaryDirectory();
   const file = join(directory.path, "sealwatch.yaml");
-  await writeFile(file, stringify({ clusters: [{ name: "prod", nodes, ...cluster }] }));
+  await writeFile(file, stringify({ clusters: [{ name: "prod", nodes, ...cluster }], ...sections }));
   return await use(file);
 }
 
@@ -39,14 +39,28 @@ describe("sealwatch doctor, with kubernetes", () => {
 
 describe("sealwatch policy kubernetes", () => {
   type Role = { readonly kind: string; readonly rules: readonly { readonly verbs: readonly string[] }[] };
-  const rolesFor = async (cluster: object): Promise<readonly Role[]> => {
-    const { out } = await withConfig(cluster, async (file) => await call(["policy", "kubernetes", "--config", file]));
+  const rolesFor = async (cluster: object, sections = {}): Promise<readonly Role[]> => {
+    const print = async (file: string) => await call(["policy", "kubernetes", "--config", file]);
+    const { out } = await withConfig(cluster, print, sections);
     return parseAllDocuments(out).map((document) => document.toJS() as Role);
   };
 
-  it("prints no Role for a cluster outside Kubernetes, and only list and watch for discovery", async () => {
+  it("prints no Role for a cluster outside Kubernetes", async () => {
     expect(await rolesFor({})).toEqual([]);
-    expect(await rolesFor({ discovery: { type: "kubernetes", namespace: "vault" } })).toMatchObject([
+  });
+
+  it("grants discovery the pods and their logs, and only list and watch if pod logs are off", async () => {
+    const cluster = { discovery: { type: "kubernetes", namespace: "vault" } };
+    expect(await rolesFor(cluster)).toMatchObject([
+      {
+        metadata: { namespace: "vault" },
+        rules: [
+          { resources: ["pods"], verbs: ["get", "list", "watch"] },
+          { resources: ["pods/log"], verbs: ["get"] },
+        ],
+      },
+    ]);
+    expect(await rolesFor(cluster, { serverLogs: { pods: false } })).toMatchObject([
       { metadata: { namespace: "vault" }, rules: [{ resources: ["pods"], verbs: ["list", "watch"] }] },
     ]);
   });
