@@ -74,12 +74,39 @@ for (const [title, outage] of Object.entries<ServerOutage>(SERVER_OUTAGES))
     });
   });
 
-/** The fragment is as `init` writes it. A file stands for the journal. */
+const systemdLogOf = ({ directory }: OpenBaoNode) => join(directory, "systemd.log");
+
+const OUT_OF_MEMORY: ServerOutage = {
+  product: "vault",
+  cause: /vault\.service: .*OOM killer/u,
+  prepare: () => ({
+    inject: async (cluster) => {
+      const [node] = await standbysOf(cluster);
+      await node.kill();
+      const lines = [
+        "other.service: Main process exited, code=killed, status=9/KILL",
+        "vault.service: A process of this unit has been killed by the OOM killer.",
+        "vault.service: Main process exited, code=killed, status=9/KILL",
+        "vault.service: Failed with result 'oom-kill'.",
+      ];
+      await writeFile(systemdLogOf(node), `${lines.join("\n")}\n`);
+    },
+  }),
+};
+
+/** The fragment is as `init` writes it. Files stand for the journal. */
 async function startSyslogNg({ app, env }: DrillFixture, node: OpenBaoNode) {
   const [config, directory] = [join(node.directory, "syslog-ng.conf"), node.directory];
   const url = `${app.address}/logs/prod/${node.name}`;
-  const fragment = SHIPPERS["syslog-ng"].fragment({ url, token: env["WEBHOOK"] ?? "", unit: "", program: "vault" });
-  const source = `source s_src { file("${logOf(node)}" flags(no-parse) program-override("vault")); };`;
+  const fragment = SHIPPERS["syslog-ng"].fragment({
+    url,
+    token: env["WEBHOOK"] ?? "",
+    unit: "vault.service",
+    program: "vault",
+  });
+  const from = (file: string, program: string) => `file("${file}" flags(no-parse) program-override("${program}"));`;
+  const source = `source s_src { ${from(logOf(node), "vault")} ${from(systemdLogOf(node), "systemd")} };`;
+  await writeFile(systemdLogOf(node), "");
   await writeFile(config, `@version: current\n${source}\n${fragment}`);
   const files = ["persist-file", "pidfile", "control"].map((flag) => `--${flag}=${directory}/syslog-ng.${flag}`);
   const args = ["--foreground", "--no-caps", `--cfgfile=${config}`, ...files];
@@ -88,9 +115,13 @@ async function startSyslogNg({ app, env }: DrillFixture, node: OpenBaoNode) {
 }
 
 describeWith(["vault", "vault-2", "etcd", "syslog-ng"], "a log that syslog-ng sends", () => {
-  it.each(["a full etcd", "a new version that may not lock memory"] as const)("shows %s", async (title) => {
+  it.each([
+    ["a full etcd", SERVER_OUTAGES["a full etcd"]],
+    ["a node that may not lock memory", SERVER_OUTAGES["a new version that may not lock memory"]],
+    ["what only systemd says", OUT_OF_MEMORY],
+  ])("shows %s", async (_title, outage) => {
     const options = { config: () => ({ serverLogs: { push: { token: { env: "WEBHOOK" } } } }) };
-    await replay(SERVER_OUTAGES[title], options, async (fixture, resources) => {
+    await replay(outage, options, async (fixture, resources) => {
       for (const node of fixture.cluster.nodes)
         resources.adopt(await startSyslogNg(fixture, node), ({ kill }) => kill());
       const arrivals = async () => (await fixture.terminal("doctor")).match(/read from a shipper/gu)?.length;

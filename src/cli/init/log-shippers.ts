@@ -10,7 +10,10 @@ export type ShipperSettings = {
 
 type Shipper = { readonly extension: string; readonly fragment: (settings: ShipperSettings) => string };
 
-/** Each fragment sends a unit's journal, which has the server's stdout and stderr, within a second or two. */
+/**
+ * Each fragment sends a unit's journal within a second or two: the server's stdout and stderr, and what systemd says
+ * about the unit, because a server that is killed or cannot be executed writes nothing.
+ */
 export const SHIPPERS = {
   opentelemetry: {
     extension: "yaml",
@@ -33,7 +36,7 @@ export const SHIPPERS = {
       const input = {
         name: "systemd",
         tag: "sealwatch",
-        systemd_filter: `_SYSTEMD_UNIT=${unit}`,
+        systemd_filter: [`_SYSTEMD_UNIT=${unit}`, `UNIT=${unit}`],
         read_from_tail: "on",
       };
       const target = {
@@ -52,7 +55,7 @@ export const SHIPPERS = {
     extension: "yaml",
     fragment: ({ url, token, unit }) =>
       stringify({
-        sources: { sealwatch_journal: { type: "journald", include_units: [unit] } },
+        sources: { sealwatch_journal: { type: "journald", include_matches: { _SYSTEMD_UNIT: [unit], UNIT: [unit] } } },
         sinks: {
           sealwatch: {
             type: "http",
@@ -71,11 +74,12 @@ export const SHIPPERS = {
     fragment: ({
       url,
       token,
+      unit,
       program,
     }) => `# Needs the module http. s_src is the source that reads the journal in Debian's syslog-ng.conf.
 log {
   source(s_src);
-  filter { program("^${program}$"); };
+  filter { program("^${program}$") or message("${unit}: " type(string) flags(prefix)); };
   destination {
     http(
       url("${url}")
