@@ -97,7 +97,12 @@ function failureDetailsOf(pod: V1PodStatus, { state = {}, lastState = {} }: Part
   const terminated = state.terminated ?? lastState.terminated;
   return {
     waiting: (state.waiting ?? scheduling ?? pod).reason ?? "",
-    lastExit: terminated && { code: terminated.exitCode, reason: terminated.reason ?? "" },
+    lastExit: terminated && {
+      code: terminated.exitCode,
+      reason: terminated.reason ?? "",
+      message: terminated.message,
+      at: terminated.finishedAt && new Date(terminated.finishedAt).getTime(),
+    },
   };
 }
 

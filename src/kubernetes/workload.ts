@@ -107,7 +107,16 @@ export type Pod = Revision & {
   readonly restarts: number;
   /** Why it does not run, such as `CrashLoopBackOff` or `Unschedulable`; empty if Kubernetes gives no reason. */
   readonly waiting: string;
-  readonly lastExit: { readonly code: number; readonly reason: string } | undefined;
+  readonly lastExit: ContainerExit | undefined;
+};
+
+export type ContainerExit = {
+  readonly code: number;
+  readonly reason: string;
+  /** The container runtime's; NOT REDACTED. */
+  readonly message?: string | undefined;
+  /** Rounded down to a second. */
+  readonly at?: Timestamp | undefined;
 };
 
 export type ObjectEvent = {

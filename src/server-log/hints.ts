@@ -24,7 +24,7 @@ const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])
     "bolt file: checksum error",
   ],
   ["The volume is mounted read-only, which often follows a disk error.", "read-only file system"],
-  ["The server ran out of memory. Raise its limit, or it will again.", "out of memory", "OOM killer"],
+  ["The server ran out of memory. Raise its limit, or it will again.", "out of memory", "OOM killer", "OOMKilled"],
   ["A certificate has expired, or a clock is wrong.", "certificate has expired or is not yet valid"],
   ["The CA that signed the other side's certificate is not trusted here.", "signed by unknown authority"],
   ["The certificate and the key file do not belong together.", "private key does not match public key"],

@@ -3,12 +3,12 @@ import { createEntryReader, type EntryReader } from "../entry-reader.ts";
 import { createSummarizer, type Summarizer } from "../summary.ts";
 
 /** Where a source puts one node's lines. */
-export type LogSink = EntryReader & Pick<Summarizer, "noteDropped" | "summary">;
+export type LogSink = EntryReader & Summarizer;
 
 /** Reads what is new since its last call. Throws `FailureError` if it cannot. */
 export type LogSource = (signal: AbortSignal) => Promise<void>;
 
 export function createLogSink(clock: Clock): LogSink {
-  const { add, ...summarizer } = createSummarizer(() => clock.now());
-  return { ...createEntryReader(add), ...summarizer };
+  const summarizer = createSummarizer(() => clock.now());
+  return { ...createEntryReader(summarizer.add), ...summarizer };
 }

@@ -1,6 +1,7 @@
 import type { Pod, Workload } from "../../kubernetes/workload.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
+import type { LogEntry } from "../entry-reader.ts";
 import { MAX_LINE_BYTES } from "../envelope.ts";
 import type { LogSink, LogSource } from "./log-source.ts";
 
@@ -12,12 +13,23 @@ const FIRST_SECONDS = 3600;
 /** The kubelet's clock may be behind ours. */
 const OVERLAP_SECONDS = 15;
 
+/** A container can end without a line, so its status is also read while its log is quiet. */
+const STATUS_EVERY_MS = 15_000;
+
+/** The kubelet's reasons for an exit that the server cannot log. */
+const SILENT_EXITS: ReadonlyMap<string, LogEntry["kind"]> = new Map([
+  ["OOMKilled", "crash"],
+  ["StartError", "exit"],
+  ["ContainerCannotRun", "exit"],
+]);
+
 /** The kubelet's prefix. It has a fixed length, so two compare as texts. */
 const TIME = /^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{9}(?:Z|[+-][\d:]{5}) ?/u;
 
 /** Follows the server's container in a pod. A restart between two reads loses nothing, because the previous one is read too. */
 export function followPod(name: string, pods: PodReader, sink: LogSink, clock: Clock): LogSource {
   let known: Pod | undefined;
+  let statusAt = 0;
   let [readAt, lastTime] = [undefined as Timestamp | undefined, ""];
   return async (signal) => {
     const beganAt = clock.now();
@@ -32,23 +44,37 @@ export function followPod(name: string, pods: PodReader, sink: LogSink, clock: C
     const before = known;
     const pod = before ?? (await findPod(name, pods, signal));
     const current = await readNew(pod, false);
-    known = before !== undefined && current.length > 0 ? await findPod(name, pods, signal) : pod;
-    const hasRestarted = known.restarts > (known.uid === before?.uid ? before.restarts : 0);
-    const previous = hasRestarted ? await readNew(known, true) : [];
+    const isStatusDue = current.length > 0 || Math.abs(beganAt - statusAt) >= STATUS_EVERY_MS;
+    const latest = before !== undefined && isStatusDue ? await findPod(name, pods, signal) : pod;
+    const previous = hasRestarted(latest, before) ? await readNew(latest, true) : [];
     // While a container waits for its restart, both logs are the same.
     const lines = [...previous.filter((line) => current.length === 0 || timeOf(line) < timeOf(current[0])), ...current];
     for (const line of lines) {
       const time = timeOf(line);
-      const bytes = Buffer.from(line.slice(time.length));
-      sink.read(
-        { bytes: bytes.subarray(0, MAX_LINE_BYTES), cut: bytes.length > MAX_LINE_BYTES },
-        Date.parse(time.trim()),
-      );
+      sink.read(toLine(line.slice(time.length)), Date.parse(time.trim()));
       if (time > lastTime) lastTime = time;
     }
     sink.flush(clock.now());
-    readAt = beganAt;
+    addSilentExit(sink, latest, before);
+    [known, readAt] = [latest, beganAt];
+    if (isStatusDue) statusAt = beganAt;
   };
+}
+
+function hasRestarted(pod: Pod, before: Pod | undefined): boolean {
+  return pod.restarts > (pod.uid === before?.uid ? before.restarts : 0);
+}
+
+function addSilentExit(sink: LogSink, { lastExit }: Pod, before: Pod | undefined): void {
+  if (lastExit?.at === undefined || lastExit.at === before?.lastExit?.at) return;
+  const { at, reason, code, message = `exit code ${code}` } = lastExit;
+  const kind = SILENT_EXITS.get(reason);
+  if (kind !== undefined) sink.add({ at, kind, module: "kubelet", text: `${reason}: ${message}` });
+}
+
+function toLine(text: string): { readonly bytes: Buffer; readonly cut: boolean } {
+  const bytes = Buffer.from(text);
+  return { bytes: bytes.subarray(0, MAX_LINE_BYTES), cut: bytes.length > MAX_LINE_BYTES };
 }
 
 function timeOf(line = ""): string {

@@ -12,6 +12,8 @@ function createPod() {
     now: T0,
     containers: [[]] as string[][],
     isWaiting: false,
+    lastExit: undefined as object | undefined,
+    failsPrevious: false,
     requests: 0,
     failure: undefined as Error | undefined,
   };
@@ -20,11 +22,15 @@ function createPod() {
     if (state.failure !== undefined) throw state.failure;
   };
   const pods = {
-    pod: async () => (request(), { uid: "u", container: "vault", restarts: state.containers.length - 1 }),
-    log: async ({ previous }) => (
+    pod: async () => (
       request(),
-      { lines: state.containers.at(previous && !state.isWaiting ? -2 : -1), isCut: false }
+      { uid: "u", container: "vault", restarts: state.containers.length - 1, lastExit: state.lastExit }
     ),
+    log: async ({ previous }) => {
+      request();
+      if (previous && state.failsPrevious) throw new Error("the kubelet timed out");
+      return { lines: state.containers.at(previous && !state.isWaiting ? -2 : -1), isCut: false };
+    },
   };
   const followers = new LogFollowers({ now: () => state.now });
   return {
@@ -59,6 +65,34 @@ it("counts the log of a container that waits for its restart once", async () => 
   write(PANIC[0]);
 
   expect(await read()).toEqual({ [PANIC[0]]: 1 });
+});
+
+it("reads the previous container again after a failed read", async () => {
+  const { state, write, read } = createPod();
+  await read();
+  write(PANIC[0]);
+  state.containers.push([]);
+  write(logged(T0, "INFO", "up"));
+  state.failsPrevious = true;
+  await read();
+  state.failsPrevious = false;
+
+  expect(await read()).toEqual({ [PANIC[0]]: 1 });
+});
+
+it.each([
+  [{ reason: "OOMKilled", code: 137 }, { "kubelet: OOMKilled: exit code 137": 1 }],
+  [{ reason: "StartError", code: 128, message: "exec: not found" }, { "kubelet: StartError: exec: not found": 1 }],
+  [{ reason: "Error", code: 1 }, {}],
+  [{ reason: "Completed", code: 0 }, {}],
+])("counts the exit %j of a quiet container once, if its log cannot have the cause", async (exit, groups) => {
+  const { state, read } = createPod();
+  await read();
+  state.lastExit = { ...exit, at: state.now };
+  const reads = [];
+  for (let count = 0; count < 7; count++) reads.push(await read());
+
+  expect([reads[2], reads[6]]).toEqual([groups, groups]);
 });
 
 it("asks a quiet pod once for each read, and not for ten minutes after a denial", async () => {
