@@ -1,5 +1,5 @@
 import { registryFor } from "../actions/registry.ts";
-import type { ActionServices } from "../actions/services.ts";
+import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
@@ -16,7 +16,7 @@ import type { Store } from "../runs/store/store.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
-import { diagnosisServices, pollTwiceIf } from "./diagnose.ts";
+import { createPollCluster, diagnosisServices, pollTwiceIf } from "./diagnose.ts";
 import { waitBriefly, openDiagnosis } from "./open-diagnosis.ts";
 import { identifyAgain } from "./open-people.ts";
 import { openStore } from "./open-store.ts";
@@ -34,6 +34,8 @@ export type Core = {
   readonly clusters: ReadonlyMap<string, VaultCluster>;
   /** Starts node discovery and waits for it briefly. */
   readonly discover: () => Promise<void>;
+  /** Diagnoses a cluster for display, so responses may be cached. */
+  readonly poll: PollCluster;
   readonly runs: RunningService;
   readonly close: () => Promise<void>;
 };
@@ -67,7 +69,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     login: loginDependencies(env, logger),
     logger,
   });
-  const { forRuns, memory } = openDiagnosis({
+  const { forRuns, forStatus, memory } = openDiagnosis({
     config: () => ({ ...config, ...options.current?.() }),
     env,
     logger,
@@ -84,6 +86,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
       for (const { name, oneAddress } of clusters.all)
         oneAddress?.recall((await memory.load(name))?.last.layout?.value.survey);
     },
+    poll: createPollCluster(forStatus, systemClock),
     runs,
     close: async () => {
       await runs.stop();

@@ -21,7 +21,7 @@ import type { SignIn } from "./sign-in/sign-in.ts";
 import { bearerOf } from "./sign-in/visitor.ts";
 import type { ExportRun } from "./sources.ts";
 
-export type ApiOptions = Pick<WebOptions, "runs" | "catalog" | "clusters" | "leftOut"> & {
+export type ApiOptions = Pick<WebOptions, "runs" | "catalog" | "clusters" | "leftOut" | "poll"> & {
   readonly signIn: SignIn;
   readonly events: (runId: string) => Promise<readonly RunEvent[]>;
   readonly exportRun: ExportRun;
@@ -69,10 +69,24 @@ export function createApiRouter(options: ApiOptions): Router {
     if (why === undefined) response.json(offerOf(options));
     else refuse(response, 403, why);
   });
+  router.get("/clusters/:name/next", sendNextAction(options));
   addRunRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
   router.use(handleFailure);
   return router;
+}
+
+/** It has lines of the nodes' logs, so it needs a role (P18). */
+function sendNextAction({ signIn, clusters, poll }: ApiOptions): RequestHandler<{ name: string }> {
+  return async (request, response) => {
+    const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: "viewer" });
+    if (why !== undefined) return refuse(response, 403, why);
+    const cluster = clusters().find(({ name }) => name === request.params.name);
+    if (cluster === undefined) return refuse(response, 404, "there is no such cluster");
+    const { next } = await poll(cluster);
+    if (next === undefined) response.status(204).end();
+    else response.json(next);
+  };
 }
 
 function offerOf({ catalog, clusters, leftOut }: ApiOptions): AvailableRunbooks {

@@ -46,7 +46,7 @@ export async function damageDatabase({ directory }: OpenBaoNode): Promise<void> 
   await file.write(Buffer.alloc(60 * 4096), 0, undefined, 2 * 4096);
 }
 
-async function forbidMlock(node: OpenBaoNode): Promise<void> {
+export async function forbidMlock(node: OpenBaoNode): Promise<void> {
   await editConfig(node, (text) => text.replace("disable_mlock = true", "disable_mlock = false"));
   const wrapper = join(node.directory, "without-mlock");
   const drop = process.getuid?.() === 0 ? "setpriv --bounding-set -ipc_lock" : "";

@@ -9,16 +9,17 @@ import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { lostPeer } from "./runs.ts";
 
-/** An API without runs, for a viewer. Its list holds only the requested limit. */
-async function startApi() {
+/** An API without runs, for a viewer unless `person` says otherwise. Its list holds only the requested limit. */
+async function startApi(person = {}) {
   const options = {
     signIn: {
       verify: async () => ({}),
-      actorOf: async () => ({ id: "dave", name: "dave", role: "viewer", groups: [] }),
+      actorOf: async () => ({ id: "dave", name: "dave", role: "viewer", groups: [], ...person }),
     },
     runs: { summaries: async ({ limit }: { readonly limit: number }) => [limit], get: async () => undefined },
     catalog: () => new Map([[lostPeer.id, { runbook: lostPeer }]]),
     clusters: () => [fakeCluster("prod", ["vault-0"]), fakeCluster("staging", ["stage-0"])],
+    poll: async ({ name }) => ({ next: name === "prod" ? { step: "start" } : undefined }),
     exportRun: async () => undefined,
   } as unknown as ApiOptions;
   const server = express().use("/api", createApiRouter(options)).listen(0, "127.0.0.1");
@@ -50,6 +51,16 @@ describe("the API, as a terminal calls it", () => {
       inputs: { cluster: "staging", node: "stage-0" },
     });
     expect(JSON.stringify(offer)).not.toContain("address");
+  });
+
+  it("gives a cluster's next action only to a person with a role", async () => {
+    await using api = await startApi();
+    await using withoutRole = await startApi({ role: undefined });
+
+    expect(await api.get("clusters/prod/next")).toEqual({ step: "start" });
+    expect(await api.get("clusters/staging/next")).toBeUndefined();
+    await expect(api.get("clusters/other/next")).rejects.toThrow("no such cluster");
+    await expect(withoutRole.get("clusters/prod/next")).rejects.toMatchObject({ reason: "denied" });
   });
 
   it("distinguishes an unknown run from an unknown path", async () => {

@@ -1,5 +1,7 @@
 import { systemTimers } from "../../app/system.ts";
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import { wait } from "../../lib/clock.ts";
+import { abortable } from "../../lib/deadline.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { readToken } from "../../lib/files/read-secret.ts";
 import type { Actor } from "../../people/access/person.ts";
@@ -7,7 +9,7 @@ import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { ListedRun, LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
 import type { Io } from "../io.ts";
-import type { RemoteTerminal, RunAccess } from "../run/run-access.ts";
+import type { ClusterAccess, RemoteTerminal, RunAccess } from "../run/run-access.ts";
 import { savedSignIn } from "./saved-sign-in.ts";
 import { openServerApi, serverUrl, type ServerApi } from "./server-api.ts";
 
@@ -48,6 +50,7 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
         return () => stopped.abort();
       },
     },
+    clusters: clusterAccess(api),
     who: async () => (await api.get<Actor>("me")) ?? { id: "", name: "", role: undefined, groups: [] },
     offer: async () => await api.get<AvailableRunbooks>("runbooks").catch(ignoreRefusal),
     begin: async () => {},
@@ -56,6 +59,15 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
     events: async (runId) => (await api.get<readonly RunEvent[]>(`${pathOf(runId)}/events`)) ?? [],
     exportRun: async (runId, format) =>
       (await api.get<{ text: string }>(`${pathOf(runId)}/export?format=${format}`))?.text,
+  };
+}
+
+/** A failure needs no report: an older server lacks the route, and `pollRuns` reports one that is away. */
+function clusterAccess(api: ServerApi): ClusterAccess {
+  return {
+    nextAction: async (name, signal) =>
+      await abortable(api.get<NextAction>(`clusters/${encodeURIComponent(name)}/next`), signal).catch(() => undefined),
+    mayHaveLogs: () => true,
   };
 }
 

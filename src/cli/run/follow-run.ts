@@ -1,3 +1,4 @@
+import { systemTimers } from "../../app/system.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { SearchableRunbook } from "../../runbook/request/search.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
@@ -7,13 +8,17 @@ import type { LoadedRun, RunRequest, RunService } from "../../runs/runner/ports.
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { offeredIds } from "../../runs/screen/offers.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
+import { quoteLines } from "../next-action.ts";
 import { promptFor, readReply } from "./prompt.ts";
 import { renderRun } from "./render-run.ts";
+import type { ClusterAccess } from "./run-access.ts";
+import { watchLogs } from "./watch-logs.ts";
 
 /** `signal` stops following; the run stays open. */
 type FollowOptions = {
   readonly io: Io;
   readonly runs: Pick<RunService, "get" | "summaries" | "request" | "subscribe">;
+  readonly clusters: ClusterAccess;
   readonly loadRunbook?: (id: string) => Promise<SearchableRunbook | undefined>;
   /** Prints every step, not only what people need. */
   readonly details?: boolean | undefined;
@@ -32,11 +37,13 @@ const SUCCESS_RESULTS: ReadonlySet<string> = new Set(["resolved", "planned"]);
 export async function followRun(runId: string, options: FollowOptions): Promise<number> {
   const printed: PrintState = { keys: new Set(), stateKeys: [], runbooks: new Map() };
   const changes = createChanges(options.runs, runId);
+  const logs = watchLogs(options.clusters, systemTimers, changes.notify);
   try {
     while (!options.signal.aborted) {
       const loaded = await options.runs.get(runId);
       if (loaded === undefined) return EXIT.badInput;
       await print(loaded, printed, options);
+      for (const line of quoteLines(logs.update(loaded.run))) options.io.out(line);
       if (loaded.run.status === "finished") return SUCCESS_RESULTS.has(loaded.run.result) ? EXIT.fine : EXIT.failed;
       const prompting = new AbortController();
       const question = promptUser(loaded, options, AbortSignal.any([prompting.signal, options.signal])).catch(
@@ -49,6 +56,7 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
     return EXIT.failed;
   } finally {
     changes.stop();
+    await logs.stop();
   }
 }
 
@@ -61,16 +69,17 @@ type PrintState = {
 async function print(
   { run }: LoadedRun,
   printed: PrintState,
-  { io, runs, details, loadRunbook }: FollowOptions,
+  { io, runs, clusters, details, loadRunbook, signal }: FollowOptions,
 ): Promise<void> {
   const shouldFindBlocker = printed.keys.size === 0 || viewRun(run).state === "waiting";
   const blocker = shouldFindBlocker ? await findBlocker(runs, run).catch(() => undefined) : undefined;
-  for (const id of offeredIds(run).filter((each) => !printed.runbooks.has(each))) {
+  const next = stoppedWithoutOffer(run) ? await clusters.nextAction(run.cluster, signal) : undefined;
+  for (const id of offeredIds(run, { next }).filter((each) => !printed.runbooks.has(each))) {
     const runbook = await loadRunbook?.(id).catch(() => undefined);
     printed.runbooks.set(id, runbook && { runbook });
   }
   const findRunbook = (id: string) => printed.runbooks.get(id);
-  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker, findRunbook });
+  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker, findRunbook, next });
   const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
   // A state that another has replaced is printed again when it returns.
   if (stateKeys.length > 0) {
@@ -82,6 +91,10 @@ async function print(
     printed.keys.add(key);
     for (const line of lines) io.out(line);
   }
+}
+
+function stoppedWithoutOffer(run: LoadedRun["run"]): boolean {
+  return run.status === "finished" && run.result === "stopped" && !run.dryRun && offeredIds(run).length === 0;
 }
 
 /** Prompts for a decision and sends it to the run. If there is nothing to ask, waits until `signal` aborts. */
@@ -175,20 +188,20 @@ async function waitForAbort(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** `next` resolves when the run changes. A change between two calls is not lost. */
+/** `next` resolves when the run changes, or at `notify`. A change between two calls is not lost. */
 function createChanges(
   runs: Pick<RunService, "subscribe">,
   runId: string,
-): { readonly next: () => Promise<void>; readonly stop: () => void } {
+): { readonly next: () => Promise<void>; readonly notify: () => void; readonly stop: () => void } {
   let changed = false;
   let wake: (() => void) | undefined;
-  const stop = runs.subscribe((id) => {
-    if (id !== runId) return;
+  const notify = (): void => {
     changed = true;
     wake?.();
-  });
+  };
   return {
-    stop,
+    notify,
+    stop: runs.subscribe((id) => (id === runId ? notify() : undefined)),
     next: async () => {
       if (!changed) await new Promise<void>((resolve) => (wake = resolve));
       changed = false;

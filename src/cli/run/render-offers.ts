@@ -1,3 +1,4 @@
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { isRecord } from "../../lib/json.ts";
 import { shellWord } from "../../lib/shell-word.ts";
@@ -9,11 +10,15 @@ import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { RunLine } from "./render-status.ts";
 
 /** The commands that start the offered runbooks, where the run waits or has ended. */
-export function offerLines(run: AnyRun, findRunbook: OfferContext["findRunbook"]): readonly RunLine[] {
+export function offerLines(
+  run: AnyRun,
+  findRunbook: OfferContext["findRunbook"],
+  next?: NextAction,
+): readonly RunLine[] {
   const { state, prompt } = viewRun(run);
   if (state === "running") return [];
   const flags = [...(run.dryRun ? ["--dry-run"] : []), ...(run.drill ? ["--drill"] : [])];
-  return offersIn(run, { findRunbook, facts: lastDiagnosis(run) }).map(({ id, inputs }) => {
+  return offersIn(run, { findRunbook, facts: { ...lastDiagnosis(run), next } }).map(({ id, inputs }) => {
     const given = Object.entries(inputs).map(([name, value]) => `${name}=${shellWord(value)}`);
     return {
       key: `offer:${prompt}:${id}`,
@@ -22,8 +27,7 @@ export function offerLines(run: AnyRun, findRunbook: OfferContext["findRunbook"]
   });
 }
 
-/** A terminal does not read the cluster itself. */
-function lastDiagnosis(run: AnyRun): OfferContext["facts"] {
+function lastDiagnosis(run: AnyRun): NonNullable<OfferContext["facts"]> {
   const nodes = Object.entries(run.results).findLast(([path]) => {
     const step = stepAtPath(run, path);
     return step !== undefined && calledBy(step)?.name === "cluster.problems";

@@ -1,3 +1,4 @@
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
@@ -38,7 +39,11 @@ const MARKS: Readonly<Record<Tone, string>> = {
 const SHORT_HASH = 12;
 
 /** With `details`, every step is printed, and the help for the current one. */
-type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & { readonly details?: boolean | undefined };
+type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & {
+  readonly details?: boolean | undefined;
+  /** The cluster's next action after the run has ended. */
+  readonly next?: NextAction | undefined;
+};
 
 /** `isState`: the lines describe the current state, not a past event. */
 type RenderedLine = RunLine & { readonly isState?: true };
@@ -48,7 +53,7 @@ export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
-  { details = false, blocker, findRunbook }: RenderOptions = {},
+  { details = false, blocker, findRunbook, next }: RenderOptions = {},
 ): readonly RenderedLine[] {
   const render: RenderText = (text, step, indent = "") =>
     renderTerminalText(formatRunText(run, text, step), { indent, styled });
@@ -83,7 +88,7 @@ export function renderRun(
       isState: true,
     })),
     ...(details ? failureLines(run, render) : []),
-    ...offerLines(run, findRunbook),
+    ...offerLines(run, findRunbook, next),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }

@@ -1,3 +1,4 @@
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
@@ -16,9 +17,16 @@ export type RemoteTerminal = {
   readonly signal: AbortSignal;
 };
 
+export type ClusterAccess = {
+  /** As `status` shows it. Undefined if nothing is wrong, or the cluster cannot be read. Never throws. */
+  readonly nextAction: (cluster: string, signal: AbortSignal) => Promise<NextAction | undefined>;
+  readonly mayHaveLogs: (cluster: string) => boolean;
+};
+
 /** The runs and the user, whether the store is here or behind a server. */
 export type RunAccess = {
   readonly runs: Pick<RunService, "get" | "summaries" | "start" | "request" | "subscribe">;
+  readonly clusters: ClusterAccess;
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
   /** Undefined if the server is too old to provide it. */

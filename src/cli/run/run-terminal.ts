@@ -1,5 +1,6 @@
 import { openCore, type Core } from "../../app/core.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
+import { hasLogSource } from "../../app/log-targets.ts";
 import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
@@ -7,6 +8,7 @@ import { terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
+import { buildStatusView } from "../../diagnosis/status-view.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
@@ -16,7 +18,7 @@ import type { RunResponse } from "../../runs/runner/ports.ts";
 import { allClusterNames } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
-import type { RemoteTerminal, RunAccess } from "./run-access.ts";
+import type { ClusterAccess, RemoteTerminal, RunAccess } from "./run-access.ts";
 
 type Identification = {
   readonly settings: ConfigSettings;
@@ -40,6 +42,7 @@ export async function withRuns(
   } = terminal;
   const accessTo = (core: Core): RunAccess => ({
     runs: core.runs,
+    clusters: clusterAccess(core, config),
     who: createIdentify(terminal),
     offer: async () => ({
       runbooks: [...(catalog?.runbooks.values() ?? [])].map(({ runbook }) => runbook),
@@ -56,6 +59,18 @@ export async function withRuns(
       await (await import("../../app/read-export.ts")).readExport({ ...core, config, env }, runId, format),
   });
   return await withCore(terminal, async (core) => await task(accessTo(core)), catalog);
+}
+
+function clusterAccess({ clusters, poll }: Core, config: Config): ClusterAccess {
+  return {
+    nextAction: async (name) => {
+      const cluster = clusters.get(name);
+      // A poll ends by itself. An aborted one would store that every node has timed out.
+      const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
+      return evaluation && buildStatusView(evaluation).next;
+    },
+    mayHaveLogs: (name) => config.clusters.some((cluster) => cluster.name === name && hasLogSource(cluster, config)),
+  };
 }
 
 /**

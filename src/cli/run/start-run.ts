@@ -54,6 +54,7 @@ export async function startRun(
     const code = await followRun(result.runId, {
       io,
       runs,
+      clusters: access.clusters,
       who,
       signal: terminal.signal,
       loadRunbook: runbookLoader(terminal, access),
@@ -109,6 +110,7 @@ export async function followOpenRun(
     const code = await followRun(runId, {
       io: progressIo(io, json),
       runs,
+      clusters: access.clusters,
       who,
       signal,
       details,

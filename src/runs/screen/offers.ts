@@ -31,6 +31,7 @@ export type OfferContext = {
   readonly facts?: OfferFacts | undefined;
 };
 
+/** Without `at`, `next` was read just now. */
 type OfferFacts = Partial<Pick<ClusterStatusView, "at" | "next">> & {
   readonly problems: readonly Pick<ProblemView, "runbook" | "node">[];
 };
@@ -38,8 +39,7 @@ type OfferFacts = Partial<Pick<ClusterStatusView, "at" | "next">> & {
 const MAX_OFFERS = 3;
 
 export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): readonly RunbookOffer[] {
-  const own = offeredIds(run);
-  const offers = (own.length === 0 && leavesOutage(run, facts) ? [RECOVERY_RUNBOOK] : own).flatMap((id) => {
+  const offers = offeredIds(run, facts).flatMap((id) => {
     const entry = findRunbook?.(id);
     if (entry === undefined) return [];
     const { title, inputs: declared } = entry.runbook;
@@ -56,7 +56,7 @@ export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): rea
 }
 
 /** A fault that no step foresaw, such as one during the last check, has stopped the run. */
-function leavesOutage(run: AnyRun, { at = 0, next }: Partial<OfferFacts> = {}): boolean {
+function leavesOutage(run: AnyRun, { at = Infinity, next }: Partial<OfferFacts> = {}): boolean {
   if (run.status !== "finished" || run.result !== "stopped" || at < run.finishedAt) return false;
   return next?.runbook?.id === RECOVERY_RUNBOOK;
 }
@@ -77,8 +77,8 @@ function inputText({ type }: Input, value: Json): string {
   return typeof value === "boolean" ? (value ? "yes" : "no") : showValue(value);
 }
 
-/** Those of the steps that are shown, and of the run's current message. */
-export function offeredIds(run: AnyRun): readonly string[] {
+/** Those of the steps that are shown, and of the run's current message; otherwise the recovery, if it is needed. */
+export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly string[] {
   const shown = [...run.steps.filter(({ attempts }) => attempts > 0).slice(-1), ...latestRemarks(run)];
   const annotations = [currentAnnotations(run), ...shown.map((step) => annotationsOf(run, step, step.id))];
   // A second run of the same runbook is of no use while this one is open.
@@ -88,7 +88,7 @@ export function offeredIds(run: AnyRun): readonly string[] {
     ...shown.flatMap(({ id }) => offersOf(stepAtPath(run, id))),
     ...annotations.flatMap(({ offers = [] }) => offers),
   ].flatMap((id) => (id === SELF ? same : id));
-  return [...new Set(ids)];
+  return ids.length === 0 && leavesOutage(run, facts) ? [RECOVERY_RUNBOOK] : [...new Set(ids)];
 }
 
 function currentAnnotations(run: AnyRun): Annotations {

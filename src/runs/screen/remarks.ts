@@ -58,9 +58,9 @@ function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
   return text !== "" && text !== ENDS_HERE && !(status === "failed" && run.status === "finished" && run.text === text);
 }
 
-/** What became of a call's token, and that a call is repeated, is only under Details. */
+/** A call's token, a repeated call and recorded log lines are only under Details. A first screen quotes the current lines. */
 export function isDetailNote(run: AnyRun, note: Note): boolean {
-  return ["token-revoked", "token-unverified", "no-effect"].includes(noteKind(run, note) ?? "");
+  return ["token-revoked", "token-unverified", "no-effect", "log"].includes(noteKind(run, note) ?? "");
 }
 
 function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {

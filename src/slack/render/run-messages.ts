@@ -70,7 +70,7 @@ function historyMessages(
     message: withRemarks(run, atGate.get(recordIdOf(run, record.gate)), gateOf(run, record, runContext)),
   }));
   const notes = run.notes.flatMap((note, index) =>
-    isDetailNote(run, note) || noteKind(run, note) === "confirmed" || note.kind === "log"
+    isDetailNote(run, note) || noteKind(run, note) === "confirmed"
       ? []
       : [{ at: note.at, message: noteMessage(run, note, index) }],
   );

@@ -33,13 +33,13 @@ export type Web = WebOptions & { readonly logger: Logger };
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
 
-/** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */
 /** Only a signed-in person with a role sees lines of the nodes' logs, whatever else is open to visitors (P18). */
 export async function pollFor({ poll }: Web, response: Response, cluster: VaultCluster): Promise<ClusterStatusView> {
   const view = await poll(cluster);
   return covers(visitorOf(response).person?.actor.role, "viewer") ? view : withoutLogs(view);
 }
 
+/** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */
 export async function readCluster(web: Web, response: Response, cluster: VaultCluster): Promise<ClusterPanelData> {
   const { measure, catalog } = web;
   const view = await pollFor(web, response, cluster);

@@ -75,6 +75,17 @@ describe("followRun", () => {
     expect(fixture.subscribers()).toBe(0);
   });
 
+  it.each([
+    { ending: "stopped", commands: [start, stopped], runbook: "recover-cluster", offers: 1 },
+    { ending: "stopped", commands: [start, stopped], runbook: "stale-backup", offers: 0 },
+    { ending: "aborted", commands: [start, aborted], runbook: "recover-cluster", offers: 0 },
+  ])("offers $offers recovery after a run is $ending, if $runbook is next", async ({ commands, runbook, offers }) => {
+    const { code, out } = follow(commands, undefined, [], { next: { runbook: { id: runbook } } });
+
+    expect(await code).toBe(1);
+    expect(out.filter((line) => line.includes("sealwatch run recover-cluster cluster="))).toHaveLength(offers);
+  });
+
   it("gives 2 for a run that is not there", async () => {
     expect(await follow([]).code).toBe(2);
   });
@@ -191,12 +202,9 @@ describe("followRun", () => {
   });
 
   it("says why the engine refused an answer, and asks again", async () => {
-    const fixture = follow(
-      [start, denied],
-      answering("retry", "retry"),
-      [start, denied, aborted],
-      [{ ok: false, why: "alice may not retry steps", code: "role" }],
-    );
+    const fixture = follow([start, denied], answering("retry", "retry"), [start, denied, aborted], {
+      refusals: [{ ok: false, why: "alice may not retry steps", code: "role" }],
+    });
     await fixture.code;
     expect(fixture.err).toEqual(["  alice may not retry steps"]);
     expect(fixture.requests).toHaveLength(2);
@@ -250,7 +258,7 @@ function follow(
   commands: readonly RunCommand[],
   ask?: Io["ask"],
   after: readonly RunCommand[] = [],
-  refusals: readonly RunResponse[] = [],
+  { refusals = [], next }: { refusals?: readonly RunResponse[]; next?: object } = {},
 ) {
   let current = commands;
   const questions: string[] = [];
@@ -292,7 +300,16 @@ function follow(
         };
   const { io, out, err } = captureIo(noting);
   const interrupted = new AbortController();
-  const code = followRun("R1", { io, runs, who: async () => await Promise.resolve(alice), signal: interrupted.signal });
+  const clusters = { nextAction: async () => next, mayHaveLogs: () => true };
+  const loadRunbook = async (id: string) => ({ id, title: id, inputs: { cluster: { type: "cluster" } } });
+  const code = followRun("R1", {
+    io,
+    runs,
+    clusters,
+    loadRunbook,
+    who: async () => await Promise.resolve(alice),
+    signal: interrupted.signal,
+  });
   return {
     code,
     out,
