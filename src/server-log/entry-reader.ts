@@ -80,7 +80,7 @@ class ReaderState {
   #addPlain(line: string, at: Timestamp | undefined): void {
     if ((at ?? 0) - (this.#skipping?.at ?? Infinity) > SAME_OUTPUT_MS) this.#skipping = undefined;
     const kind = classifyPlain(line);
-    if (this.#extendError(line) || kind === "ignored" || this.#isRest(kind, line)) return;
+    if (this.#extendError(kind, line) || kind === "ignored" || this.#isRest(kind, line)) return;
     if (kind === "banner-end") [this.#skipping, this.#isStarting] = [undefined, true];
     else this.#begin(kind === "output" && this.#isStarting ? "exit" : kind, line, at);
   }
@@ -93,9 +93,12 @@ class ReaderState {
   }
 
   /** Returns false if the line does not continue the last error. */
-  #extendError(line: string): boolean {
+  #extendError(kind: PlainKind, line: string): boolean {
     const last = this.#untimed.at(-1);
-    if (this.#skipping?.isError !== true || last === undefined || !continuesError(last.text, line)) return false;
+    if (this.#skipping?.isError !== true || last === undefined) return false;
+    // Of unknown lines, a wrapper script may have written the first, and the server the last.
+    const isMoreOutput = kind === "output" && last.kind === "output" && !this.#repeatsLast(line);
+    if (!isMoreOutput && !continuesError(last.text, line)) return false;
     if (last.text.length < MAX_LINE_BYTES) this.#untimed.splice(-1, 1, { ...last, text: `${last.text}\n${line}` });
     return true;
   }
@@ -104,7 +107,12 @@ class ReaderState {
     if (this.#skipping === undefined) return false;
     // The runtime repeats a panic that it has recovered, and says more about a fatal error.
     const followsCrash = kind === "crash" && this.#untimed.at(-1)?.kind === "crash" && !line.startsWith("panic");
-    return kind === "output" || followsCrash;
+    return (kind === "output" && !this.#repeatsLast(line)) || followsCrash;
+  }
+
+  /** That is another attempt to start. */
+  #repeatsLast(line: string): boolean {
+    return this.#untimed.at(-1)?.text.split("\n", 1)[0] === line;
   }
 
   /** Each is later than the one before, because their order tells whether the server has started since it exited. */
