@@ -22,6 +22,14 @@ const LEVELS: ReadonlyMap<string, LeveledLine["level"]> = new Map([
   ["fatal", "error"],
 ]);
 
+/**
+ * Go's HTTP server logs only failures, and Vault gives them the level info. Failed handshakes stay there: health checks
+ * cause them all day, and any stranger can choose their words.
+ */
+function levelOf(message: string, given: LeveledLine["level"]): LeveledLine["level"] {
+  return /^http: (?:Accept error|panic serving)/u.test(message) ? "error" : given;
+}
+
 /** Also reads the JSON of libraries that log by themselves, such as the etcd client. */
 export function fromJson(fields: Readonly<Record<string, unknown>>): LeveledLine | undefined {
   const textOf = (...keys: readonly string[]): string | undefined =>
@@ -31,7 +39,7 @@ export function fromJson(fields: Readonly<Record<string, unknown>>): LeveledLine
   if (level === undefined || message === undefined) return undefined;
   return {
     at: Date.parse(textOf("@timestamp", "ts", "time") ?? ""),
-    level,
+    level: levelOf(message, level),
     module: textOf("@module", "logger") ?? "",
     text: [message, textOf(...ERROR_KEYS)].filter(Boolean).join(": "),
   };
@@ -63,7 +71,7 @@ export function fromText(entry: string): LeveledLine | undefined {
   const body = rest.slice(module === "" ? 0 : module.length + 2);
   const end = body.search(FIRST_FIELD);
   const text = end === -1 ? body : [body.slice(0, end), errorIn(body.slice(end))].filter(Boolean).join(": ");
-  return { at: Date.parse(head.groups?.["time"] ?? ""), level, module, text };
+  return { at: Date.parse(head.groups?.["time"] ?? ""), level: levelOf(rest, level), module, text };
 }
 
 function errorIn(fields: string): string | undefined {

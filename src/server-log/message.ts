@@ -21,5 +21,10 @@ export function fingerprintOf(text: string): string {
 }
 
 export function innermostCause(text: string): string {
-  return fingerprintOf(text.split(/: | \* | = /u).at(-1) ?? text);
+  return fingerprintOf(
+    text
+      .replaceAll('"', "")
+      .split(/: | \* | = /u)
+      .at(-1) ?? text,
+  );
 }

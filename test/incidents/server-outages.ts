@@ -1,5 +1,5 @@
 /* Public outages of servers whose cause only the server's own log names. docs/development/incidents.md has the reports. */
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { open, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -74,6 +74,18 @@ async function damageEntries(resources: AsyncDisposableStack, pattern: string): 
       await (await cluster.activeNode()).kill("SIGTERM");
     },
   };
+}
+
+function setLimit({ pid }: OpenBaoNode, limit: string): void {
+  execFileSync("prlimit", ["--pid", String(pid), limit]);
+}
+
+/** Raft's log must first outgrow the limit, which the server's own log stays below. */
+async function refuseRaftWrites(cluster: OpenBaoCluster, node: OpenBaoNode, resources: AsyncDisposableStack) {
+  const leader = await cluster.activeNode();
+  for (let count = 0; count < 12; count++) await write(cluster, `cubbyhole/${count}`, { a: "a".repeat(300_000) });
+  setLimit(node, "--fsize=2500000");
+  resources.use(every(500, async () => await cluster.call(leader, "POST", "cubbyhole/a", { a: "a".repeat(50_000) })));
 }
 
 export const SERVER_OUTAGES = {
@@ -170,5 +182,17 @@ export const SERVER_OUTAGES = {
       const { stanza, stop } = resources.use(await SHARED_STORAGES.consul());
       return { options: { storageStanza: stanza }, inject: stop };
     },
+  },
+  "a standby whose disk refuses writes": {
+    product: "openbao",
+    cause: /raft\.db: file too large/u,
+    prepare: (resources) => ({
+      inject: async (cluster) => await refuseRaftWrites(cluster, (await standbysOf(cluster))[0], resources),
+    }),
+  },
+  "a leader without file descriptors": {
+    product: "vault",
+    cause: /accept4: too many open files/u,
+    prepare: () => ({ inject: async (cluster) => setLimit(await cluster.activeNode(), "--nofile=8:") }),
   },
 } satisfies Readonly<Record<string, ServerOutage>>;

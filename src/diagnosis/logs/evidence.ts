@@ -10,7 +10,8 @@ import type { NodeView } from "../observation.ts";
 import type { ClusterState } from "../problem.ts";
 import { crashBeforeStart, failsToStart, lastExit } from "./last-exit.ts";
 import { RELEVANCE, type LogEvidence, type LogQuote, type Relevance } from "./log-quote.ts";
-import { isSecondary, sharedErrors } from "./shared-errors.ts";
+import { isSecondary } from "./secondary.ts";
+import { sharedErrors } from "./shared-errors.ts";
 
 /** A cause may be logged this long before a poll sees its effect. */
 const LEAD_MS = 120_000;
@@ -107,13 +108,21 @@ function newestChainFirst(left: LogGroup, right: LogGroup): number {
   return chainOf(right) - chainOf(left) || left.burstAt - right.burstAt || right.text.length - left.text.length;
 }
 
-function relevanceOf(group: LogGroup, { startedAt }: LogSummary, { onset, shared, logs }: ErrorContext): Relevance {
+function relevanceOf(group: LogGroup, { startedAt }: LogSummary, context: ErrorContext): Relevance {
+  const { view, onset, shared, logs, at } = context;
   if (shared.includes(group)) return "shared";
   if (hintFor(group.text, logs.hints) !== "") return "known";
   const isStartupNote = group.kind === "warn" && group.lastAt - startedAt < 1000;
   if (isStartupNote || (onset !== undefined && group.episodeAt < onset - USUAL_MS)) return "usual";
-  if (isSecondary(group)) return "secondary";
-  return group.kind === "error" ? "error" : "warning";
+  if (group.kind === "error" && !isSecondary(group)) return "error";
+  // A server does not exit because of a warning or a peer.
+  if (view.contact === "closed") return "usual";
+  if (!isRepeating(group, at)) return "isolated";
+  return isSecondary(group) ? "secondary" : "warning";
+}
+
+function isRepeating({ burstAt, lastAt }: LogGroup, now: Timestamp): boolean {
+  return lastAt - burstAt >= 5000 && now - lastAt < CURRENT_MS;
 }
 
 const VERBS: Readonly<Record<LogGroup["kind"], string>> = {
@@ -132,7 +141,7 @@ function toQuote(
   const { kind, text, burstAt, lastAt } = group;
   const at = relevance === "exit" ? lastAt : burstAt;
   const time = `${formatMinute(at).slice(now - at < DAY_MS / 2 ? 11 : 0)} UTC`;
-  const isRepeated = relevance !== "exit" && lastAt - burstAt >= 5000 && now - lastAt < CURRENT_MS;
+  const isRepeated = relevance !== "exit" && isRepeating(group, now);
   const caption = isRepeated ? `${node} keeps logging since ${time}` : `${node} ${VERBS[kind]} at ${time}`;
   return { node, at, caption, text: text.replace(/^==> /u, ""), hint: hintFor(text, logs.hints), relevance };
 }

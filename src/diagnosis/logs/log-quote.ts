@@ -4,9 +4,10 @@ import type { ClusterLogs } from "../../server-log/node-log.ts";
 
 /**
  * The most relevant first. `shared`: the leader logs it again and again, or any node while there is none. `known`: it
- * has a hint. `secondary`: it follows from another failure. `usual`: the healthy past had it too.
+ * has a hint. `secondary`: it follows from another failure. `isolated`: such a line, or a warning, that does not
+ * repeat. `usual`: the healthy past had it too, or it cannot be the cause.
  */
-export const RELEVANCE = ["exit", "shared", "known", "error", "warning", "secondary", "usual"] as const;
+export const RELEVANCE = ["exit", "shared", "known", "error", "warning", "secondary", "isolated", "usual"] as const;
 export type Relevance = (typeof RELEVANCE)[number];
 
 /** One message of a node's log. */
@@ -41,7 +42,7 @@ export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly st
   const [best, ...rest] = own;
   // Warnings and consequences add little to a clearer line.
   const others = rest.filter(
-    ({ relevance }) => relevance === best?.relevance || !["warning", "secondary"].includes(relevance),
+    ({ relevance }) => relevance === best?.relevance || !["warning", "secondary", "isolated"].includes(relevance),
   );
   const shared = quotes.filter(({ relevance }) => relevance === "shared");
   return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);

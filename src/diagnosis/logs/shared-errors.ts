@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { countSince, type LogGroup, type LogSummary } from "../../server-log/summary.ts";
+import { isSecondary } from "./secondary.ts";
 
 /** How often an error must have been logged in the last minute, and how lately. */
 const MIN_PER_MINUTE = 10;
@@ -13,14 +14,6 @@ const MIN_QUIET_MS = 5000;
 
 /** After this long it is how the cluster is. */
 const MAX_AGE_MS = 86_400_000;
-
-/**
- * Raft, the cluster port and request forwarding complain at length about any node that is away. That node has a problem
- * of its own, and its own log says more. Work that was cancelled does not say why.
- */
-export function isSecondary({ text }: Pick<LogGroup, "text">): boolean {
-  return /^(?:[\w.-]*(?:raft|cluster-listener)[\w.-]*:|core: [^:]*forward)|context canceled$/u.test(text);
-}
 
 /** The errors that a node has begun to log again and again, the most frequent first. Clients usually get them too. */
 export function sharedErrors(summary: LogSummary | undefined, at: Timestamp): readonly LogGroup[] {

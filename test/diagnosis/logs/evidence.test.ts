@@ -53,6 +53,7 @@ describe("the first screen of a node that is down", () => {
     ["an error that ended long before", [...RUNNING, logged(NOW - HOUR / 2, "ERROR", "core: old")]],
     ["an error of the healthy past", [...RUNNING, ...repeated("expiration: revoke failed", HOUR / 2, 30_000)]],
     ["a warning of every start", [...started(NOW - 5000), logged(NOW - 5000, "WARN", "no api_addr")]],
+    ["a complaint about a peer", [...RUNNING, ...repeated("storage.raft: failed to heartbeat", 30_000)]],
   ])("is empty after SIGKILL, in spite of %s", (_name, lines) => {
     expect(diagnose(STOPPED, { "vault-2": lines }).texts).toEqual([]);
   });
@@ -109,6 +110,35 @@ describe("a sealed node", () => {
     ];
 
     expect(diagnose(SEALED, { "vault-2": lines }, { watchedMs: 0 }).texts).toHaveLength(1);
+  });
+
+  it.each([
+    'storage.raft: failed to append to logs: unable to store logs within log store, err: "input/output error"',
+    "storage.raft.snapshot: failed to make snapshot directory: mkdir /data/snapshots/1: permission denied",
+    "storage.raft.fsm: failed to store data: database not open",
+  ])("shows raft's own failure, and not its complaints about peers: %s", (text) => {
+    const complaints = repeated("storage.raft: failed to heartbeat to: read tcp 10.0.0.1:1: i/o timeout", 10_000);
+    const lines = [...RUNNING, logged(NOW - 20_000, "ERROR", text), ...complaints];
+
+    expect(diagnose(SEALED, { "vault-2": lines }).texts).toEqual([text]);
+  });
+
+  it("shows what it keeps logging, and not a single warning", () => {
+    const text = "storage.raft: failed to make requestVote RPC: i/o timeout";
+    const lines = [...RUNNING, ...repeated(text, 30_000), logged(NOW, "WARN", "core: listener is already started")];
+
+    expect(diagnose(SEALED, { "vault-2": lines }).texts).toEqual([text]);
+  });
+
+  it.each([
+    ["http: Accept error: accept tcp 127.0.0.1:8200: accept4: too many open files; retrying in 5ms", 1],
+    ["http: panic serving 10.0.0.1:4711: runtime error: invalid memory address", 1],
+    ['http: TLS handshake error from 10.0.0.1:4711: unsupported application protocols (["out of memory"])', 0],
+  ])("shows the listener's own failures, which have the level info: %s", (text, count) => {
+    const json = JSON.stringify({ "@level": "info", "@message": text, "@timestamp": new Date(NOW) });
+
+    for (const line of [logged(NOW, "INFO", text), json])
+      expect(diagnose(SEALED, { "vault-2": [...RUNNING, line] }).texts).toHaveLength(count);
   });
 
   it("takes a team's hint before a built-in one", () => {
