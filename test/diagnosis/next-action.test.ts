@@ -169,3 +169,17 @@ it.each([
 ])("offers the recovery in place of an alert's runbook %s: %s", async (runbook, isReplaced) => {
   expect((await card(evaluate(ONE_SEALED), runbook)).includes(":recover-cluster")).toBe(isReplaced);
 });
+
+it("keeps maintenance out of an incident's way", async () => {
+  const evaluation = evaluate({ nodes: { "vault-2": "closed" }, facts: { members } });
+  const [incident] = evaluation.problems;
+  const chore = { ...incident, name: "chore", node: undefined, runbook: undefined, forbids: [] };
+  const maintenance = { ...chore, says: "CHORE", helps: "ADVICE", traits: { impact: "maintenance" } };
+  const both = { ...evaluation, problems: [maintenance, ...evaluation.problems] };
+  const { home, slack } = await surfaces(both);
+  const page = clusterBrief([{ view: buildStatusView(both) }], { mayRead: true }, { runbook: "recover-cluster" });
+
+  for (const text of [home, page.state.text])
+    expect([text.includes(incident.says), text.includes("CHORE")]).toEqual([true, false]);
+  expect([slack.includes("CHORE"), slack.includes("ADVICE")]).toEqual([true, false]);
+});

@@ -108,6 +108,9 @@ function clusterLines(
   if (view === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
   const { problems, next, gaps, nodes, firing = [] } = view;
   const lead = problems.find(({ isLead }) => isLead);
+  const isIncident = lead !== undefined && lead.isMaintenance !== true;
+  // Slack shows the end of a long message, so advice that can wait would push an incident's next step off a phone.
+  const hasAdvice = ({ isMaintenance }: ProblemView): boolean => inFull && (isMaintenance !== true || !isIncident);
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(view)}`,
@@ -119,7 +122,7 @@ function clusterLines(
       .filter(({ isCovered }) => !isCovered)
       .map((problem) => ({
         fix: fixFor(bot, name, problem),
-        lines: [datedLine(problem), ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : [])],
+        lines: [datedLine(problem), ...(hasAdvice(problem) ? [`→ ${line(problem.advice, LONGEST)}`] : [])],
       })),
     ...problems.filter((each) => each.isCovered && each !== lead).map((each) => problemLine(each, true)),
     ...(inFull && firing.length <= MAX_ALERTS

@@ -202,7 +202,8 @@ function urgencyOf({ view }: HomeState["clusters"][number]): number {
 function clusterText({ name, view }: HomeState["clusters"][number]): string {
   if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
   const [first, ...others] = view.problems;
-  const worst = view.next?.problem ? (view.problems.find(({ isLead }) => isLead) ?? first) : first;
+  const showsLead = Boolean(view.next?.problem) || first?.isMaintenance === true;
+  const worst = showsLead ? (view.problems.find(({ isLead }) => isLead) ?? first) : first;
   const leader = view.nodes.find(({ state }) => state === "active");
   return [
     `${bold(name)} ${clusterState(view)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,

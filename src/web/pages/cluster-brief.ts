@@ -53,5 +53,6 @@ function mainProblem({ problems, condition }: ClusterStatusView, { runbook, node
   const [first] = problems;
   if (first?.runbook === "reopen-after-seal") return first;
   const own = problems.filter((each) => each.runbook === runbook && each.severity === first?.severity);
-  return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : first);
+  const other = first?.isMaintenance === true ? (problems.find(({ isLead }) => isLead) ?? first) : first;
+  return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : other);
 }
