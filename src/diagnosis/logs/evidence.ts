@@ -43,8 +43,9 @@ export function findLogEvidence(state: ClusterState, logs: ClusterLogs, found: r
     const own = acute.filter(({ node }) => (node === undefined ? mayBeCause : node === view.name));
     if (own.length === 0) return [];
     const mayLead = leader === undefined ? isUnsealed(view.status?.state) : view.name === leader;
-    const shared = mayLead ? sharedErrors(summary, at) : [];
     const onset = observedOnset(state, own);
+    const takeovers = leader === undefined ? takeoverErrors(summary, onset, at) : [];
+    const shared = mayLead ? [...sharedErrors(summary, at), ...takeovers] : [];
     const candidates = [...exitsOf(view, summary), ...errorsOf(summary, { view, onset, shared, logs, at })];
     return candidates.map((each) => toQuote(each, { node: view.name, logs, at }));
   });
@@ -58,6 +59,17 @@ export function findLogEvidence(state: ClusterState, logs: ClusterLogs, found: r
 function observedOnset({ last }: ClusterState, problems: readonly FoundProblem[]): Timestamp | undefined {
   const since = Math.min(...problems.map((problem) => problem.since));
   return since - (last.watchedSince?.value ?? since) >= MIN_WATCH_MS ? since : undefined;
+}
+
+/** Without a leader, what a running node keeps logging may be why it cannot take over, however slowly it retries. */
+function takeoverErrors({ groups }: LogSummary, onset: Timestamp | undefined, at: Timestamp): readonly LogGroup[] {
+  return groups.filter(
+    (group) => group.kind === "error" && !isSecondary(group) && isRepeating(group, at) && !isUsual(group, onset),
+  );
+}
+
+function isUsual({ episodeAt }: LogGroup, onset: Timestamp | undefined): boolean {
+  return onset !== undefined && episodeAt < onset - USUAL_MS;
 }
 
 /** A node that times out still runs. */
@@ -113,7 +125,7 @@ function relevanceOf(group: LogGroup, { startedAt }: LogSummary, context: ErrorC
   if (shared.includes(group)) return "shared";
   if (hintFor(group.text, logs.hints) !== "") return "known";
   const isStartupNote = group.kind === "warn" && group.lastAt - startedAt < 1000;
-  if (isStartupNote || (onset !== undefined && group.episodeAt < onset - USUAL_MS)) return "usual";
+  if (isStartupNote || isUsual(group, onset)) return "usual";
   if (group.kind === "error" && !isSecondary(group)) return "error";
   // A server does not exit because of a warning or a peer.
   if (view.contact === "closed") return "usual";

@@ -87,9 +87,13 @@ describe("the first screen of a node that is down", () => {
   });
 });
 
-it("shows why the running nodes cannot take over, beside the node that was stopped", () => {
+it.each([
+  ["often", RUNNING, 1000],
+  ["seldom", RUNNING, 10_000],
+  ["since their log begins", [], 1000],
+])("shows beside a stopped node why the others fail %s to take over", (_title, before, everyMs) => {
   const chain = ["core: failed to read a table: damaged", "core: setup failed", "core: list: context canceled"];
-  const failing = [...RUNNING, ...chain.flatMap((message) => repeated(message, 20_000)).toSorted()];
+  const failing = [...before, ...chain.flatMap((message) => repeated(message, 20_000, everyMs)).toSorted()];
   const { texts } = diagnose(
     { "vault-0": "closed", "vault-1": LEADERLESS, "vault-2": LEADERLESS },
     { "vault-0": [...RUNNING, "==> Vault shutdown triggered"], "vault-1": failing },
