@@ -102,18 +102,18 @@ function listEvents(name: string, namespace: string): Request<readonly ObjectEve
 /** How much of a log is read, because all of it is in memory at once. */
 const LOG_LIMITS = { tailLines: 5000, limitBytes: 4_000_000 } as const;
 
-function getLog({ pod: name, ...query }: LogQuery, namespace: string): Request<Log> {
+function getLog({ pod: name, tailLines = LOG_LIMITS.tailLines, ...query }: LogQuery, namespace: string): Request<Log> {
   return {
     task: `read the log of the pod ${name}`,
     grant: { ...PERMISSIONS.getLog, namespace },
     send: async (client, configuration) => {
       const api = new client.CoreV1Api(configuration);
-      const text = await api.readNamespacedPodLog({ namespace, name, ...query, ...LOG_LIMITS });
+      const text = await api.readNamespacedPodLog({ namespace, name, ...query, ...LOG_LIMITS, tailLines });
       const isTooLong = Buffer.byteLength(text) >= LOG_LIMITS.limitBytes;
       const lines = text.split(/\r?\n/u);
       // A line that the limit cut may end in a part of a secret, which no redaction would recognise.
       if (isTooLong || lines.at(-1) === "") lines.pop();
-      return { lines, isCut: isTooLong || lines.length >= LOG_LIMITS.tailLines };
+      return { lines, isCut: isTooLong || lines.length >= tailLines };
     },
   };
 }

@@ -138,6 +138,8 @@ export type LogQuery = {
   readonly previous: boolean;
   /** The kubelet puts its time before each line. */
   readonly timestamps?: true;
+  /** Default: 5,000. */
+  readonly tailLines?: number;
 };
 
 /** `isCut`: the log of that time is longer than what was read. */

@@ -32,3 +32,8 @@ export function classifyPlain(line: string): PlainKind {
 export function continuesError(message: string, line: string): boolean {
   return message.endsWith(":") || /^\s*(?:\* |URL: |Code: |caused by: |status code: )/u.test(line);
 }
+
+/** After a fatal error, Go prints every goroutine's stack. That can be megabytes, and the cause is above them. */
+export function hasStackFrames(text: string): boolean {
+  return /\.go:\d+ \+0x/u.test(text);
+}

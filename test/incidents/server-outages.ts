@@ -185,7 +185,7 @@ export const SERVER_OUTAGES = {
   },
   "a standby whose disk refuses writes": {
     product: "openbao",
-    cause: /raft\.db: file too large/u,
+    cause: /\.db: file too large/u,
     prepare: (resources) => ({
       inject: async (cluster) => await refuseRaftWrites(cluster, (await standbysOf(cluster))[0], resources),
     }),
@@ -194,5 +194,16 @@ export const SERVER_OUTAGES = {
     product: "vault",
     cause: /accept4: too many open files/u,
     prepare: () => ({ inject: async (cluster) => setLimit(await cluster.activeNode(), "--nofile=8:") }),
+  },
+  "a leader that gets no more memory": {
+    product: "openbao",
+    cause: /crashed .*(?:out of memory|cannot allocate|pthread_create)/u,
+    prepare: (resources) => ({
+      inject: async (cluster) => {
+        const [leader, secret] = [await cluster.activeNode(), { a: "a".repeat(900_000) }];
+        setLimit(leader, "--data=1000000");
+        resources.use(every(200, async () => await cluster.call(leader, "POST", "cubbyhole/a", secret)));
+      },
+    }),
   },
 } satisfies Readonly<Record<string, ServerOutage>>;

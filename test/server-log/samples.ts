@@ -49,6 +49,11 @@ export const PANIC = [
   "main.main()",
 ];
 
+export function fatalError(goroutines: number): readonly string[] {
+  const stack = ["goroutine 7 [select]:", "runtime.gopark(0x0?)", `\t/${"go/".repeat(40)}proc.go:460 +0xce`];
+  return ["fatal error: runtime: out of memory", ...Array.from({ length: goroutines }, () => stack).flat()];
+}
+
 /** Reads a whole file that was last written at `now`. */
 export function summarize(file: readonly string[] | Buffer, now = T0 + 60_000): LogSummary {
   const sink = createLogSink({ now: () => now });

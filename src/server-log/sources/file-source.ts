@@ -2,10 +2,14 @@ import { open, stat, type FileHandle } from "node:fs/promises";
 import { createLineSplitter, type LineSplitter } from "../../audit-log/split-lines.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { MAX_LINE_BYTES } from "../envelope.ts";
+import { hasStackFrames } from "../plain-line.ts";
 import type { LogSink, LogSource } from "./log-source.ts";
 
 /** How much is read at most in one call. Of more, the newest lines are read. */
 const MAX_READ_BYTES = 512 * 1024;
+
+/** How far it goes back instead, to the start of a stack dump. */
+const MAX_DUMP_BYTES = 8 * 1024 * 1024;
 
 /** So that a scrape never waits long for the reader. */
 const CHUNK_BYTES = 32 * 1024;
@@ -69,9 +73,10 @@ class OpenFile {
     const { size, mtimeMs } = await this.handle.stat();
     const mark = await this.#read(this.#position - this.#mark.length, this.#mark.length);
     if (!mark.equals(this.#mark)) this.#seek(0);
-    if (size - this.#position > MAX_READ_BYTES) {
+    const start = await this.#findStart(size);
+    if (start > this.#position) {
       if (this.#position > 0) this.#sink.noteDropped();
-      this.#seek(size - MAX_READ_BYTES);
+      this.#seek(start);
     }
     if (this.#position >= size) return;
     while (this.#position < size) {
@@ -83,6 +88,14 @@ class OpenFile {
       this.#splitter.push(chunk.subarray(zerosAtStart(chunk)));
     }
     this.#sink.flush(Math.floor(mtimeMs));
+  }
+
+  async #findStart(size: number): Promise<number> {
+    const earliest = Math.max(this.#position, size - MAX_DUMP_BYTES);
+    let start = size - MAX_READ_BYTES;
+    while (start > earliest && hasStackFrames((await this.#read(start, CHUNK_BYTES)).toString("latin1")))
+      start -= CHUNK_BYTES;
+    return start;
   }
 
   #seek(position: number): void {

@@ -1,8 +1,9 @@
-import type { Pod, Workload } from "../../kubernetes/workload.ts";
+import type { Log, LogQuery, Pod, Workload } from "../../kubernetes/workload.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { LogEntry } from "../entry-reader.ts";
 import { MAX_LINE_BYTES } from "../envelope.ts";
+import { hasStackFrames } from "../plain-line.ts";
 import type { LogSink, LogSource } from "./log-source.ts";
 
 export type PodReader = Pick<Workload, "pod" | "log">;
@@ -12,6 +13,9 @@ const FIRST_SECONDS = 3600;
 
 /** The kubelet's clock may be behind ours. */
 const OVERLAP_SECONDS = 15;
+
+/** How far a read goes back to the start of a stack dump. That is about the 4 MB that a response may have. */
+const MAX_DUMP_LINES = 25_000;
 
 /** A container can end without a line, so its status is also read while its log is quiet. */
 const STATUS_EVERY_MS = 15_000;
@@ -36,7 +40,7 @@ export function followPod(name: string, pods: PodReader, sink: LogSink, clock: C
     const elapsed = readAt === undefined ? Infinity : Math.ceil((beganAt - readAt) / 1000);
     const sinceSeconds = Math.max(1, Math.min(FIRST_SECONDS, elapsed + OVERLAP_SECONDS));
     const readNew = async ({ container }: Pod, previous: boolean): Promise<readonly string[]> => {
-      const log = await pods.log({ pod: name, container, sinceSeconds, previous, timestamps: true }, { signal });
+      const log = await readLog(pods, { pod: name, container, sinceSeconds, previous, timestamps: true }, signal);
       const lines = log?.lines.filter((line) => timeOf(line) > lastTime) ?? [];
       if (log?.isCut === true && readAt !== undefined && lines.length === log.lines.length) sink.noteDropped();
       return lines;
@@ -59,6 +63,12 @@ export function followPod(name: string, pods: PodReader, sink: LogSink, clock: C
     [known, readAt] = [latest, beganAt];
     if (isStatusDue) statusAt = beganAt;
   };
+}
+
+async function readLog(pods: PodReader, query: LogQuery, signal: AbortSignal): Promise<Log | undefined> {
+  const log = await pods.log(query, { signal });
+  const beginsInDump = log?.isCut === true && log.lines.slice(0, 20).some(hasStackFrames);
+  return beginsInDump ? await pods.log({ ...query, tailLines: MAX_DUMP_LINES }, { signal }) : log;
 }
 
 function hasRestarted(pod: Pod, before: Pod | undefined): boolean {

@@ -5,7 +5,7 @@ import { followFile } from "../../../src/server-log/sources/file-source.ts";
 import { createLogSink } from "../../../src/server-log/sources/log-source.ts";
 import { countSince } from "../../../src/server-log/summary.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { logged, T0 } from "../samples.ts";
+import { fatalError, logged, T0 } from "../samples.ts";
 
 const error = (word: string): string => `${logged(T0, "ERROR", word)}\n`;
 
@@ -73,6 +73,13 @@ it("reads the end of a flood, and says that it has left out lines", async () => 
   expect([await log.read(), log.sink.summary().droppedAt]).toEqual([{ one: 1 }, 0]);
   await appendFile(log.file, error("lost") + flood + error("two"));
   expect([await log.read(), log.sink.summary().droppedAt]).toEqual([{ one: 1, two: 1 }, T0]);
+});
+
+it("finds a fatal error above a stack dump that is longer than one read", async () => {
+  await using log = await follow();
+  const dump = fatalError(4000);
+  await writeFile(log.file, `${logged(T0, "INFO", "x".repeat(1000))}\n`.repeat(200) + dump.join("\n"));
+  expect(await log.read()).toEqual({ [dump[0]]: 1 });
 });
 
 it("names a file that is missing or a folder", async () => {

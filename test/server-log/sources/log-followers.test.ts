@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { LogFollowers } from "../../../src/server-log/sources/log-followers.ts";
 import { countSince } from "../../../src/server-log/summary.ts";
-import { logged, PANIC, T0 } from "../samples.ts";
+import { fatalError, logged, PANIC, T0 } from "../samples.ts";
 
 const { signal } = new AbortController();
 
@@ -26,10 +26,11 @@ function createPod() {
       request(),
       { uid: "u", container: "vault", restarts: state.containers.length - 1, lastExit: state.lastExit }
     ),
-    log: async ({ previous }) => {
+    log: async ({ previous, tailLines = 50 }) => {
       request();
       if (previous && state.failsPrevious) throw new Error("the kubelet timed out");
-      return { lines: state.containers.at(previous && !state.isWaiting ? -2 : -1), isCut: false };
+      const lines = state.containers.at(previous && !state.isWaiting ? -2 : -1);
+      return { lines: lines.slice(-tailLines), isCut: lines.length >= tailLines };
     },
   };
   const followers = new LogFollowers({ now: () => state.now });
@@ -65,6 +66,14 @@ it("counts the log of a container that waits for its restart once", async () => 
   write(PANIC[0]);
 
   expect(await read()).toEqual({ [PANIC[0]]: 1 });
+});
+
+it("finds a fatal error above a stack dump that is longer than one read", async () => {
+  const { write, read } = createPod();
+  const dump = fatalError(100);
+  for (const line of dump) write(line);
+
+  expect(await read()).toEqual({ [dump[0]]: 1 });
 });
 
 it("reads the previous container again after a failed read", async () => {
