@@ -40,7 +40,8 @@ async function expectCause(fixture: DrillFixture, { cause, failsToStart = false 
     { timeoutMs: 60_000, everyMs: 2000 },
   );
 
-  expect(await fixture.terminal("status")).toMatch(cause);
+  // The terminal continues from the store, which is written a second after a poll.
+  await waitFor("the cause in status", async () => cause.test(await fixture.terminal("status")) || undefined);
   expect(await fixture.scrape()).not.toMatch(cause);
   expect(fixture.secrets().filter((secret) => card.includes(secret))).toEqual([]);
 }
