@@ -41,7 +41,7 @@ async function expectCauseInTask({ fixture, loaded: { run } }: StepContext): Pro
   }
 }
 
-describeWith(["vault", "vault-2", "openssl"], "upgrade to a version that exits at startup", () => {
+describeWith(["vault", "vault-2", "openssl"], "upgrade on Vault to a version that exits at startup", () => {
   it("shows why in the waiting task, in Slack and the terminal, and goes on after the fix", async () => {
     await using fixture = await startDrill({ product: "vault", nodes: 3 }, { ...OFFERED, ...WITH_LOG_FILES });
     using _scrapes = every(15_000, fixture.scrape);
