@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Site } from "../lib/site.ts";
+import type { AuditEvidence } from "./audit/audit-evidence.ts";
 import type { ClientDependencyStatus } from "./clients/expiring.ts";
 import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
@@ -65,6 +66,8 @@ export type Evaluation = {
   readonly site?: Site | undefined;
   /** Absent if no node has a log source. Its text must NEVER reach an alert or a metric. */
   readonly logs?: LogEvidence;
+  /** Absent without an audit log. */
+  readonly audit?: AuditEvidence;
   readonly clients?: ClientDependencyStatus;
   readonly auditing?: ClusterState["facts"]["auditing"];
   readonly namespaces?: ClusterState["facts"]["namespaces"];

@@ -1,3 +1,4 @@
+import type { ClusterAudit } from "../audit-log/cluster-audit.ts";
 import type { Hint } from "./hints.ts";
 import type { LogSummary } from "./summary.ts";
 
@@ -14,4 +15,6 @@ export type ClusterLogs = {
   readonly nodes: ReadonlyMap<string, NodeLog>;
   /** The team's own. */
   readonly hints: readonly Hint[];
+  /** Absent if no audit log is configured, and none has arrived. */
+  readonly audit?: ClusterAudit | undefined;
 };

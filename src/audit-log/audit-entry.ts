@@ -1,0 +1,45 @@
+type Fields<K extends string> = { readonly [key in K]?: unknown };
+
+/** A token as an audit device writes it. */
+export type EntryAuth = Fields<
+  | "client_token"
+  | "accessor"
+  | "display_name"
+  | "entity_id"
+  | "policies"
+  | "metadata"
+  | "token_ttl"
+  | "token_issue_time"
+  | "token_type"
+  | "num_uses"
+  | "remaining_uses"
+> & { readonly policy_results?: Fields<"allowed" | "granting_policies"> | null };
+
+/**
+ * The JSON of one audit record. It is UNTRUSTED, any field may be missing, and a `log_raw` device writes secrets into
+ * it: never keep one. A shipper that parsed the record may have moved its time to `@timestamp`.
+ */
+export type AuditEntry = Fields<"time" | "@timestamp" | "type" | "error"> & {
+  readonly auth?: EntryAuth | null;
+  readonly request?:
+    | (Fields<
+        | "id"
+        | "operation"
+        | "path"
+        | "mount_point"
+        | "mount_type"
+        | "client_token"
+        | "client_token_accessor"
+        | "remote_address"
+        | "data"
+      > & { readonly namespace?: Fields<"path"> | null })
+    | null;
+  /** Missing if it was too long to be read. */
+  readonly response?:
+    | (Fields<"data" | "mount_type" | "warnings"> & {
+        readonly auth?: EntryAuth | null;
+        readonly secret?: Fields<"lease_id"> | null;
+        readonly wrap_info?: Fields<"wrapped_accessor" | "token" | "ttl"> | null;
+      })
+    | null;
+};
