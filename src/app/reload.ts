@@ -25,6 +25,7 @@ const RELOADABLE: readonly string[] = [
   "exporter.timeoutOffset",
   "runbooks",
   "serverLogs",
+  "auditLog",
   "schedule",
 ];
 

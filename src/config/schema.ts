@@ -3,6 +3,7 @@ import { NOT_HOST_AND_PORT, readBindAddress } from "../lib/address.ts";
 import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import { Access } from "./sections/access.ts";
 import { Alertmanager } from "./sections/alertmanager.ts";
+import { AuditLog } from "./sections/audit-log.ts";
 import { Call } from "./sections/calls.ts";
 import { Cluster } from "./sections/cluster.ts";
 import { Exporter } from "./sections/exporter.ts";
@@ -53,6 +54,7 @@ export const Config = z.strictObject({
     .optional()
     .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#thresholds)."),
   serverLogs: ServerLogs.optional().describe("How the nodes' own logs are read; see [logs.md](logs.md)."),
+  auditLog: AuditLog.optional().describe("What is taken from audit logs; see [audit-log.md](audit-log.md)."),
   probes: z.array(Probe).default([]).describe("URLs that runbooks may request by name."),
   exec: z.array(Exec).default([]).describe("Programs that runbooks may run by name, without a shell."),
   calls: z.array(Call).default([]).describe("Checks and actions of your own; see [calls.md](calls.md)."),

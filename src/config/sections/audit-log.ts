@@ -1,0 +1,24 @@
+import { z } from "zod";
+
+/** People copy paths with a leading slash, or from a URL. */
+const PathPattern = z
+  .string()
+  .overwrite((text) => text.trim().replace(/^\/+(?:v1\/)?/u, ""))
+  .regex(/^(?!https?:)[^*?]+\*?$/u, "an API path as in a policy, with + for one segment and * only at its end")
+  .max(200);
+
+/** What sealwatch does with the audit logs that it follows. */
+export const AuditLog = z.strictObject({
+  sensitivePaths: z
+    .array(PathPattern)
+    .max(100)
+    .default([])
+    .describe("API paths whose every use alerts, as in a policy and with their namespace: `secret/data/root/*`."),
+  callerLabels: z.boolean().default(false).describe("Name the ten callers that fail most in a metric label."),
+  recoverErrors: z
+    .string()
+    .overwrite((text) => text.trim().replaceAll(/^\/+|\/+$/gu, ""))
+    .regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/u, "the device's path, as `vault audit list` prints it")
+    .optional()
+    .describe("Path of the followed audit device. Recovers its hashed errors through `sys/audit-hash`."),
+});
