@@ -59,6 +59,8 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["prometheus"],
   ["alertmanager", "api"],
   ["alertmanager"],
+  ["auditLog", "sensitivePaths", "*"],
+  ["auditLog"],
   ["investigations"],
   ["access"],
   ["runbooks"],

@@ -1,0 +1,196 @@
+import { z } from "zod";
+import { UNUSUAL_READS, type AuditEventKind } from "../../lib/audit-events.ts";
+import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
+import type { AuditedRequest, Outcome } from "../activity/audited-request.ts";
+import { BucketCounts } from "./bucket-counts.ts";
+import { Load, measureLoad } from "./caller-load.ts";
+import { CallerTable, StoredBaselines, type Caller, type Measure, type RankedCaller } from "./caller-table.ts";
+import { administrativeEvent, compilePaths, isCountedDenial, isSecretRead } from "./classify-request.ts";
+import { ReadBaseline, WINDOW_MINUTES } from "./read-baseline.ts";
+import { AuditEvent, RecentEvents } from "./recent-events.ts";
+import { MINUTE_MS, minuteOf, RequestTally } from "./request-tally.ts";
+
+type OutcomeCounts = Record<Exclude<Outcome, "forwarded" | "unanswered">, number>;
+
+/** How a cluster is used, and by whom. */
+export type Usage = {
+  /** Of the last day, the newest first. */
+  readonly events: readonly AuditEvent[];
+  readonly load: Load;
+  /** Requests since this process started, by mount. */
+  readonly requests: ReadonlyMap<string, Readonly<OutcomeCounts>>;
+  /** In the last five minutes. */
+  readonly denials: number;
+  /** Failures in the last five minutes, by caller. Empty without `callerLabels`. */
+  readonly failures: ReadonlyMap<string, number>;
+};
+
+export type UsageSettings = {
+  readonly sensitivePaths?: readonly string[];
+  readonly callerLabels?: boolean;
+  readonly unusualReads?: typeof UNUSUAL_READS;
+};
+
+type UsageOptions = {
+  readonly cluster: string;
+  readonly clock: Clock;
+  /** Called for every request, because a reload may change them. */
+  readonly settings?: (() => UsageSettings | undefined) | undefined;
+};
+
+type Records = {
+  readonly get: (key: string) => Promise<string | undefined>;
+  readonly put?: (key: string, text: string) => Promise<unknown>;
+};
+
+const Shared = z.object({ events: z.array(AuditEvent), load: Load, at: z.number() });
+
+const MAX_MOUNTS = 300;
+const EVENTS_KEPT_MS = 86_400_000;
+const TICK_MS = 10_000;
+const WINDOW_MS = WINDOW_MINUTES * MINUTE_MS;
+
+/** Well below the alert's threshold, which a team may lower. */
+const LISTED_DENIALS = 20;
+
+/** Bounded summaries of one cluster's requests. It goes by the records' own times, in any order. */
+export class UsageTracker {
+  readonly #options: UsageOptions;
+  readonly #startedAt: Timestamp;
+  readonly #events = new RecentEvents();
+  readonly #callers = new CallerTable();
+  readonly #mounts = new Map<string, OutcomeCounts>();
+  readonly #totals = { requests: new BucketCounts(), leases: new BucketCounts() };
+  readonly #denialsByTick = new BucketCounts();
+  #settings: UsageSettings | undefined;
+  #sensitive: RegExp | undefined;
+  #since = Infinity;
+  #tickedAt = 0;
+  #baselinesSyncedAt = -Infinity;
+  #serverLoad: Load | undefined;
+
+  constructor(options: UsageOptions) {
+    this.#options = options;
+    this.#startedAt = options.clock.now();
+  }
+
+  add(logged: AuditedRequest): void {
+    const { outcome } = logged;
+    if (outcome === "forwarded") return;
+    // A time in the future would keep an alert firing, and push the present out of every window.
+    const now = this.#options.clock.now();
+    const request = logged.at > now ? { ...logged, at: now } : logged;
+    this.#addEvents(request);
+    if (outcome === "unanswered") return;
+    const { at } = request;
+    if (at < this.#since) this.#since = at;
+    if (at - this.#tickedAt >= TICK_MS) this.#tick(at);
+    // The previous process has counted the older ones.
+    if (at >= this.#startedAt) this.#countsOf(request.mount || "none")[outcome]++;
+    this.#totals.requests.add(minuteOf(at));
+    if (request.isLeased) this.#totals.leases.add(minuteOf(at));
+    if (isCountedDenial(request)) this.#denialsByTick.add(Math.floor(at / TICK_MS));
+    const caller = this.#callers.admit(request.caller || request.address);
+    if (caller !== undefined) this.#addToCaller(caller, request);
+  }
+
+  current(): Usage {
+    const now = this.#options.clock.now();
+    const denials = this.#denialsByTick.sum(Math.floor(now / TICK_MS), WINDOW_MS / TICK_MS);
+    // Five minutes reach into six calendar minutes.
+    const top = (measure: Measure) => this.#callers.top(measure, minuteOf(now), WINDOW_MINUTES + 1);
+    if (denials >= LISTED_DENIALS)
+      for (const ranked of top("denials").slice(0, 3)) this.#events.add(toCountedEvent("denials", ranked));
+    const failing = this.#options.settings?.()?.callerLabels === true ? top("failures") : [];
+    return {
+      events: this.#events.since(now - EVENTS_KEPT_MS),
+      load: this.#serverLoad ?? measureLoad(this.#callers, this.#totals, { since: this.#since, now }),
+      requests: new Map([...this.#mounts].map(([mount, counts]) => [mount, { ...counts }])),
+      denials,
+      failures: new Map(failing.map(({ tally: { latest }, count }) => [latest.caller || latest.address, count])),
+    };
+  }
+
+  /** Exchanges events and baselines with other processes. Without `put` it only reads, and takes the server's load. */
+  async sync(records: Records): Promise<void> {
+    const { cluster, clock } = this.#options;
+    const [eventsKey, readsKey] = [`audit-events:${cluster}`, `audit-reads:${cluster}`];
+    const stored = parseRecord(Shared, await records.get(eventsKey));
+    for (const event of stored?.events ?? []) this.#events.add(event);
+    const now = clock.now();
+    const age = cacheAge(stored?.at ?? -Infinity, now);
+    if (records.put === undefined) {
+      this.#serverLoad = age < 3 * TICK_MS ? stored?.load : undefined;
+      return;
+    }
+    const { events, load } = this.current();
+    const hasChanged = JSON.stringify(events) !== JSON.stringify(stored?.events ?? []);
+    if (hasChanged || (age >= TICK_MS && load.requests.length > 0))
+      await records.put(eventsKey, JSON.stringify({ events, load, at: now }));
+    if (cacheAge(this.#baselinesSyncedAt, now) < WINDOW_MS) return;
+    const known = parseRecord(StoredBaselines, await records.get(readsKey)) ?? [];
+    const merged = this.#callers.mergeBaselines(known, minuteOf(now));
+    if (merged.length + known.length > 0) await records.put(readsKey, JSON.stringify(merged));
+    this.#baselinesSyncedAt = now;
+  }
+
+  #addEvents(request: AuditedRequest): void {
+    const settings = this.#options.settings?.();
+    if (settings !== this.#settings) this.#sensitive = compilePaths(settings?.sensitivePaths ?? []);
+    this.#settings = settings;
+    const kind = administrativeEvent(request);
+    if (kind !== undefined) this.#events.add(toEvent(kind, request));
+    if (request.isRoot) this.#events.add(toEvent("root-token", request));
+    if (this.#sensitive?.test(request.namespace + request.path) === true)
+      this.#events.add(toEvent("sensitive-path", request));
+  }
+
+  #addToCaller(caller: Caller, request: AuditedRequest): void {
+    (caller.requests ??= new RequestTally(request)).add(request);
+    if (request.isLeased) (caller.leases ??= new RequestTally(request)).add(request);
+    if (request.outcome !== "success") (caller.failures ??= new RequestTally(request)).add(request);
+    if (isCountedDenial(request)) (caller.denials ??= new RequestTally(request)).add(request);
+    if (request.caller !== "" && isSecretRead(request)) this.#addRead(caller, request);
+  }
+
+  #addRead(caller: Caller, request: AuditedRequest): void {
+    const minute = minuteOf(request.at);
+    const baseline = (caller.baseline ??= new ReadBaseline());
+    baseline.learn(caller.reads?.minutes, minute);
+    const tally = (caller.reads ??= new RequestTally(request));
+    tally.add(request);
+    if (baseline.isSurge(request, tally.minutes, this.#settings?.unusualReads ?? UNUSUAL_READS))
+      this.#events.add(toCountedEvent("unusual-reads", { tally, count: tally.minutes.sum(minute, WINDOW_MINUTES) }));
+  }
+
+  #tick(at: Timestamp): void {
+    const elapsed = at - Math.max(this.#tickedAt, this.#startedAt);
+    this.#callers.advance(minuteOf(at), elapsed > 0 && elapsed <= WINDOW_MS ? elapsed : 0);
+    this.#tickedAt = at;
+  }
+
+  #countsOf(mount: string): OutcomeCounts {
+    const name = this.#mounts.size < MAX_MOUNTS || this.#mounts.has(mount) ? mount : "other";
+    let counts = this.#mounts.get(name);
+    if (counts === undefined) this.#mounts.set(name, (counts = { success: 0, denied: 0, "not-found": 0, error: 0 }));
+    return counts;
+  }
+}
+
+function toEvent(kind: AuditEventKind, request: AuditedRequest): AuditEvent {
+  const { at, caller, address, operation, namespace, path, outcome } = request;
+  return { kind, at, caller, address, operation, path: namespace + path, isDenied: outcome === "denied" };
+}
+
+function toCountedEvent(kind: AuditEventKind, { tally, count }: RankedCaller): AuditEvent {
+  return { ...toEvent(kind, tally.latest), path: tally.mainPath(), count };
+}
+
+/** A record that cannot be read is replaced. */
+function parseRecord<T>(schema: z.ZodType<T>, text = "null"): T | undefined {
+  try {
+    return schema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}
