@@ -11,6 +11,8 @@ export function podLogLocation(
 }
 
 export function hasLogSource(cluster: ClusterConfig, config: Pick<Config, "serverLogs">): boolean {
-  const isPulled = podLogLocation(cluster, config) !== undefined || cluster.nodes.some(({ log }) => log !== undefined);
+  const isPulled =
+    podLogLocation(cluster, config) !== undefined ||
+    cluster.nodes.some(({ log, auditLog }) => (log ?? auditLog) !== undefined);
   return isPulled || config.serverLogs?.push !== undefined;
 }

@@ -50,6 +50,7 @@ export type Diagnoses = {
 const SCRAPE_STORE_MS = 250;
 const STORE_MS = 2000;
 const LOGS_MS = 2500;
+const AUDIT_LOGS_MS = 1800;
 const RECALL_MS = 1000;
 const RECALL_EVERY_MS = 15_000;
 
@@ -120,19 +121,23 @@ function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: numb
   };
 }
 
-/** The server follows the logs in the background. Any other process reads them at each poll, and keeps nothing open. */
+/** The server follows the logs in the background. Any other process reads on at each poll, and keeps nothing open. */
 function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: VaultCluster) => Sources["logs"] {
+  let opened: ServerLogs | undefined;
   return (cluster) => {
     const { name } = cluster;
     if (!config().clusters.some((each) => each.name === name && hasLogSource(each, config()))) return undefined;
     if (watches !== undefined) return async () => await Promise.resolve(watches.logs?.service?.current(name));
     return async (signal) => {
-      const logs = (await import("./server-logs.ts")).openServerLogs(config, env);
+      const { openServerLogs } = await import("./server-logs.ts");
+      const logs = (opened ??= openServerLogs(config, env));
       const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGS_MS)]);
-      const stored = view(async ({ records }) => await logs.sync(name, records));
-      await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline), stored]), { signal: deadline });
+      const stored = view(async ({ records }) => await logs.sync(name, { get: async (key) => await records.get(key) }));
+      await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline, AUDIT_LOGS_MS), stored]), {
+        signal: deadline,
+      });
       const read = logs.current(name);
-      void logs.close();
+      void logs.pause(name);
       return read;
     };
   };

@@ -1,9 +1,11 @@
+import { ClusterActivity } from "../audit-log/activity/cluster-activity.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
 import type { KubernetesLogin } from "../lib/kubernetes.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
+import { AuditFollowers } from "../server-log/sources/audit-followers.ts";
 import { LogFollowers, type LogTarget, type LogTargets } from "../server-log/sources/log-followers.ts";
 import type { LogSink } from "../server-log/sources/log-source.ts";
 import type { PodReader } from "../server-log/sources/pod-source.ts";
@@ -12,49 +14,87 @@ import { podLogLocation } from "./log-targets.ts";
 import { systemClock } from "./system.ts";
 
 type Cluster = Pick<VaultCluster, "name" | "nodes">;
+type Records = Pick<RecordStore, "get"> & Partial<RecordStore>;
+type Followers = { readonly server: LogFollowers; readonly audit: AuditFollowers };
 
-/** The nodes' own logs, for the server and for a command in a terminal. */
+/** The nodes' own logs and audit logs, for the server and for a command in a terminal. */
 export type ServerLogs = {
-  /** Reads the files and pods that are due. Never throws. */
-  readonly refresh: (cluster: Cluster, signal: AbortSignal) => Promise<void>;
+  /** Reads the files and pods that are due. With `withinMs`, it skips old audit records to end in time. Never throws. */
+  readonly refresh: (cluster: Cluster, signal: AbortSignal, withinMs?: number) => Promise<void>;
   /** Exchanges summaries with other processes. Without `put` it only reads theirs. */
-  readonly sync: (cluster: string, records: Pick<RecordStore, "get"> & Partial<RecordStore>) => Promise<void>;
+  readonly sync: (cluster: string, records: Records) => Promise<void>;
   /** Makes no request. */
   readonly current: (cluster: string) => ClusterLogs;
   readonly findSink: (cluster: Cluster, node: string) => LogSink | undefined;
+  /** Closes the files of a cluster until its next `refresh`. */
+  readonly pause: (cluster: string) => Promise<void>;
   /** Releases the sources of all clusters but these. */
   readonly close: (except?: readonly string[]) => Promise<void>;
 };
 
 /** `config` is read at every call, because a reload may change it. */
 export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]): ServerLogs {
-  const all = new Map<string, LogFollowers>();
-  const followersOf = (cluster: string): LogFollowers => {
-    const followers = all.get(cluster) ?? new LogFollowers(systemClock);
+  const all = new Map<string, Followers>();
+  const followersOf = (cluster: string): Followers => {
+    const followers = all.get(cluster) ?? createFollowers(openActivity(cluster));
     all.set(cluster, followers);
     return followers;
   };
+  const openActivity = (cluster: string): ClusterActivity =>
+    new ClusterActivity({
+      cluster,
+      clock: systemClock,
+    });
   const targetsOf = createTargetFinder(config, env);
   return {
-    refresh: async (cluster, signal) => await followersOf(cluster.name).refresh(targetsOf(cluster), signal),
-    sync: async (cluster, records) => {
-      const key = `server-log:${cluster}`;
-      const stored = await records.get(key);
-      const merged = followersOf(cluster).merge(stored);
-      if (merged !== (stored ?? "[]")) await records.put?.(key, merged);
+    refresh: async (cluster, signal, withinMs) => {
+      const { server, audit } = followersOf(cluster.name);
+      await Promise.all([
+        audit.refresh(targetsOf(cluster, "auditLog"), { signal, withinMs }),
+        server.refresh(targetsOf(cluster, "log"), signal),
+      ]);
     },
-    current: (cluster) => ({ nodes: all.get(cluster)?.nodes() ?? new Map(), hints: config().serverLogs?.hints ?? [] }),
+    sync: async (cluster, records) => await sync(cluster, followersOf(cluster), records),
+    current: (cluster) => ({ ...logsOf(all.get(cluster)), hints: config().serverLogs?.hints ?? [] }),
     findSink: ({ name, nodes }, node) =>
-      nodes.some((each) => each.name === node) ? followersOf(name).sinkFor(node) : undefined,
+      nodes.some((each) => each.name === node) ? followersOf(name).server.sinkFor(node) : undefined,
+    pause: async (cluster) => await release(followersOf(cluster)),
     close: async (except = []) => {
       const closed = [...all].filter(([name]) => !except.includes(name));
       for (const [name] of closed) all.delete(name);
-      await Promise.all(closed.map(async ([, followers]) => await followers.close()));
+      await Promise.all(closed.map(async ([, followers]) => await release(followers)));
     },
   };
 }
 
-function createTargetFinder(config: () => Config, env: KubernetesLogin["env"]): (cluster: Cluster) => LogTargets {
+function createFollowers(activity: ClusterActivity): Followers {
+  const audit = new AuditFollowers(activity, systemClock);
+  return { audit, server: new LogFollowers(systemClock) };
+}
+
+function logsOf(followers: Followers | undefined): Omit<ClusterLogs, "hints"> {
+  return { nodes: followers?.server.nodes() ?? new Map(), audit: followers?.audit.current() };
+}
+
+async function sync(cluster: string, { server, audit }: Followers, records: Records): Promise<void> {
+  const exchange = async (key: string, merge: (stored: string | undefined) => string): Promise<void> => {
+    const stored = await records.get(key);
+    const merged = merge(stored);
+    if (merged !== (stored ?? "[]")) await records.put?.(key, merged);
+  };
+  await exchange(`server-log:${cluster}`, (stored) => server.merge(stored));
+  await audit.activity.sync(records);
+  await exchange(`audit-sources:${cluster}`, (stored) => audit.merge(stored, records.put === undefined));
+}
+
+async function release({ server, audit }: Followers): Promise<void> {
+  await Promise.all([server.close(), audit.close()]);
+}
+
+function createTargetFinder(
+  config: () => Config,
+  env: KubernetesLogin["env"],
+): (cluster: Cluster, kind: "log" | "auditLog") => LogTargets {
   const readers = new WeakMap<ClusterConfig, PodReader>();
   const podsOf = (cluster: ClusterConfig): PodReader | undefined => {
     const { namespace, container, kubeconfigFile } = podLogLocation(cluster, config()) ?? {};
@@ -66,12 +106,12 @@ function createTargetFinder(config: () => Config, env: KubernetesLogin["env"]): 
     readers.set(cluster, reader);
     return reader;
   };
-  return ({ name: clusterName, nodes }) => {
+  return ({ name: clusterName, nodes }, kind) => {
     const cluster = config().clusters.find(({ name }) => name === clusterName);
     if (cluster === undefined) return new Map();
     const pods = podsOf(cluster);
     const targets = nodes.flatMap(({ name, pod }): (readonly [string, LogTarget])[] => {
-      const file = cluster.nodes.find((node) => node.name === name)?.log?.file;
+      const file = cluster.nodes.find((node) => node.name === name)?.[kind]?.file;
       // Beside discovered pods, a listed node may be a machine.
       const podName = pod ?? (cluster.kubernetes && name);
       if (file !== undefined) return [[name, { source: "file", name: file }]];

@@ -2,6 +2,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import { HASH_PREFIX, type AuditRecord } from "./audit-record.ts";
 import type { OpenLog } from "./open-log.ts";
+import { MAX_RECORD_BYTES } from "./read-entries.ts";
 import { createRecordReader, type Flaw, type LineCounts } from "./read-records.ts";
 import {
   barePath,
@@ -37,12 +38,6 @@ export type LogSearchResult = AccessSummary &
     readonly leftOut: readonly ExcludedRecords[];
   };
 
-/**
- * Limits the bytes kept of a line. Responses that list a whole cluster are longer, but the fields that we need come
- * first.
- */
-const MAX_LINE_BYTES = 1024 * 1024;
-
 /** Streams the logs of one audit device in order. Memory use does not grow with their size. */
 export async function searchLogs(options: SearchOptions): Promise<LogSearchResult> {
   const { logs, filter, paths, onProgress, onRecord, limits = TALLY_LIMITS } = options;
@@ -62,7 +57,7 @@ export async function searchLogs(options: SearchOptions): Promise<LogSearchResul
     matches++;
     tally.add(record, match);
   };
-  const reader = createRecordReader({ maxBytes: options.longestLine ?? MAX_LINE_BYTES, onRecord: count });
+  const reader = createRecordReader({ maxBytes: options.longestLine ?? MAX_RECORD_BYTES, onRecord: count });
   for (const open of logs) {
     const log = await open();
     const splitter = reader.open(log.source().name);

@@ -1,5 +1,5 @@
 import { isRecord } from "../lib/json.ts";
-import { recordOf, type AuditRecord } from "./audit-record.ts";
+import { toEntry, type TimedEntry } from "./parse-entry.ts";
 import { createLineBuffer, type Line, type LineBuffer } from "./split-lines.ts";
 
 /** The payload of a container runtime or a shipper: a line of the audit device, or a piece of one. */
@@ -12,7 +12,7 @@ type Part = {
 };
 
 /** The content of a shipper's JSON. `journalctl` omits long messages unless it is given `--all`. */
-type Unwrapped = { readonly record: AuditRecord } | { readonly part: Part } | { readonly omitted: true };
+type Unwrapped = { readonly record: TimedEntry } | { readonly part: Part } | { readonly omitted: true };
 
 /** `TIME stdout P TEXT`, as containerd and CRI-O write it: `P` is a partial line, `F` a full one or the last part. */
 const CRI_PREFIX = /^\S+ (?<stream>stdout|stderr) (?<tag>[PF])(?::\S*)?(?: |$)/u;
@@ -48,7 +48,7 @@ export function unwrapJson(wrapper: object, depth = 1): Unwrapped | undefined {
   const fields = wrapper as Fields;
   const payloads = PAYLOAD_KEYS.map((key) => fields[key]);
   const objects = depth < MAX_DEPTH ? payloads.filter(isRecord) : [];
-  const record = objects.map(recordOf).find((each) => each !== undefined);
+  const record = objects.map(toEntry).find((each) => each !== undefined);
   if (record !== undefined) return { record };
   const text = payloads.find((each) => typeof each === "string");
   if (text !== undefined) return { part: partOf(fields, Buffer.from(text)) };

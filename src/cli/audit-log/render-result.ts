@@ -1,6 +1,7 @@
 import { HASH_PREFIX } from "../../audit-log/audit-record.ts";
 import type { ValuesSeen } from "../../audit-log/hash-values.ts";
-import type { Flaw, FlawKind } from "../../audit-log/read-records.ts";
+import type { FlawKind } from "../../audit-log/read-entries.ts";
+import type { Flaw } from "../../audit-log/read-records.ts";
 import type { RecordFilter } from "../../audit-log/record-filter.ts";
 import type { LogSearchResult, ExcludedRecords } from "../../audit-log/search-log.ts";
 import type { Actor } from "../../audit-log/access-tally.ts";

@@ -6,7 +6,7 @@ import { RestoreDrill } from "./backup/restore-drill.ts";
 import { Clients } from "./clients.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
-import { NodeLog } from "./server-logs.ts";
+import { NodeAuditLog, NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
@@ -107,6 +107,7 @@ const Node = z.strictObject({
   serverName: z.string().optional().describe("Overrides tls.serverName for this node."),
   pod: KubernetesName.optional().describe("With `kubernetes`: the name of its pod; default: its name."),
   log: NodeLog.optional().describe("Its log, if sealwatch can read that as a file."),
+  auditLog: NodeAuditLog.optional().describe("Its audit log, if sealwatch can read that as a file."),
 });
 
 export const Cluster = z.strictObject({

@@ -22,3 +22,7 @@ export const NodeLog = z.strictObject({
     .min(1)
     .describe("File with the server's stdout and stderr. `log_file` lacks panics and exit messages."),
 });
+
+export const NodeAuditLog = z.strictObject({
+  file: z.string().min(1).describe("File that one audit device of this node writes, as JSON."),
+});

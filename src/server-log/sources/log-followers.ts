@@ -102,10 +102,9 @@ export class LogFollowers {
     return JSON.stringify([...this.#stored]);
   }
 
-  /** The next `refresh` opens the sources again. */
+  /** The next `refresh` opens the sources again, and reads on at once. */
   async close(): Promise<void> {
     const followers = [...this.#followers.values()];
-    this.#followers.clear();
     await Promise.all(followers.map(release));
   }
 
@@ -147,7 +146,8 @@ function idOf(target: LogTarget | undefined): string {
   return target === undefined || target.source === "push" ? "" : `${target.source} ${target.name}`;
 }
 
-async function release({ reading, close }: Follower): Promise<void> {
-  await reading;
-  await close?.();
+async function release(follower: Follower): Promise<void> {
+  await follower.reading;
+  follower.dueAt = 0;
+  await follower.close?.();
 }

@@ -14,7 +14,9 @@ const RECENT_MS = 3_600_000;
 export const logs: Rule = {
   name: "logs",
   evaluate: ({ evaluation: { logs: evidence, nodes, at } }) =>
-    evidence === undefined ? [ok(OFFER)] : nodes.map(({ name }) => evaluateSource(name, evidence, at)),
+    evidence === undefined || evidence.sources.size === 0
+      ? [ok(OFFER)]
+      : nodes.map(({ name }) => evaluateSource(name, evidence, at)),
 };
 
 function evaluateSource(node: string, { sources }: LogEvidence, at: Timestamp): Verdict {

@@ -1,0 +1,45 @@
+import type { Clock, Timestamp } from "../lib/clock.ts";
+import type { AuditEntry } from "./audit-entry.ts";
+import { isRequestLine, type TimedEntry } from "./parse-entry.ts";
+import { createEntryReader, MAX_RECORD_BYTES } from "./read-entries.ts";
+import type { Line } from "./split-lines.ts";
+
+/** The device logs no response to these, or none if it is the one that is disabled. */
+const UNANSWERED = "sys/(?:seal|step-down|audit/)";
+const UNANSWERED_PATH = new RegExp(`^${UNANSWERED}`, "u");
+const UNANSWERED_LINE = new RegExp(UNANSWERED.replaceAll("/", String.raw`\\?/`), "u");
+
+/** A request and its response, to estimate what skipped bytes held. */
+const USUAL_REQUEST_BYTES = 2800;
+
+/** Where a source puts one node's lines. It passes on responses, and the requests that get none. */
+export class AuditSink {
+  lastRecordAt: Timestamp | undefined;
+  dropped = 0;
+  droppedAt: Timestamp | undefined;
+  readonly read: (line: Pick<Line, "bytes" | "cut">) => void;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock, onEntry: (entry: AuditEntry, at: Timestamp) => void) {
+    this.#clock = clock;
+    const reader = createEntryReader({
+      maxBytes: MAX_RECORD_BYTES,
+      skips: (text) => isRequestLine(text) && !UNANSWERED_LINE.test(text),
+      onEntry: ({ entry, at }: TimedEntry) => {
+        if (entry.type === "request" && !UNANSWERED_PATH.test(entry.request.path)) return;
+        this.lastRecordAt = Math.max(at, this.lastRecordAt ?? at);
+        onEntry(entry, at);
+      },
+      onFlaw: (kind) => {
+        if (kind === "broken" || kind === "omitted") this.noteDropped(1, this.lastRecordAt);
+      },
+    });
+    this.read = ({ bytes, cut }) => reader.read({ bytes, cut, number: 0, file: "", count: 1, depth: 0 });
+  }
+
+  /** With 0 bytes it marks a gap, and counts nothing. */
+  noteDropped(bytes = 1, at = this.#clock.now()): void {
+    this.dropped += Math.ceil(bytes / USUAL_REQUEST_BYTES);
+    this.droppedAt = Math.max(at, this.droppedAt ?? at);
+  }
+}
