@@ -1,14 +1,26 @@
+import { z } from "zod";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
+import { parseJson } from "../../lib/json.ts";
 import type { AuditEntry } from "../audit-entry.ts";
+import { ChangeLog, StoredChanges } from "./change-log.ts";
 import type { Change } from "./change.ts";
+import { Credentials, StoredCredentials } from "./credentials.ts";
+import { Flow, Flows } from "./flows.ts";
+import { ForwardFilter } from "./forward-filter.ts";
+import { parseRequest, type ParsedRequest } from "./parse-request.ts";
 
+/** The summaries of a cluster's audit logs. */
 export type Activity = {
+  readonly flows: readonly Flow[];
   /** The newest first. */
   readonly changes: readonly Change[];
-  /** The oldest record that was read; undefined if there was none. */
+  /** The oldest record that counts; undefined if there was none. */
   readonly since: Timestamp | undefined;
+  /** Each node's newest record that any process has read. */
+  readonly lastRecords: ReadonlyMap<string, Timestamp>;
 };
 
+/** A terminal only reads. */
 export type ActivityRecords = {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put?: (key: string, text: string) => Promise<unknown>;
@@ -16,11 +28,99 @@ export type ActivityRecords = {
 
 export type ActivityOptions = { readonly cluster: string; readonly clock: Clock };
 
+const Stored = StoredChanges.extend({
+  since: z.number(),
+  lastRecords: z.array(z.tuple([z.string(), z.number()])),
+  flows: z.array(Flow),
+  credentials: StoredCredentials,
+  forwarded: z.array(z.string()),
+});
+type Stored = z.infer<typeof Stored>;
+
+const NOTHING: Stored = {
+  since: Infinity,
+  lastRecords: [],
+  flows: [],
+  credentials: [],
+  forwarded: [],
+  changes: [],
+  writes: [],
+};
+
+const KEEP_MS = 7 * 86_400_000;
+const SYNC_EVERY_MS = 14_000;
+
+/** A record from the future would stay the newest for ever. */
+const MAX_AHEAD_MS = 600_000;
+
+/** Summarises the records of all nodes in bounded memory. They may arrive in any order between nodes. */
 export class ClusterActivity {
-  constructor(_options: ActivityOptions) {}
-  add(_entry: AuditEntry, _node: string): void {}
-  async sync(_records: ActivityRecords): Promise<void> {}
+  readonly #options: ActivityOptions;
+  readonly #credentials = new Credentials();
+  readonly #flows = new Flows();
+  readonly #changes = new ChangeLog();
+  readonly #forwards = new ForwardFilter((request) => this.#count(request));
+  readonly #lastRecords = new Map<string, Timestamp>();
+  #since = Infinity;
+  #syncedAt = -Infinity;
+
+  constructor(options: ActivityOptions) {
+    this.#options = options;
+  }
+
+  /** Takes a response, or a request that gets none. */
+  add(entry: AuditEntry, node: string): void {
+    const request = parseRequest(entry, node, this.#credentials);
+    if (request === undefined || request.at > this.#options.clock.now() + MAX_AHEAD_MS) return;
+    this.#since = Math.min(this.#since, request.at);
+    this.#noteRecord(node, request.at);
+    this.#forwards.add(request);
+  }
+
+  /** Exchanges summaries with other processes. It needs no lock: each writes again what the other's write has lost. */
+  async sync(records: ActivityRecords): Promise<void> {
+    const { cluster, clock } = this.#options;
+    if (Math.abs(clock.now() - this.#syncedAt) < SYNC_EVERY_MS) return;
+    const key = `audit-log:${cluster}`;
+    const text = await records.get(key);
+    const merged = this.#merge(Stored.safeParse(parseJson(text ?? "")).data ?? NOTHING);
+    if (merged.since === Infinity) return;
+    const next = JSON.stringify(merged);
+    if (next !== text) await records.put?.(key, next);
+    this.#syncedAt = clock.now();
+  }
+
   current(): Activity {
-    return { changes: [], since: undefined };
+    const now = this.#options.clock.now();
+    this.#forwards.release(now);
+    return {
+      flows: this.#flows.all(),
+      changes: this.#changes.since(now - KEEP_MS),
+      since: this.#since === Infinity ? undefined : Math.max(this.#since, now - KEEP_MS),
+      lastRecords: new Map(this.#lastRecords),
+    };
+  }
+
+  #count(request: ParsedRequest): void {
+    this.#flows.add(request);
+    this.#changes.add(request);
+  }
+
+  #noteRecord(node: string, at: Timestamp): void {
+    if (at > (this.#lastRecords.get(node) ?? 0)) this.#lastRecords.set(node, at);
+  }
+
+  #merge(stored: Stored): Stored {
+    const keptFrom = this.#options.clock.now() - KEEP_MS;
+    this.#since = Math.min(this.#since, stored.since);
+    for (const [node, at] of stored.lastRecords) this.#noteRecord(node, at);
+    return {
+      since: this.#since,
+      lastRecords: [...this.#lastRecords].filter(([, at]) => at >= keptFrom),
+      flows: this.#flows.merge(stored.flows, keptFrom),
+      credentials: this.#credentials.merge(stored.credentials).filter(([, { usedAt }]) => usedAt >= keptFrom),
+      forwarded: this.#forwards.merge(stored.forwarded),
+      ...this.#changes.merge(stored, keptFrom),
+    };
   }
 }

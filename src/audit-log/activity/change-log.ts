@@ -1,0 +1,112 @@
+import { z } from "zod";
+import type { Timestamp } from "../../lib/clock.ts";
+import { BoundedMap } from "./bounded-map.ts";
+import { Change, pathInMount } from "./change.ts";
+import { isPortable, type FieldDigests } from "./digest.ts";
+import { holdsSecrets } from "./outcome.ts";
+import type { ParsedRequest } from "./parse-request.ts";
+
+export const StoredChanges = z.object({
+  changes: z.array(Change),
+  /** Path, time and field digests. */
+  writes: z.array(z.tuple([z.string(), z.number(), z.array(z.tuple([z.string(), z.string()]))])),
+});
+type StoredChanges = z.infer<typeof StoredChanges>;
+
+type Write = { readonly at: Timestamp; readonly fields: FieldDigests };
+
+/** Each kind has its own room, so that applications' writes do not push out an operator's. */
+const LIMITS = { configuration: 300, deletion: 100, routine: 100 } as const;
+const MAX_WRITES = 1000;
+const MAX_STORED_WRITES = 200;
+
+/** The digest of a field that another process saw in clear. */
+const UNKNOWN = "?";
+
+const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delete"]);
+
+/** Writes that use Vault, and configure nothing. By their path within the mount. */
+const USE =
+  /^(?:(?:en|de)(?:crypt|code)|rewrap|sign|verify|hmac|cmac|hash|random|datakey|issue|creds|sts|code|acme|ocsp|lookup|renew|create|revoke-self|capabilities|audit-hash|wrapping|tools|internal|leases\/(?:renew|lookup)|mfa\/validate|oidc\/(?:auth_url|introspect|provider\/[^/]+\/\w+)|issuer\/[^/]+\/(?:issue|sign)|.+\/(?:lookup|check-in|check-out))(?:[/-]|$)/u;
+
+const ROUTINE = /\/(?:secret-id|revoke|revoke-accessor)$/u;
+
+/** Recent administrative writes. */
+export class ChangeLog {
+  readonly #changes: Record<keyof typeof LIMITS, Change[]> = { configuration: [], deletion: [], routine: [] };
+  readonly #writes = new BoundedMap<string, Write>(MAX_WRITES, ({ at }) => at);
+
+  add(request: ParsedRequest): void {
+    const { at, caller, address, operation, namespace, path, mount, mountType, outcome, isLogin, fields } = request;
+    if (outcome !== "success" || !WRITES.has(operation) || isLogin || mountType.endsWith("cubbyhole")) return;
+    if (!holdsSecrets(mountType) && USE.test(pathInMount(request))) return;
+    const before = this.#writes.get(namespace + path);
+    const isNewer = at > (before?.at ?? 0);
+    if (isNewer && (fields.size > 0 || before) && !ROUTINE.test(path))
+      this.#writes.set(namespace + path, { at, fields });
+    const compared = compare(isNewer ? before?.fields : undefined, fields);
+    this.#keep({ at, caller, address, operation, namespace, path, mount, mountType, ...compared });
+  }
+
+  /** The newest first. */
+  since(from: Timestamp): Change[] {
+    const all = Object.values(this.#changes).flat();
+    return Object.entries(Object.groupBy(newestFirst(all), kindOf))
+      .flatMap(([kind, changes]) => changes.slice(0, LIMITS[kind as keyof typeof LIMITS]))
+      .filter(({ at }) => at >= from)
+      .toSorted((left, right) => right.at - left.at);
+  }
+
+  /** Takes in what another process has stored, and returns what to store. */
+  merge(stored: StoredChanges, keptFrom: Timestamp): StoredChanges {
+    for (const change of stored.changes) this.#keep(change);
+    for (const [path, at, fields] of stored.writes)
+      if (at > (this.#writes.get(path)?.at ?? 0)) this.#writes.set(path, { at, fields: new Map(fields) });
+    return {
+      changes: this.since(keptFrom),
+      writes: this.#writes
+        .mostValuable(MAX_STORED_WRITES)
+        .map(([path, { at, fields }]) => [
+          path,
+          at,
+          [...fields].map(([name, digest]) => [name, isPortable(digest) ? digest : UNKNOWN]),
+        ]),
+    };
+  }
+
+  #keep(change: Change): void {
+    const kind = kindOf(change);
+    if (this.#changes[kind].push(change) > 3 * LIMITS[kind])
+      this.#changes[kind] = newestFirst(this.#changes[kind]).slice(0, LIMITS[kind]);
+  }
+}
+
+/** Of two readings of one write, the one that knew the previous write stays. */
+function newestFirst(changes: readonly Change[]): readonly Change[] {
+  const byPath = (left: Change, right: Change): number =>
+    Number(left.path > right.path) - Number(left.path < right.path);
+  return changes
+    .toSorted((a, b) => b.at - a.at || byPath(a, b) || Number(b.isCompared) - Number(a.isCompared))
+    .filter(({ at, path }, index, all) => at !== all[index - 1]?.at || path !== all[index - 1]?.path);
+}
+
+function kindOf(change: Change): keyof typeof LIMITS {
+  const { mountType, operation, path, fields, isCompared } = change;
+  if (ROUTINE.test(path) || (isCompared && fields.length === 0)) return "routine";
+  if (!holdsSecrets(mountType) || fields.length > 0) return "configuration";
+  return operation === "delete" || /^(?:delete|destroy)\//u.test(pathInMount(change)) ? "deletion" : "routine";
+}
+
+/** Only a write that repeats every field of the previous one is known to have changed nothing. */
+function compare(
+  before: FieldDigests | undefined,
+  sent: FieldDigests,
+): Pick<Change, "fields" | "isCompared" | "omitted"> {
+  const names = [...sent.keys()];
+  if (before === undefined || before.size === 0 || sent.size === 0) return { fields: names, isCompared: false };
+  const differing = names.filter((name) => before.get(name) !== sent.get(name));
+  const fields = differing.filter((name) => before.get(name) !== UNKNOWN);
+  const omitted = [...before.keys()].filter((name) => !sent.has(name));
+  const isCompared = fields.length > 0 || differing.length + omitted.length === 0;
+  return { fields: isCompared ? fields : names, isCompared, ...(omitted.length > 0 && { omitted }) };
+}

@@ -1,0 +1,154 @@
+import { z } from "zod";
+import type { Timestamp } from "../../lib/clock.ts";
+import { BoundedMap, worthOfUse } from "./bounded-map.ts";
+import { differingFields, type FieldDigests } from "./digest.ts";
+import { pathPattern } from "./names.ts";
+import type { ParsedRequest } from "./parse-request.ts";
+import { addOutcome, Bucket, endOf, extend, lastOf, startOf, total, type Difference } from "./series.ts";
+
+/** The requests of one caller with one operation and path pattern. */
+export const Flow = z.object({
+  caller: z.string(),
+  /** `login`, `read`, `list`, `update` or `delete`. */
+  operation: z.string(),
+  namespace: z.string(),
+  path: z.string(),
+  /** The last that had the path. */
+  mount: z.string(),
+  mountType: z.string(),
+  isLeased: z.boolean(),
+  series: z.array(Bucket).min(1),
+  /** Those that failed last, with the time. */
+  addresses: z.array(z.tuple([z.string(), z.number()])),
+  /** When it was last refused by a lockout; 0 if never. */
+  lockedOutAt: z.number(),
+});
+export type Flow = z.infer<typeof Flow>;
+
+/** What the good requests had in common. */
+type Usual = { fields: FieldDigests; policies: readonly string[]; varying: readonly string[]; addresses: string[] };
+type OwnFlow = Flow & { usual: Usual | undefined };
+
+const MAX_FLOWS = 6000;
+const MAX_STORED = 300;
+export const MAX_ADDRESSES = 10;
+
+/** A denied `create` is logged as an `update`. Vault's own operations and help requests are no client's. */
+const OPERATIONS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ read: "read", list: "list", create: "update", update: "update", patch: "update", delete: "delete" }),
+);
+
+/** Monitors and operators use the rest of `sys/`. */
+const CLIENT_SYSTEM_PATH = /^sys\/(?:leases\/renew|renew|wrapping\/|internal\/ui\/mounts\/|tools\/)/u;
+
+export function keyOf({ caller, operation, namespace, path }: Flow): string {
+  return `${caller}\n${operation}\n${namespace}${path}`;
+}
+
+/** Each flow's outcomes over time: those that this process reads, and those that others have stored. */
+export class Flows {
+  readonly #own = new BoundedMap<string, OwnFlow>(MAX_FLOWS, worthOf);
+  #stored: readonly Flow[] = [];
+
+  add(request: ParsedRequest): void {
+    const { at, outcome, failure, mount, address } = request;
+    // An empty list is no failure.
+    const isSuccess =
+      outcome === "success" || (outcome === "not-found" && request.operation === "list" && mount !== "");
+    const flow = isSuccess || failure !== undefined ? this.#open(request) : undefined;
+    if (flow === undefined) return;
+    if (mount !== "" && mount !== flow.mount) [flow.mount, flow.mountType] = [mount, request.mountType];
+    if (isSuccess || failure === undefined) return addSuccess(flow, request);
+    addOutcome(flow.series, at, () => ({ ...failure, difference: flow.usual && differenceOf(flow.usual, request) }));
+    flow.addresses = [...flow.addresses.filter(([each]) => each !== address).slice(1 - MAX_ADDRESSES), [address, at]];
+    if (failure.stage === "lockout") flow.lockedOutAt = Math.max(flow.lockedOutAt, at);
+  }
+
+  all(): readonly Flow[] {
+    const flows = new Map<string, Flow>(this.#own);
+    for (const stored of this.#stored) flows.set(keyOf(stored), combine(flows.get(keyOf(stored)), stored));
+    return [...flows.values()];
+  }
+
+  /** Takes in what another process has stored, and returns what to store. */
+  merge(stored: readonly Flow[], keptFrom: Timestamp): Flow[] {
+    this.#stored = stored;
+    for (const [key, { series }] of this.#own) if (endOf(series.at(-1) ?? {}) < keptFrom) this.#own.delete(key);
+    return this.all()
+      .flatMap((flow) => {
+        const sum = total(flow.series);
+        // The name of a user who never logged in may be a password in the wrong field.
+        const isKept = sum.ok !== undefined || (!flow.path.endsWith("/login/*") && (sum.failed?.count ?? 0) > 2);
+        return isKept && endOf(sum) >= keptFrom ? { flow, worth: worthOf(flow) } : [];
+      })
+      .toSorted((left, right) => right.worth - left.worth)
+      .slice(0, MAX_STORED)
+      .map(({ flow }) => Flow.parse(flow));
+  }
+
+  #open(request: ParsedRequest): OwnFlow | undefined {
+    const { caller, namespace, mount, mountType, isLogin } = request;
+    const known = OPERATIONS.get(request.operation);
+    if (known === undefined || (request.path.startsWith("sys/") && !CLIENT_SYSTEM_PATH.test(request.path))) return;
+    const operation = isLogin ? "login" : known;
+    const path = isLogin ? request.path.replace(/\/login\/.+/u, "/login/*") : pathPattern(request.path);
+    const key = `${caller}\n${operation}\n${namespace}${path}`;
+    const found = this.#own.get(key);
+    if (found !== undefined) return found;
+    const flow: OwnFlow = {
+      caller,
+      operation,
+      namespace,
+      path,
+      mount,
+      mountType,
+      isLeased: false,
+      series: [],
+      addresses: [],
+      lockedOutAt: 0,
+      usual: undefined,
+    };
+    this.#own.set(key, flow);
+    return flow;
+  }
+}
+
+/** One that has both failed and succeeded is worth more than any that is only busy. */
+function worthOf({ series }: Flow): number {
+  const failedAt = lastOf(series, "failed");
+  const asFailure = failedAt > 0 && lastOf(series, "ok") > 0 ? failedAt + 2 * 3_600_000 : 0;
+  return Math.max(asFailure, worthOfUse(startOf(series[0] ?? {}), endOf(series.at(-1) ?? {})));
+}
+
+function addSuccess(flow: OwnFlow, { at, fields, policies, address, isLeased }: ParsedRequest): void {
+  addOutcome(flow.series, at);
+  flow.isLeased ||= isLeased;
+  const usual = (flow.usual ??= { fields, policies, varying: [], addresses: [address] });
+  const varying = usual.fields === fields ? [] : differingFields(usual.fields, fields);
+  if (varying.some((name) => !usual.varying.includes(name)))
+    usual.varying = [...new Set([...usual.varying, ...varying])].slice(0, 40);
+  if (usual.addresses.length < MAX_ADDRESSES && !usual.addresses.includes(address)) usual.addresses.push(address);
+  usual.fields = fields;
+  usual.policies = policies;
+}
+
+function differenceOf(usual: Usual, { fields, policies, address }: ParsedRequest): Difference {
+  return {
+    fields: differingFields(usual.fields, fields).filter((name) => !usual.varying.includes(name)),
+    lostPolicies: usual.policies.filter((policy) => !policies.includes(policy)),
+    gainedPolicies: policies.filter((policy) => !usual.policies.includes(policy)),
+    address: usual.addresses.length >= MAX_ADDRESSES || usual.addresses.includes(address) ? "" : address,
+  };
+}
+
+/** A replica may get the logs of only some nodes, so the one that saw the last success knows best. */
+function combine(own: Flow | undefined, stored: Flow): Flow {
+  if (own === undefined) return stored;
+  const [best, other] = lastOf(stored.series, "ok") > lastOf(own.series, "ok") ? [stored, own] : [own, stored];
+  return {
+    ...best,
+    series: extend(best.series, other.series),
+    addresses: [...new Map([...stored.addresses, ...own.addresses])].slice(-MAX_ADDRESSES),
+    lockedOutAt: Math.max(own.lockedOutAt, stored.lockedOutAt),
+  };
+}

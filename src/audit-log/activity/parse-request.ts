@@ -1,0 +1,136 @@
+import { z } from "zod";
+import type { Timestamp } from "../../lib/clock.ts";
+import type { AuditEntry } from "../audit-entry.ts";
+import type { AuditedRequest } from "./audited-request.ts";
+import { Expiry, expiryOf, type Credential, type Credentials } from "./credentials.ts";
+import { digestFields, type FieldDigests } from "./digest.ts";
+import { callerOf, roleOf, takesPassword, toName } from "./names.ts";
+import { errorOf, holdsSecrets, outcomeOf } from "./outcome.ts";
+
+/** What one failed request shows of its cause. */
+export const FailedRequest = z.object({
+  /** Who refused it: the check of its token, a policy, the router for lack of a mount, a lockout, or the mount. */
+  stage: z.enum(["token", "policy", "router", "lockout", "mount"]),
+  isNotFound: z.boolean(),
+  error: z.string(),
+  hashedError: z.string(),
+  role: z.string(),
+  entity: z.string(),
+  policies: z.array(z.string()).readonly(),
+  /** The path that issued its lease or token; empty if unknown. */
+  origin: z.string(),
+  expiry: Expiry.optional(),
+});
+export type FailedRequest = z.infer<typeof FailedRequest>;
+
+export type ParsedRequest = { -readonly [K in keyof AuditedRequest]: AuditedRequest[K] } & {
+  readonly isLogin: boolean;
+  readonly port: number;
+  readonly fields: FieldDigests;
+  policies: readonly string[];
+  failure: FailedRequest | undefined;
+};
+
+const NO_POLICIES: readonly string[] = [];
+const LOCKS_OUT: ReadonlySet<string> = new Set(["approle", "userpass", "ldap"]);
+
+/** Reduces a record to what may be kept, and teaches `credentials` what it shows. Undefined if it is no request. */
+export function parseRequest(entry: AuditEntry, node: string, credentials: Credentials): ParsedRequest | undefined {
+  const time = entry.time ?? entry["@timestamp"];
+  const at = typeof time === "string" ? Date.parse(time) : Number.NaN;
+  if (Number.isNaN(at) || typeof entry.request?.path !== "string") return undefined;
+  const request = readFields(entry, entry.request, node, at);
+  const { isLogin, outcome, fields } = request;
+  const token = isLogin ? undefined : credentials.tokenOf(entry, at);
+  identify(entry, request, credentials, token);
+  if (outcome === "success") {
+    if (isLogin) credentials.addLogin(request, fields);
+    credentials.addSuccess(entry, request, fields, token);
+  } else if (outcome !== "forwarded" && outcome !== "unanswered")
+    request.failure = describeFailure(entry, request, credentials, token);
+  return request;
+}
+
+function readFields(
+  entry: AuditEntry,
+  logged: NonNullable<AuditEntry["request"]>,
+  node: string,
+  at: Timestamp,
+): ParsedRequest {
+  const { auth, response } = entry;
+  const [namespace, path, mount] = [toName(logged.namespace?.path), toName(logged.path), toName(logged.mount_point)];
+  const mountType = toName(logged.mount_type);
+  return {
+    at,
+    node,
+    caller: "",
+    address: toAddress(logged.remote_address),
+    port: typeof logged.remote_port === "number" ? logged.remote_port : 0,
+    isRoot: Array.isArray(auth?.policies) && auth.policies.includes("root"),
+    operation: toName(logged.operation),
+    namespace,
+    path,
+    mount: mount === "" || mount.startsWith(namespace) ? mount : namespace + mount,
+    mountType,
+    outcome: outcomeOf(entry),
+    isLeased: createsLease(path, response),
+    isLogin: path.startsWith("auth/") && /\/(?:login(?:\/[^/]+)?|oidc\/callback)$/u.test(path),
+    fields: digestFields(holdsSecrets(mountType) && isSecretWrite(logged) ? undefined : logged.data),
+    policies: NO_POLICIES,
+    failure: undefined,
+  };
+}
+
+/** Even the keys of a secret are its content. */
+function isSecretWrite({ operation, path, mount_point: mount }: NonNullable<AuditEntry["request"]>): boolean {
+  return operation !== "read" && !/^(?:config$|metadata\/)/u.test(toName(path).slice(toName(mount).length));
+}
+
+function toAddress(value: unknown): string {
+  return typeof value === "string" && /^[\da-f.:]{1,45}$/iu.test(value) ? value : "";
+}
+
+function createsLease(path: string, response: AuditEntry["response"]): boolean {
+  if (response?.auth) return response.auth.token_type !== "batch" && !path.startsWith("auth/token/renew");
+  return Boolean(response?.secret?.lease_id) && !path.startsWith("sys/");
+}
+
+/** A login goes by its user or role, because that is all that a failed one can be matched by. */
+function identify({ auth }: AuditEntry, request: ParsedRequest, credentials: Credentials, token?: Credential): void {
+  const { isLogin, mountType, path, outcome, fields } = request;
+  request.policies = token?.policies ?? NO_POLICIES;
+  if (!isLogin) request.caller = token?.caller ?? callerOf(auth);
+  else if (takesPassword(mountType) || path.includes("/login/"))
+    request.caller = path.slice(path.lastIndexOf("/") + 1).toLowerCase();
+  else if (outcome === "success") request.caller = roleOf(auth) || callerOf(auth);
+  else request.caller = credentials.callerOfLogin(request, fields);
+}
+
+function describeFailure(
+  entry: AuditEntry,
+  request: ParsedRequest,
+  credentials: Credentials,
+  token: Credential | undefined,
+): FailedRequest {
+  const { at, outcome, fields, policies, isLogin, caller } = request;
+  const stage = stageOf(entry, request);
+  const presented = stage === "token" ? token : credentials.get(fields.get("secret_id") ?? fields.get("lease_id"));
+  return {
+    stage,
+    isNotFound: outcome === "not-found",
+    ...errorOf(entry, outcome),
+    role: isLogin ? caller : roleOf(entry.auth),
+    entity: toName(entry.auth?.entity_id),
+    policies,
+    origin: presented?.origin ?? "",
+    expiry: expiryOf(presented, at),
+  };
+}
+
+function stageOf({ auth, response }: AuditEntry, request: ParsedRequest): FailedRequest["stage"] {
+  const { outcome, isLogin, mount, mountType } = request;
+  if (mount === "" && (isLogin || outcome === "not-found")) return "router";
+  if (outcome !== "denied") return "mount";
+  if (isLogin) return LOCKS_OUT.has(mountType) && !response?.data ? "lockout" : "mount";
+  return auth?.display_name === undefined ? "token" : "policy";
+}

@@ -1,0 +1,118 @@
+import { z } from "zod";
+import type { Timestamp } from "../../lib/clock.ts";
+import { FailedRequest } from "./parse-request.ts";
+
+const Names = z.array(z.string()).readonly();
+
+/** What a failed request has that its caller's last good one had not. Whatever always varies is left out. */
+const Difference = z.object({ fields: Names, lostPolicies: Names, gainedPolicies: Names, address: z.string() });
+export type Difference = z.infer<typeof Difference>;
+
+/** `difference` is missing if no good request was read. */
+const Sample = FailedRequest.extend({ difference: Difference.optional() });
+export type Sample = z.infer<typeof Sample>;
+
+/** So many requests, from the first to the last. */
+const Span = z.object({ count: z.number(), from: z.number(), to: z.number() });
+export type Span = z.infer<typeof Span>;
+
+/** The outcomes of a period. `first` is its first failure. */
+export const Bucket = z.object({ ok: Span.optional(), failed: Span.optional(), first: Sample.optional() });
+export type Bucket = z.infer<typeof Bucket>;
+
+const BUCKET_MS = 5000;
+const MAX_BUCKETS = 20;
+
+/** The newest are not merged, because another node's records may still fall between them. */
+const OPEN_BUCKETS = 3;
+
+export function startOf({ ok, failed }: Bucket): Timestamp {
+  return Math.min(ok?.from ?? Infinity, failed?.from ?? Infinity);
+}
+
+export function endOf({ ok, failed }: Bucket): Timestamp {
+  return Math.max(ok?.to ?? 0, failed?.to ?? 0);
+}
+
+/** 0 if there was none. */
+export function lastOf(series: readonly Bucket[], outcome: "ok" | "failed"): Timestamp {
+  return series.findLast((bucket) => bucket[outcome] !== undefined)?.[outcome]?.to ?? 0;
+}
+
+/** Counts a success, or a failure if it has a `sample`. Requests may come in any order. */
+export function addOutcome(series: Bucket[], at: Timestamp, sample?: () => Sample): void {
+  const index = series.findLastIndex((each) => startOf(each) <= at);
+  const before = series[index];
+  const fits = before !== undefined && (at <= endOf(before) || at - startOf(before) < BUCKET_MS);
+  const bucket: Bucket = fits ? before : { ok: undefined, failed: undefined, first: undefined };
+  if (sample !== undefined && at < (bucket.failed?.from ?? Infinity)) bucket.first = sample();
+  const span = (bucket[sample === undefined ? "ok" : "failed"] ??= { count: 0, from: at, to: at });
+  span.count++;
+  span.from = Math.min(span.from, at);
+  span.to = Math.max(span.to, at);
+  if (fits) return;
+  series.splice(index + 1, 0, bucket);
+  compact(series);
+}
+
+/** Merges the two neighbours that differ least. So the start of an outage stays exact, however long it lasts. */
+function compact(series: Bucket[]): void {
+  if (series.length <= OPEN_BUCKETS + 1) return;
+  const losses = series.slice(1, -OPEN_BUCKETS).map((bucket, index) => lossOf(series[index] ?? {}, bucket));
+  const least = Math.min(...losses);
+  const index = losses.indexOf(least);
+  if (least === 0 || series.length > MAX_BUCKETS) series.splice(index, 2, total(series.slice(index, index + 2)));
+}
+
+/** An unusual pause is worth keeping too. */
+function lossOf(left: Bucket, right: Bucket): number {
+  const count = (left.ok?.count ?? 0) + (left.failed?.count ?? 0);
+  const usual = count > 1 ? (endOf(left) - startOf(left)) / (count - 1) : 60_000;
+  const isPause = startOf(right) - endOf(left) > Math.max(20_000, 3 * usual);
+  return contrast(left, right) + (isPause ? 0.5 : 0);
+}
+
+/** How unlikely it is that both have the same share of failures, as a log-likelihood ratio. */
+export function contrast(left: Bucket, right: Bucket): number {
+  return Math.max(0, likelihood(left) + likelihood(right) - likelihood(total([left, right])));
+}
+
+function likelihood({ ok, failed }: Bucket): number {
+  if (ok === undefined || failed === undefined) return 0;
+  const all = ok.count + failed.count;
+  return ok.count * Math.log(ok.count / all) + failed.count * Math.log(failed.count / all);
+}
+
+export function total(series: readonly Bucket[]): Bucket {
+  const sum: Bucket = { ok: undefined, failed: undefined, first: undefined };
+  for (const { ok, failed, first } of series) {
+    sum.ok = join(sum.ok, ok);
+    sum.failed = join(sum.failed, failed);
+    sum.first ??= first;
+  }
+  return sum;
+}
+
+function join(left: Span | undefined, right: Span | undefined): Span | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  return { count: left.count + right.count, from: Math.min(left.from, right.from), to: Math.max(left.to, right.to) };
+}
+
+/** Extends a series by what another reader of the same log saw before and after it, so nothing counts twice. */
+export function extend(series: readonly Bucket[], other: readonly Bucket[]): Bucket[] {
+  const [start, end] = [startOf(series[0] ?? {}), endOf(series.at(-1) ?? {})];
+  const part = (from: Timestamp, to: Timestamp): readonly Bucket[] =>
+    other.flatMap((bucket) => {
+      const [ok, failed] = [clip(bucket.ok, from, to), clip(bucket.failed, from, to)];
+      return (ok ?? failed) ? [{ ok, failed, first: failed && bucket.first }] : [];
+    });
+  const extended = [...part(0, start - 1), ...series, ...part(end + 1, Infinity)];
+  while (extended.length > MAX_BUCKETS) compact(extended);
+  return extended;
+}
+
+function clip(span: Span | undefined, start: Timestamp, end: Timestamp): Span | undefined {
+  if (span === undefined || span.to < start || span.from > end) return undefined;
+  const [from, to] = [Math.max(start, span.from), Math.min(end, span.to)];
+  return { from, to, count: 1 + Math.floor((span.count - 1) * ((to - from + 1) / (span.to - span.from + 1))) };
+}
