@@ -1,4 +1,5 @@
 # Rules for Loki's ruler, on the audit log of Vault or OpenBao. Prometheus cannot load them.
+# If sealwatch follows the audit log, ../audit-log.rules.yaml raises the same alerts, and you do not need these.
 #
 # NOT RUN ON LOKI. The tests parse each query with Grafana's grammar of LogQL, and apply its filters to real audit logs
 # of both products with an evaluator of their own. Provoke each alert once before you rely on it.

@@ -3,6 +3,7 @@ import { rulesOf, shippedRuleFiles } from "../../src/alerting/rule-files.ts";
 import { openStore } from "../../src/app/open-store.ts";
 import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { AUDIT_EVENT_ALERTS } from "../../src/lib/audit-events.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { call } from "../cli/captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cli/cluster-files.ts";
@@ -36,6 +37,18 @@ it("shows every rule that fires, although the cluster looks healthy", async () =
 
   expect(out.match(/(?<=FIRING +)\w+/gu)).toEqual(rules.map(({ alert }) => alert));
   expect(out).not.toContain("prod: Healthy");
+});
+
+it("shows the audit log's events without calling the cluster Degraded", async () => {
+  await using files = await startClusterFiles(WEBHOOK);
+  const names = Object.values(AUDIT_EVENT_ALERTS);
+  const out = await statusWith(
+    files,
+    names.map((alertname) => ({ alertname, vault_cluster: "prod", severity: "critical" })),
+  );
+
+  expect(out.match(/(?<=FIRING +)\w+/gu)).toEqual(names);
+  expect(out).toContain("prod: Healthy");
 });
 
 it("repeats no problem as an alert, and shows no other cluster's", async () => {

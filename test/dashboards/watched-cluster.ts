@@ -29,13 +29,23 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   const local = join(directory, "backups");
   const offsite = join(directory, "offsite");
   const file = await around.configure();
-  const config = parse(await readFile(file, "utf8")) as { readonly clusters: readonly object[] };
+  const config = parse(await readFile(file, "utf8")) as {
+    readonly clusters: readonly { readonly nodes: readonly { readonly name: string }[] }[];
+  };
   const backups = Object.entries({ local, offsite }).map(([name, path]) => ({ name, directory: path, refresh: "1s" }));
   await writeFile(
     file,
     stringify({
       ...config,
-      clusters: config.clusters.map((each) => ({ ...each, backups })),
+      clusters: config.clusters.map((each) => ({
+        ...each,
+        backups,
+        nodes: each.nodes.map((node) => ({
+          ...node,
+          auditLog: { file: join(cluster.node(node.name).directory, "audit-file-a.log") },
+        })),
+      })),
+      auditLog: { callerLabels: true },
       exporter: {
         readInterval: "0s",
         collectors: COLLECTORS,

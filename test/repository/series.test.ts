@@ -46,8 +46,8 @@ describe("the series of the exporter", () => {
     // Only with runs, with schedules, with scheduled snapshots, with Slack, with a web configuration file and with something wrong: their tests are test/app/run-metrics.core.test.ts, test/app/schedules.core.test.ts, test/backup/take/agent.test.ts, test/slack/metrics, test/config/watch-web-config.core.test.ts and test/app/serve-faults.core.test.ts.
     const ofOthers =
       /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
-    // Only with a PKI or a canary: test/diagnosis/clients.
-    const ofClients = /^sealwatch_(?:canary|expiry)_/u;
+    // Only with a PKI or a canary: test/diagnosis/clients. Only with an audit log: test/alerts/cases/audit-log.slow.test.ts.
+    const ofClients = /^sealwatch_(?:canary|expiry|audit_log)_/u;
     expect(elsewhere.filter((name) => !ofOthers.test(name) && !ofClients.test(name)).toSorted()).toEqual([
       "sealwatch_misconfigured",
       // Only with clients: test/diagnosis/outcomes.

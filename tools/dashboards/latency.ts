@@ -1,3 +1,4 @@
+import { AUDIT_LOG_ROWS } from "./audit-log.ts";
 import type { Dashboard } from "./dashboard.ts";
 import { graph, stat } from "./panels.ts";
 import { CLUSTER, highest, lowest, meanSeconds, NODES, perSecond } from "./queries.ts";
@@ -167,5 +168,6 @@ export const latency: Dashboard = {
     [mountSuccesses, mountFailures, refused],
     [commitDuration, auditDuration, limited],
     [memory, disk],
+    ...AUDIT_LOG_ROWS,
   ],
 };

@@ -84,7 +84,7 @@ export class UsageTracker {
     if (outcome === "unanswered") return;
     const { at } = request;
     if (at < this.#since) this.#since = at;
-    if (at - this.#tickedAt >= TICK_MS) this.#tick(at);
+    if (at - this.#tickedAt >= TICK_MS || this.#tickedAt > now) this.#tick(at);
     // The previous process has counted the older ones.
     if (at >= this.#startedAt) this.#countsOf(request.mount || "none")[outcome]++;
     this.#totals.requests.add(minuteOf(at));

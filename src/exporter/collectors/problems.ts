@@ -2,6 +2,7 @@ import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } f
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
 import { sealsInForce } from "../../diagnosis/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
+import { AUDIT_LOG_FAMILIES, auditLogFamilies } from "../audit-log-families.ts";
 import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
@@ -43,6 +44,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
       ...OUTCOME_FAMILIES,
       ...PROCESS_FAMILIES,
       ...CLIENT_FAMILIES,
+      ...AUDIT_LOG_FAMILIES,
     ],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
@@ -78,6 +80,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
         ...outcomeFamilies(evaluation.outcomes),
         ...processFamilies(evaluation.processes),
         ...clientFamilies(evaluation),
+        ...auditLogFamilies(evaluation.audit),
       ];
     },
   };

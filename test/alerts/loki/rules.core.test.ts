@@ -15,7 +15,7 @@ import { countLines, findAll, LOKI_RULES, parseQuery } from "./logql.ts";
 
 const catalog = await loadCatalog({ directory: builtinRunbooks, declarations });
 const runbooks = [...catalog.runbooks.values()].map(({ runbook }) => runbook);
-const ofPrometheus = (await Promise.all(SUBJECTS.map(readRules))).flat().map(({ alert }) => alert);
+const ofPrometheus = (await Promise.all(SUBJECTS.map(readRules))).flat();
 
 describe.each(LOKI_RULES)("$alert, a rule for Loki,", ({ alert, expr, labels, annotations }) => {
   it("is LogQL, and keeps no label but the cluster's, so that no secret or hash becomes one", () => {
@@ -31,10 +31,10 @@ describe.each(LOKI_RULES)("$alert, a rule for Loki,", ({ alert, expr, labels, an
     expect(stages[stages.findIndex((stage) => stage.startsWith("| json")) + 1]).toBe('| __error__=""');
   });
 
-  it("has a name of its own, a severity, the next step, and labels and a link that open a runbook", () => {
+  it("has the labels of Prometheus' rule of that name, the next step, and a link that opens a runbook", () => {
     const match = matchRunbook({ ...labels, alertname: alert, vault_cluster: "prod" }, runbooks);
 
-    expect(ofPrometheus).not.toContain(alert);
+    expect(ofPrometheus.find((rule) => rule.alert === alert)?.labels).toEqual(labels);
     expect(labels).toEqual({ severity: expect.stringMatching(/^(?:critical|warning|info)$/u), runbook: "diagnose" });
     expect(match).toEqual({ runbook: "diagnose", inputs: { cluster: "prod", alert } });
     expect(annotations).toEqual({
