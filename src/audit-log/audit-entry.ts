@@ -31,6 +31,7 @@ export type AuditEntry = Fields<"time" | "@timestamp" | "type" | "error"> & {
         | "client_token"
         | "client_token_accessor"
         | "remote_address"
+        | "remote_port"
         | "data"
       > & { readonly namespace?: Fields<"path"> | null })
     | null;

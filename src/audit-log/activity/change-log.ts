@@ -37,9 +37,8 @@ export class ChangeLog {
   readonly #writes = new BoundedMap<string, Write>(MAX_WRITES, ({ at }) => at);
 
   add(request: ParsedRequest): void {
-    const { at, caller, address, operation, namespace, path, mount, mountType, outcome, isLogin, fields } = request;
-    if (outcome !== "success" || !WRITES.has(operation) || isLogin || mountType.endsWith("cubbyhole")) return;
-    if (!holdsSecrets(mountType) && USE.test(pathInMount(request))) return;
+    const { at, caller, address, operation, namespace, path, mount, mountType, fields } = request;
+    if (!isAdministrative(request)) return;
     const before = this.#writes.get(namespace + path);
     const isNewer = at > (before?.at ?? 0);
     if (isNewer && (fields.size > 0 || before) && !ROUTINE.test(path))
@@ -79,6 +78,12 @@ export class ChangeLog {
     if (this.#changes[kind].push(change) > 3 * LIMITS[kind])
       this.#changes[kind] = newestFirst(this.#changes[kind]).slice(0, LIMITS[kind]);
   }
+}
+
+function isAdministrative(request: ParsedRequest): boolean {
+  const { outcome, operation, isLogin, mountType } = request;
+  if (outcome !== "success" || !WRITES.has(operation) || isLogin || mountType.endsWith("cubbyhole")) return false;
+  return holdsSecrets(mountType) || !USE.test(pathInMount(request));
 }
 
 /** Of two readings of one write, the one that knew the previous write stays. */

@@ -14,5 +14,12 @@ export const Change = z.object({
   /** Those that differ from the previous write to this path if `isCompared`, and otherwise all that were sent. */
   fields: z.array(z.string()),
   isCompared: z.boolean(),
+  /** Those that only the previous write had. Some endpoints keep their values, and others reset them. */
+  omitted: z.array(z.string()).optional(),
 });
 export type Change = z.infer<typeof Change>;
+
+/** `role/shop` for `auth/approle/role/shop`. */
+export function pathInMount({ namespace, path, mount }: Pick<Change, "namespace" | "path" | "mount">): string {
+  return (namespace + path).slice(mount.length);
+}

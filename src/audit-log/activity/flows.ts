@@ -89,7 +89,7 @@ export class Flows {
   #open(request: ParsedRequest): OwnFlow | undefined {
     const { caller, namespace, mount, mountType, isLogin } = request;
     const known = OPERATIONS.get(request.operation);
-    if (known === undefined || (request.path.startsWith("sys/") && !CLIENT_SYSTEM_PATH.test(request.path))) return;
+    if (known === undefined || (request.path.startsWith("sys/") && !CLIENT_SYSTEM_PATH.test(request.path))) return undefined;
     const operation = isLogin ? "login" : known;
     const path = isLogin ? request.path.replace(/\/login\/.+/u, "/login/*") : pathPattern(request.path);
     const key = `${caller}\n${operation}\n${namespace}${path}`;

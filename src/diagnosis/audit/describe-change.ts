@@ -14,7 +14,7 @@ const KV_VERBS: ReadonlyMap<string, string> = new Map([
 
 /** One sentence without the time. Names are in backticks. */
 export function describeChange(change: Change): string {
-  const { caller, operation, namespace, path, mount, mountType, fields, isCompared, omitted = [] } = change;
+  const { caller, operation, namespace, path, mount, mountType } = change;
   const who = caller === "" ? "Someone" : `\`${caller}\``;
   const [first, ...rest] = pathInMount(change).split("/");
   const verb = holdsSecrets(mountType) && KV_VERBS.get(`${operation === "delete" ? "delete" : "write"} ${first}`);
@@ -22,11 +22,13 @@ export function describeChange(change: Change): string {
   const where = `\`${namespace}${path}\``;
   if (operation === "delete")
     return `${who} ${/^sys\/(?:mounts|auth|audit)\//u.test(path) ? "disabled" : "deleted"} ${where}.`;
-  if (fields.length === 0) return `${who} wrote ${where}${isCompared ? " with the same values" : ""}.`;
-  // A write of one or two fields is meant as a partial update.
-  const without = omitted.length > 0 && !isCompared ? `, this time without ${codeList(omitted)}` : "";
-  if (without !== "") return `${who} wrote ${where}${without}.`;
-  return `${who} ${isCompared ? "changed" : "wrote"} ${codeList(fields)} ${isCompared ? "of" : "to"} ${where}.`;
+  return `${who} ${describeWrite(change, where)}.`;
+}
+
+function describeWrite({ fields, isCompared, omitted = [] }: Change, where: string): string {
+  if (fields.length === 0) return `wrote ${where}${isCompared ? " with the same values" : ""}`;
+  const without = omitted.length > 0 ? `, and left out ${codeList(omitted, 2)}` : "";
+  return `${isCompared ? "changed" : "wrote"} ${codeList(fields)} ${isCompared ? "of" : "to"} ${where}${without}`;
 }
 
 export function codeList(names: readonly string[], most = 3): string {
