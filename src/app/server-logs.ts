@@ -44,6 +44,7 @@ export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]
     new ClusterActivity({
       cluster,
       clock: systemClock,
+      settings: () => config().auditLog,
     });
   const targetsOf = createTargetFinder(config, env);
   return {

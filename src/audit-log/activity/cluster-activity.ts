@@ -1,7 +1,8 @@
 import { z } from "zod";
-import type { Clock, Timestamp } from "../../lib/clock.ts";
+import type { Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
 import type { AuditEntry } from "../audit-entry.ts";
+import { UsageTracker, type Usage, type UsageOptions } from "../events/usage-tracker.ts";
 import { ChangeLog, StoredChanges } from "./change-log.ts";
 import type { Change } from "./change.ts";
 import { Credentials, StoredCredentials } from "./credentials.ts";
@@ -12,6 +13,7 @@ import { parseRequest, type ParsedRequest } from "./parse-request.ts";
 /** The summaries of a cluster's audit logs. */
 export type Activity = {
   readonly flows: readonly Flow[];
+  readonly usage: Usage;
   /** The newest first. */
   readonly changes: readonly Change[];
   /** The oldest record that counts; undefined if there was none. */
@@ -26,7 +28,7 @@ export type ActivityRecords = {
   readonly put?: (key: string, text: string) => Promise<unknown>;
 };
 
-export type ActivityOptions = { readonly cluster: string; readonly clock: Clock };
+export type ActivityOptions = UsageOptions;
 
 const Stored = StoredChanges.extend({
   since: z.number(),
@@ -61,11 +63,13 @@ export class ClusterActivity {
   readonly #changes = new ChangeLog();
   readonly #forwards = new ForwardFilter((request) => this.#count(request));
   readonly #lastRecords = new Map<string, Timestamp>();
+  readonly #usage: UsageTracker;
   #since = Infinity;
   #syncedAt = -Infinity;
 
   constructor(options: ActivityOptions) {
     this.#options = options;
+    this.#usage = new UsageTracker(options);
   }
 
   /** Takes a response, or a request that gets none. */
@@ -80,6 +84,7 @@ export class ClusterActivity {
   /** Exchanges summaries with other processes. It needs no lock: each writes again what the other's write has lost. */
   async sync(records: ActivityRecords): Promise<void> {
     const { cluster, clock } = this.#options;
+    await this.#usage.sync(records);
     if (Math.abs(clock.now() - this.#syncedAt) < SYNC_EVERY_MS) return;
     const key = `audit-log:${cluster}`;
     const text = await records.get(key);
@@ -95,6 +100,7 @@ export class ClusterActivity {
     this.#forwards.release(now);
     return {
       flows: this.#flows.all(),
+      usage: this.#usage.current(),
       changes: this.#changes.since(now - KEEP_MS),
       since: this.#since === Infinity ? undefined : Math.max(this.#since, now - KEEP_MS),
       lastRecords: new Map(this.#lastRecords),
@@ -104,6 +110,7 @@ export class ClusterActivity {
   #count(request: ParsedRequest): void {
     this.#flows.add(request);
     this.#changes.add(request);
+    this.#usage.add(request);
   }
 
   #noteRecord(node: string, at: Timestamp): void {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { UNUSUAL_READS, type AuditEventKind } from "../../lib/audit-events.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
+import { parseJson } from "../../lib/json.ts";
 import type { AuditedRequest, Outcome } from "../activity/audited-request.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { Load, measureLoad } from "./caller-load.ts";
@@ -31,7 +32,7 @@ export type UsageSettings = {
   readonly unusualReads?: typeof UNUSUAL_READS;
 };
 
-type UsageOptions = {
+export type UsageOptions = {
   readonly cluster: string;
   readonly clock: Clock;
   /** Called for every request, because a reload may change them. */
@@ -187,10 +188,6 @@ function toCountedEvent(kind: AuditEventKind, { tally, count }: RankedCaller): A
 }
 
 /** A record that cannot be read is replaced. */
-function parseRecord<T>(schema: z.ZodType<T>, text = "null"): T | undefined {
-  try {
-    return schema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+function parseRecord<T>(schema: z.ZodType<T>, text = ""): T | undefined {
+  return schema.safeParse(parseJson(text)).data;
 }
