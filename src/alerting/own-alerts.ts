@@ -3,7 +3,7 @@
  * cluster, so they get the same cards. Only the diagnosis resolves them.
  */
 import type { FoundProblem, Evaluation } from "../diagnosis/evaluate.ts";
-import { alertOf, isOver } from "../diagnosis/urgency.ts";
+import { alertOf, deservesCard, isOver } from "../diagnosis/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { redact } from "../lib/secret.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
@@ -91,7 +91,7 @@ function updateAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
   const { own, labels, annotations, fingerprint, status } = alert;
   if (own === undefined || status === "resolved") return alert;
   const now = evaluation.problems
-    .filter(({ severity }) => severity === "critical")
+    .filter(deservesCard)
     .map((found) => toAlert(found, evaluation))
     .find((each) => each.fingerprint === fingerprint);
   if (now !== undefined)
@@ -145,9 +145,10 @@ function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGro
 }
 
 function isSameIncident(left: AlertFact, right: AlertFact): boolean {
-  const [one, other] = [left, right].map(({ labels }) => labels["vault_node"] ?? "");
-  const isSameMount = left.labels["mount"] === right.labels["mount"];
-  return keyOf(left) === keyOf(right) && isSameMount && (one === other || one === "" || other === "");
+  // A rule may have dropped either label.
+  const agrees = (label: string): boolean =>
+    new Set([left.labels[label], right.labels[label]].filter(Boolean)).size < 2;
+  return keyOf(left) === keyOf(right) && agrees("vault_node") && agrees("mount");
 }
 
 /** An outage keeps its card when it turns from unreachable to sealed. */

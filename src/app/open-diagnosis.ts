@@ -50,7 +50,8 @@ export type Diagnoses = {
 const SCRAPE_STORE_MS = 250;
 const STORE_MS = 2000;
 const LOGS_MS = 2500;
-const AUDIT_LOGS_MS = 1800;
+const STORED_LOGS_MS = 500;
+const AUDIT_LOGS_MS = 1700;
 const RECALL_MS = 1000;
 const RECALL_EVERY_MS = 15_000;
 
@@ -63,6 +64,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
     withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
       logs: logsOf(cluster),
+      auditDevice: config().auditLog?.recoverErrors,
       backups: backupsOf(options, name),
       keys: keysOf(name, isFresh()),
       runs: runsOf(name, storeMs),
@@ -133,6 +135,8 @@ function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: 
       const logs = (opened ??= openServerLogs(config, env));
       const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGS_MS)]);
       const stored = view(async ({ records }) => await logs.sync(name, { get: async (key) => await records.get(key) }));
+      // What the server has stored names the callers of tokens that were issued long ago.
+      await finishesInTime(Promise.allSettled([stored]), { signal: AbortSignal.timeout(STORED_LOGS_MS) });
       await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline, AUDIT_LOGS_MS), stored]), {
         signal: deadline,
       });

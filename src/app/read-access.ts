@@ -11,7 +11,7 @@ import { policyOfDestinations } from "./reporting-destinations.ts";
 
 /** `current` is called each time, because a reload may change a cluster's token. */
 export function createReadAccess(
-  current: () => Pick<Config, "clusters" | "exporter">,
+  current: () => Pick<Config, "clusters" | "exporter" | "auditLog">,
   environment: SecretEnvironment,
 ): ExamineReadAccess {
   return async (cluster, options) => {
@@ -23,16 +23,22 @@ export function createReadAccess(
 }
 
 /** The policy that `sealwatch policy exporter` prints. */
-export function exporterPolicy(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
+export function exporterPolicy(config: Pick<Config, "clusters" | "exporter" | "auditLog">): readonly PolicyRule[] {
   return mergePolicy(exporterRules(config));
 }
 
-function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
+function exporterRules(config: Pick<Config, "clusters" | "exporter" | "auditLog">): readonly PolicyRule[] {
   const used = usedCollectors(config);
   const collectors = createCollectors({ backups: [], enabled: [...used] });
   const destinationRules = used.has("backup") ? policyOfDestinations(config.clusters) : [];
   const ofClients = used.has("problems") ? config.clusters.flatMap(policyOfClients) : [];
-  return [...collectors.flatMap(({ policy }) => policy), ...destinationRules, ...ofClients];
+  return [...collectors.flatMap(({ policy }) => policy), ...destinationRules, ...ofClients, ...policyOfErrors(config)];
+}
+
+function policyOfErrors({ auditLog }: Pick<Config, "auditLog">): readonly PolicyRule[] {
+  const device = auditLog?.recoverErrors?.replace(/\/$/u, "");
+
+  return device === undefined ? [] : [{ path: `sys/audit-hash/${device}`, capabilities: ["update"], isOptional: true }];
 }
 
 /** The policy rules that the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */

@@ -17,7 +17,7 @@ export function nextActionLines(action: NextAction | undefined): readonly string
 }
 
 export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {
-  return quotes.flatMap(({ caption, text, hint }) => labelled("LOG", [`${caption}: ${text}`, hint]));
+  return quotes.flatMap(({ caption, text, hint }) => labelled("LOG", [`${caption}${text && `: ${text}`}`, hint]));
 }
 
 function labelled(label: string, lines: readonly string[]): readonly string[] {

@@ -7,6 +7,7 @@ import { compareVersions, parseVersion } from "../lib/version.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
+import { createEvidenceReader } from "./audit/error-recovery.ts";
 import { callBudget } from "./call-budget.ts";
 import type { Dated, Fact, FactReads, SlowRead, Reading } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
@@ -92,6 +93,7 @@ export function createDiagnosis(
 ): Diagnosis {
   const denials = new Map<string, Denial>();
   const slowReads = createSlowReads();
+  const readLogs = createLogReader();
   return {
     lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
     lastLayout: async (cluster) => (await memory.load(cluster))?.last ?? {},
@@ -111,13 +113,13 @@ export function createDiagnosis(
           { ...reads, observation, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
           { before, denials },
         ),
-        reads.logs?.(reads.signal),
+        readLogs(reads, observation),
         rememberIdentity(reads, view),
       ]);
       const state: ClusterState = {
         ...observation,
         thresholds: reads.thresholds,
-        logs,
+        ...logs,
         facts,
         last: { ...before?.last, ...valuesToRemember(facts) },
       };
@@ -127,6 +129,20 @@ export function createDiagnosis(
       if (ahead <= 0 || ahead > MAX_POLL_MS) memory.save(cluster.name, result.memory);
       return result.evaluation;
     },
+  };
+}
+
+function createLogReader(): (
+  reads: Reads,
+  observation: FactReads["observation"],
+) => Promise<Pick<ClusterState, "logs" | "audit">> {
+  const readEvidence = createEvidenceReader();
+  return async (reads, { at, leaderStatus }) => {
+    const logs = await reads.logs?.(reads.signal);
+    return {
+      logs,
+      audit: logs?.audit && (await readEvidence(reads, logs.audit, { at, leader: leaderOf(leaderStatus) })),
+    };
   };
 }
 

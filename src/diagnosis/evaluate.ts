@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
+import { isShownByAuditLog, withAuditFindings } from "./audit/findings.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { sealAndVersion } from "./facts/layout.ts";
@@ -69,6 +70,7 @@ export function evaluateCluster(
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
       unchecked: unknown.filter(({ reason }) => reason === "collector-off"),
       ...(state.logs && { logs: findLogEvidence(state, state.logs, found) }),
+      ...(state.audit && { audit: state.audit }),
       clients: buildClientDependencyStatus(state),
       auditing: state.facts.auditing,
       namespaces: state.facts.namespaces,
@@ -106,6 +108,16 @@ type Verdict = {
 };
 
 function evaluateProblem(problem: Problem, state: ClusterState): Verdict {
+  const verdict = evaluateFacts(problem, state);
+  const { audit, leaderStatus } = state;
+  // Without a leader every client fails, and for that reason.
+  if (audit === undefined || !isShownByAuditLog(problem.name) || leaderOf(leaderStatus) === undefined) return verdict;
+  const findings = withAuditFindings(problem.name, audit, verdict.findings);
+  if (findings.length > 0 || audit.isCurrent) return { findings };
+  return { findings, unknown: audit.gap === undefined ? verdict.unknown : explainUnknown(audit.gap) };
+}
+
+function evaluateFacts(problem: Problem, state: ClusterState): Verdict {
   const values: Partial<Record<FactName, unknown>> = {};
   for (const name of problem.needs) {
     const fact = state.facts[name];
@@ -149,6 +161,7 @@ function toFound(
     ...(mount !== undefined && { mount }),
     since,
     isSettled: state.at - since >= settlesMs,
+    ...(finding.isConfirmed && { isConfirmed: true, isSettled: true }),
     says: fill(says, names),
     helps: fill(helps, names),
     ...(isReworded && { general: { says: fill(problem.says, names), helps: fill(problem.helps, names) } }),

@@ -21,6 +21,8 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   readonly since: Timestamp;
   /** It has lasted longer than a healthy cluster can look like this. */
   readonly isSettled: boolean;
+  /** The audit log shows clients failing. That gets a card at any severity. */
+  readonly isConfirmed?: true;
   readonly says: string;
   readonly helps: string;
   readonly detail: string | undefined;

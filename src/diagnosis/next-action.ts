@@ -4,7 +4,7 @@ import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { viewOf } from "./leader-status.ts";
-import { firstQuotes, type LogQuote } from "./logs/log-quote.ts";
+import { clientQuotes, firstQuotes, type LogQuote } from "./logs/log-quote.ts";
 import type { Remedy } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { leaderErrors } from "./problems/leader-errors.ts";
@@ -48,6 +48,8 @@ export const RECOVERY_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
 /** `status` loads no runbooks, so it cannot look their inputs up. */
 const TAKES_NODE: ReadonlySet<string> = new Set(["disk-full", "lost-peer", "sealed-node"]);
 
+const SAME_ONSET_MS = 2000;
+
 type AdvisedProblem = Pick<FoundProblem, "name" | "node" | "mount" | "helps" | "runbook">;
 
 /** Undefined if nothing is wrong. */
@@ -72,6 +74,12 @@ export function buildNextAction(
 
 export function withLogQuotes(action: NextAction, quotes: readonly LogQuote[] | undefined): NextAction {
   if (quotes === undefined) return action;
+  const ofClients = clientQuotes(quotes, action.problem, action.runbook?.inputs["mount"]);
+  // An error that the leader repeats since the same moment may be the one that the audit log has hashed.
+  const shared = quotes.filter(
+    ({ relevance, at }) => relevance === "shared" && Math.abs(at - (ofClients[0]?.at ?? 0)) < SAME_ONSET_MS,
+  );
+  if (ofClients.length > 0) return { ...action, logQuotes: [...ofClients, ...shared.slice(0, 1)] };
   const logQuotes = firstQuotes(quotes, action.nodes);
   // A problem's advice was written without the log, and may send people to look for what it says.
   const isKnown =
@@ -100,7 +108,11 @@ function findAdvisedProblem(
   const { problems, nodes } = evaluation;
   const isUrgent = ({ severity, traits }: FoundProblem): boolean =>
     severity === "critical" || (traits?.impact !== "maintenance" && traits?.impact !== "advisory");
-  const worst = problems.find(isUrgent) ?? problems[0];
+  // Among warnings, a failing client comes before what it causes, such as errors in the log.
+  const worst =
+    problems.find(({ severity, isConfirmed }) => severity === "critical" || isConfirmed) ??
+    problems.find(isUrgent) ??
+    problems[0];
   if (kind === "done") return worst;
   if (kind !== "wait" || run !== undefined) return undefined;
   const own = problemOf({ ...evaluation, consequences: [] }, node);
@@ -223,11 +235,12 @@ export function runCommand({ run, runbook }: NextAction): string {
 }
 
 /** Whether the action takes the place of this problem's advice. Nodes are recovered one step at a time. */
-export function coversProblem(action: NextAction, { name, node, runbook }: AdvisedProblem): boolean {
+export function coversProblem(action: NextAction, { name, node, mount, runbook }: AdvisedProblem): boolean {
   const isRecovery = RECOVERY_RUNBOOKS.has(runbook);
+  const isSameMount = runbook !== "clients-failing" || mount === action.runbook?.inputs["mount"];
   if (action.step === "advice")
     return (
-      (name === action.problem && node === action.nodes[0]) ||
+      (name === action.problem && node === action.nodes[0] && isSameMount) ||
       (isRecovery && (action.run !== null || action.runbook?.id === RECOVERY_RUNBOOK))
     );
   const movesNodes = PROBLEMS.find((each) => each.name === name)?.orders.some(

@@ -4,6 +4,7 @@ import { tailor, type ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
+import type { AuditEvidence } from "./audit/audit-evidence.ts";
 import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
@@ -45,6 +46,8 @@ export type ClusterState = Observation & {
   readonly thresholds?: Partial<AlertThresholds> | undefined;
   /** Absent if no node has a log source. */
   readonly logs?: ClusterLogs | undefined;
+  /** Absent without an audit log. */
+  readonly audit?: AuditEvidence | undefined;
   readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
 };
@@ -65,6 +68,10 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly runbook?: string;
   /** The start time, if the servers report it; default: when it was first seen. */
   readonly since?: Timestamp | undefined;
+  /** The audit log shows that it has lasted, so it need not settle. */
+  readonly isConfirmed?: true;
+  /** Its requests leave no audit record, so the log cannot refute it. */
+  readonly isUnaudited?: true;
 };
 
 /**

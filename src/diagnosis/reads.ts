@@ -37,6 +37,8 @@ export type Sources = {
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
+  /** The audit device with which errors may be hashed. */
+  readonly auditDevice?: string | undefined;
   /** The collectors in use; default: none. */
   readonly collectors?: ReadonlySet<string> | undefined;
   readonly thresholds?: Partial<AlertThresholds> | undefined;

@@ -1,7 +1,9 @@
+import { isAuditEventAlert } from "../lib/audit-events.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { shortList } from "../lib/short-list.ts";
+import { buildAuditView, type AuditView } from "./audit-view.ts";
 import { conditionOf, type Condition } from "./condition.ts";
 import { alertsWithoutProblem, isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
@@ -16,15 +18,16 @@ import {
   withoutStepBan,
   type NextAction,
 } from "./next-action.ts";
-import type { NodeState } from "./node-state.ts";
+import { buildNodeViews, type NodeStatusView } from "./node-status-view.ts";
 import { objectToOldData } from "./old-data.ts";
 import { SEALED_ON_PURPOSE, upgradeSentence } from "./intentional-seal.ts";
-import type { NodeView, ConnectionFailure, NodeStatus } from "./observation.ts";
 import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 import { currentStep } from "./recovery/current-step.ts";
 import { isMidRecovery } from "./safe-advice.ts";
+
+export type { NodeStatusView };
 
 /** An evaluation, formatted for the terminal, Slack and the web UI. */
 export type ClusterStatusView = {
@@ -44,6 +47,8 @@ export type ClusterStatusView = {
   readonly next?: NextAction | undefined;
   /** Of all nodes with a problem; absent without a log source. `withoutLogs` removes them, and those of `next`. */
   readonly logQuotes?: readonly LogQuote[] | undefined;
+  /** `withoutLogs` removes it. */
+  readonly audit?: AuditView;
   /** The current prohibitions with their reasons: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
   /** The same as data. */
@@ -90,22 +95,9 @@ export type ProblemView = Pick<
   readonly advice: string;
 };
 
-export type NodeStatusView = {
-  readonly name: string;
-  readonly address: string;
-  readonly state: NodeState;
-  /** Why it is `unreachable`. */
-  readonly contact?: ConnectionFailure;
-  /** The state as people read it. */
-  readonly word: string;
-  /** Empty if the node hides it or does not respond. */
-  readonly version: string;
-  readonly detail: string;
-};
-
 export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
   const { cluster, at, problems, consequences } = evaluation;
-  const nodes = evaluation.nodes.map((view) => withRole(buildNodeView(view), evaluation));
+  const nodes = buildNodeViews(evaluation);
   const notKnown = [
     ...singleAddressGaps(evaluation),
     ...groupByCause([...relevantUnknowns(evaluation), ...unreadAlerts(evaluation)]),
@@ -130,6 +122,7 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
     state: isServing ? formatServingState(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
     ...buildAdvice(evaluation),
+    audit: buildAuditView(evaluation),
     gaps: gapsLine(evaluation, notKnown),
     unknown: notKnown.map(formatGap),
     notChecked: notCheckedLine(evaluation),
@@ -152,10 +145,12 @@ function buildAdvice(
   const next = buildNextAction(evaluation, step, listProhibitions(present));
   const views = problems.map((problem) => deferTo(next, buildProblemView(problem, at)));
   const lead = leadProblem({ problems: views, next });
+  const ofClients = evaluation.audit?.failures.flatMap(({ quotes }) => quotes) ?? [];
+  const logQuotes = evaluation.logs && [...ofClients, ...evaluation.logs.quotes];
   return {
     problems: views.map((view) => (view === lead ? { ...view, isLead: true } : view)),
-    next: next && withLogQuotes(next, evaluation.logs?.quotes),
-    ...(evaluation.logs && { logQuotes: evaluation.logs.quotes }),
+    next: next && withLogQuotes(next, logQuotes),
+    ...(logQuotes && { logQuotes }),
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),
     hasOldData: isMidRecovery(evaluation) || nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
@@ -193,21 +188,6 @@ export function relevantUnknowns({ problems, unknown, leaderStatus }: Evaluation
     : unknown.filter(({ reason }) => reason !== "needs-node-address");
 }
 
-function withRole(
-  node: NodeStatusView,
-  { topology: { entry, members, nonMembers }, raftHistory }: Evaluation,
-): NodeStatusView {
-  if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
-    return { ...node, word: "load balancer" };
-  if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
-    return raftHistory?.rollback === undefined
-      ? { ...node, word: `${node.word}, not a member`, detail: "can only join empty" }
-      : { ...node, word: `${node.word}, old data`, detail: "" };
-  return members.some(({ name, voter }) => name === node.name && !voter)
-    ? { ...node, word: `${node.word}, non-voter` }
-    : node;
-}
-
 function unreadAlerts({ alerts }: Evaluation): readonly UnknownProblem[] {
   return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, reason: "read-failed" }];
 }
@@ -236,8 +216,8 @@ function buildAlertView(alert: FiringAlertSummary, evaluation: Evaluation): Aler
   return { ...alert, isOver, says: summary === undefined ? title : `${title}: ${summary}` };
 }
 
-function isWarning({ severity, isOver }: AlertView): boolean {
-  return !isOver && severity !== "info" && severity !== "none";
+function isWarning({ name, severity, isOver }: AlertView): boolean {
+  return !isOver && !isAuditEventAlert(name) && severity !== "info" && severity !== "none";
 }
 
 function formatServingState(condition: Condition, warnings: number): string {
@@ -286,43 +266,6 @@ function buildProblemView(problem: FoundProblem, at: Timestamp): ProblemView {
     ...((impact === "maintenance" || impact === "advisory") && { isMaintenance: true as const }),
   };
   return { ...view, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
-}
-
-const CONTACT_LABELS: Readonly<Record<ConnectionFailure, string>> = {
-  silent: "timed out",
-  closed: "not running",
-  unreached: "unreachable",
-  "refuses-us": "request failed",
-};
-
-function buildNodeView({ name, address, membership, ...view }: NodeView): NodeStatusView {
-  const { contact } = view;
-  if (contact !== "answers")
-    return {
-      name,
-      address,
-      state: "unreachable",
-      contact,
-      word: CONTACT_LABELS[contact],
-      version: "",
-      // The error ends with advice, but only the next action says whether the node may be started.
-      detail: contact === "closed" ? view.why.message.replaceAll(/^cannot .*?: |; [^;]*$/gu, "") : view.why.message,
-    };
-  const { status } = view;
-  const { state } = status;
-  const detail = membership === "stranger" ? "belongs to another cluster" : detailOf(status);
-  return { name, address, state, word: state, version: status.version, detail };
-}
-
-function detailOf({ state, seal }: NodeStatus): string {
-  if (state === "uninitialized") return "has no data: empty or wrong volume?";
-  if (state === "removed") return "was removed from the cluster, and cannot be unsealed";
-  if (state === "unsealed") return "does not report whether it is active";
-  if (seal === undefined) return "";
-  if (state !== "sealed") return `seal ${seal.type}`;
-  if (seal.migration) return `seal ${seal.type}: a seal migration is pending`;
-  if (seal.type !== "shamir") return `seal ${seal.type}`;
-  return `seal shamir: ${seal.progress} of ${seal.threshold} key shares entered`;
 }
 
 /** A problem's sentence with its detail. */

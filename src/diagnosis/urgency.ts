@@ -68,10 +68,15 @@ export function needsFreshPoll({ unavailable, hasSuspicion }: Onsets, now: Times
   );
 }
 
-/** The critical problems that people must hear of now, each dated from its first sign. */
+/** Whether sealwatch raises an alert of its own for it. */
+export function deservesCard({ severity, isConfirmed: isAudited }: FoundProblem): boolean {
+  return severity === "critical" || isAudited === true;
+}
+
+/** The problems that people must hear of now, each dated from its first sign. */
 export function urgentProblems(evaluation: Evaluation, onsets: Onsets): readonly FoundProblem[] {
   return evaluation.problems
-    .filter(({ severity }) => severity === "critical")
+    .filter(deservesCard)
     .map((found) => ({ ...found, since: Math.min(found.since, onsetOf(found, onsets) ?? Infinity) }))
     .filter((found) => found.isSettled || isConfirmed(found, onsets, evaluation.at))
     .filter((found) => !isPartOfUpgrade(found, evaluation));

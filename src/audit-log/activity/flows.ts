@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { BoundedMap, worthOfUse } from "./bounded-map.ts";
@@ -41,7 +42,12 @@ const OPERATIONS: ReadonlyMap<string, string> = new Map(
 /** Monitors and operators use the rest of `sys/`. */
 const CLIENT_SYSTEM_PATH = /^sys\/(?:leases\/renew|renew|wrapping\/|internal\/ui\/mounts\/|tools\/)/u;
 
-export function keyOf({ caller, operation, namespace, path }: Flow): string {
+/** The same in every process. It names nobody. */
+export function idOf(flow: Flow): string {
+  return hash("sha256", keyOf(flow)).slice(0, 12);
+}
+
+function keyOf({ caller, operation, namespace, path }: Flow): string {
   return `${caller}\n${operation}\n${namespace}${path}`;
 }
 
@@ -89,7 +95,8 @@ export class Flows {
   #open(request: ParsedRequest): OwnFlow | undefined {
     const { caller, namespace, mount, mountType, isLogin } = request;
     const known = OPERATIONS.get(request.operation);
-    if (known === undefined || (request.path.startsWith("sys/") && !CLIENT_SYSTEM_PATH.test(request.path))) return undefined;
+    if (known === undefined || (request.path.startsWith("sys/") && !CLIENT_SYSTEM_PATH.test(request.path)))
+      return undefined;
     const operation = isLogin ? "login" : known;
     const path = isLogin ? request.path.replace(/\/login\/.+/u, "/login/*") : pathPattern(request.path);
     const key = `${caller}\n${operation}\n${namespace}${path}`;

@@ -114,7 +114,9 @@ function describeFailure(
 ): FailedRequest {
   const { at, outcome, fields, policies, isLogin, caller } = request;
   const stage = stageOf(entry, request);
-  const presented = stage === "token" ? token : credentials.get(fields.get("secret_id") ?? fields.get("lease_id"));
+  const sent = credentials.get(fields.get("secret_id") ?? fields.get("lease_id"));
+  // A new token would not bring back a lease that has ended with the old one.
+  const presented = stage === "token" && expiryOf(sent, at) === undefined ? token : sent;
   return {
     stage,
     isNotFound: outcome === "not-found",

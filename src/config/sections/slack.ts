@@ -29,7 +29,7 @@ export const Slack = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Post critical problems without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
+      "Post critical problems, and callers that fail, without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
     ),
   quoteLogs: z.boolean().optional().describe("Show lines of the nodes' logs, redacted; default: yes."),
   steps: z

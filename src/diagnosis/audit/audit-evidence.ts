@@ -37,6 +37,8 @@ export type ClientFailure = {
   readonly change: Change | undefined;
   /** Its logins are now denied after another error, so the fix needs an unlock too. */
   readonly isLockedOut: boolean;
+  /** The digest of the error that its mount returned, if the device hashed that. */
+  readonly hashedError?: string;
   /** What to do. It has no text of the log. */
   readonly advice: string;
   /** Who fails with which error, then what changed. */
@@ -47,6 +49,8 @@ export type ClientFailure = {
 export type AuditEvidence = ClusterAudit & {
   /** The leader's log is arriving. If not, the absence of a failure proves nothing. */
   readonly isCurrent: boolean;
+  /** Why a log is incomplete now. */
+  readonly gap?: string | undefined;
   /** The worst first. */
   readonly failures: readonly ClientFailure[];
   /** The `ids` that have failed, and have succeeded since. A caller that only gave up is not among them. */

@@ -3,20 +3,34 @@ import { innermostCause } from "../../server-log/message.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 
 /**
- * The most relevant first. `shared`: the leader logs it again and again, or any node while there is none. `known`: it
+ * The most relevant first. `client`: it is from the audit log.
+ * `shared`: the leader logs it again and again, or any node while there is none. `known`: it
  * has a hint. `secondary`: it follows from another failure. `isolated`: such a line, or a warning, that does not
  * repeat. `usual`: the healthy past had it too, or it cannot be the cause.
  */
-export const RELEVANCE = ["exit", "shared", "known", "error", "warning", "secondary", "isolated", "usual"] as const;
+export const RELEVANCE = [
+  "client",
+  "exit",
+  "shared",
+  "known",
+  "error",
+  "warning",
+  "secondary",
+  "isolated",
+  "usual",
+] as const;
 export type Relevance = (typeof RELEVANCE)[number];
 
 /** One message of a node's log. */
 export type LogQuote = {
   readonly node: string;
   readonly at: Timestamp;
-  /** Such as "vault-2 exited at 03:02 UTC". */
+  /** Set if it is about failing clients, whose `node` is empty. */
+  readonly problem?: string;
+  readonly mount?: string;
+  /** Such as "vault-2 exited at 03:02 UTC". Names from the audit log are in backticks. */
   readonly caption: string;
-  /** Redacted and one line, but UNTRUSTED: show it as code. */
+  /** Redacted and one line, but UNTRUSTED: show it as code. Empty if the caption says it all. */
   readonly text: string;
   /** Advice for a well-known error; otherwise empty. */
   readonly hint: string;
@@ -37,7 +51,8 @@ const MORE = 6;
 /** For a first screen: one or two lines on these nodes, or on any if none is given. An error that clients share is always one. */
 export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly string[] = []): readonly LogQuote[] {
   const own = quotes.filter(
-    ({ node, relevance }) => relevance !== "usual" && (nodes.length === 0 || nodes.includes(node)),
+    ({ node, relevance }) =>
+      relevance !== "usual" && relevance !== "client" && (nodes.length === 0 || nodes.includes(node)),
   );
   const [best, ...rest] = own;
   // Warnings and consequences add little to a clearer line.
@@ -46,6 +61,11 @@ export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly st
   );
   const shared = quotes.filter(({ relevance }) => relevance === "shared");
   return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);
+}
+
+/** The two quotes on the first failure behind a client problem; none if the audit log shows none. */
+export function clientQuotes(quotes: readonly LogQuote[], problem: string | null, mount = ""): readonly LogQuote[] {
+  return quotes.filter((quote) => quote.problem === problem && quote.mount === mount).slice(0, FIRST);
 }
 
 /** What is one click away. */
@@ -61,5 +81,5 @@ function distinct(quotes: readonly LogQuote[]): readonly LogQuote[] {
 
 /** One line for a terminal and for a run's record. */
 export function formatQuote({ caption, text, hint }: LogQuote): string {
-  return `${caption}: \`${text}\` ${hint}`.trim();
+  return `${caption}${text && `: \`${text}\``} ${hint}`.trim();
 }

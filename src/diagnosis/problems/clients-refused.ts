@@ -10,7 +10,8 @@ const BY_QUOTA = {
   says: "A rate limit quota of {cluster} rejects far more requests than usual.",
   helps:
     "Read `sys/quotas/rate-limit/NAME`. If it throttles a noisy client as intended, fix that client. Otherwise raise its `rate`, and write back all of its fields: those that are left out are lost.",
-};
+  isUnaudited: true,
+} as const;
 
 /** No metric says whose requests they are, but those that reach their mount fall meanwhile. */
 export const clientsRefused = defineProblem({

@@ -5,7 +5,7 @@ import { code, line } from "./mrkdwn.ts";
 
 export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {
   return quotes.map(({ caption, text, hint }) =>
-    `:page_facing_up: ${line(caption, 120)}: ${code(text, 320)}\n${line(hint, 200)}`.trim(),
+    `:page_facing_up: ${line(caption, 1500)}${text && `: ${code(text, 320)}`}\n${line(hint, 200)}`.trim(),
   );
 }
 

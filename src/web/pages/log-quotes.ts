@@ -1,5 +1,6 @@
 import { moreQuotes, type LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { inline } from "./text.ts";
 
 /** `shown` are on the first screen, and the rest of `all` is one click away. */
 export function logQuotes(shown: readonly LogQuote[] = [], all: readonly LogQuote[] = []): Html {
@@ -8,5 +9,5 @@ export function logQuotes(shown: readonly LogQuote[] = [], all: readonly LogQuot
 }
 
 function quote({ caption, text, hint }: LogQuote): Html {
-  return html`<p>${caption}: <code>${text}</code>${hint !== "" && html`<br>${hint}`}</p>`;
+  return html`<p>${inline(caption)}${text !== "" && html`: <code>${text}</code>`}${hint !== "" && html`<br>${inline(hint)}`}</p>`;
 }

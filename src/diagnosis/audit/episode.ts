@@ -1,0 +1,111 @@
+import { contrast, lastOf, total, type Bucket, type Sample, type Span } from "../../audit-log/activity/series.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+
+/** The latest stretch of failures in a series. */
+export type Episode = {
+  readonly failed: Span;
+  /** Successes between its failures. */
+  readonly ok: number;
+  readonly first: Sample;
+  /** Everything before it, without earlier outages. */
+  readonly past: Bucket;
+  /** The last unbroken successes before it. */
+  readonly usual: Span | undefined;
+  /** Successes have followed that are no chance. */
+  readonly isOver: boolean;
+};
+
+/** Longer than an election, or a client's own retries. */
+export const MIN_OUTAGE_MS = 25_000;
+const MIN_PARTIAL_MS = 40_000;
+
+/** Other nodes' failures may still arrive. */
+const QUIET_MS = 9000;
+
+/** Log-likelihood ratios. A series that has never mixed its outcomes needs less: three failures after three successes. */
+const MIN_CLEAN_CONTRAST = 4;
+const MIN_CONTRAST = 12;
+
+export function latestEpisode(series: readonly Bucket[], now: Timestamp): Episode | undefined {
+  if (lastOf(series, "failed") === 0) return undefined;
+  const parts = series.flatMap(separate);
+  const end = parts.findLastIndex(({ failed }) => failed !== undefined) + 1;
+  const earliest = findStart(parts.slice(0, end));
+  const older = withoutOutages(parts.slice(0, earliest));
+  const candidates = parts.slice(earliest, end).flatMap(({ failed }, index) => {
+    if (failed === undefined) return [];
+    const start = earliest + index;
+    const [past, during] = [total([...older, ...parts.slice(earliest, start)]), total(parts.slice(start, end))];
+    return { start, past, during, score: shareOf(during) > shareOf(past) ? contrast(past, during) : 0 };
+  });
+  const [best] = candidates.toSorted((left, right) => right.score - left.score);
+  const { failed, first, ok } = best?.during ?? {};
+  if (best === undefined || failed === undefined || first === undefined) return undefined;
+  const isOver = surprise(total(parts.slice(end)).ok, best.during) > 2 && now - failed.to >= QUIET_MS;
+  return {
+    failed,
+    first,
+    ok: ok?.count ?? 0,
+    past: best.past,
+    usual: lastSuccesses(parts.slice(0, best.start)),
+    isOver,
+  };
+}
+
+/** Whether it has lasted, and is far worse than the series' own past. */
+export function isOutage({ failed, ok, past }: Episode): boolean {
+  const during = { failed, ok: ok > 0 ? { ...failed, count: ok } : undefined };
+  const [ms, score] = [failed.to - failed.from, contrast(past, during)];
+  if (past.ok === undefined || shareOf(past) > 0.6) return false;
+  if (ok > 0)
+    return ms >= MIN_PARTIAL_MS && failed.count >= 10 && score >= MIN_CONTRAST && shareOf(during) > shareOf(past) + 0.2;
+  return ms >= MIN_OUTAGE_MS && failed.count >= 3 && score >= (past.failed ? MIN_CONTRAST : MIN_CLEAN_CONTRAST);
+}
+
+/** The mean time between requests; undefined for a single one. */
+export function intervalOf({ count, from, to }: Span): number | undefined {
+  return count > 1 ? (to - from) / (count - 1) : undefined;
+}
+
+function shareOf({ ok, failed }: Bucket): number {
+  return failed === undefined ? 0 : failed.count / (failed.count + (ok?.count ?? 0));
+}
+
+/** How unlikely these successes in a row are while requests fail like that, as a negative logarithm. */
+function surprise(successes: Span | undefined, { ok, failed }: Bucket): number {
+  const good = (ok?.count ?? 0) + 0.5;
+  return (successes?.count ?? 0) * Math.log((good + (failed?.count ?? 0) + 0.5) / good);
+}
+
+/** Goes back until the series was clearly healthy. */
+function findStart(parts: readonly Bucket[]): number {
+  let start = parts.length - 1;
+  for (let index = start - 1; index >= 0; index--) {
+    if (parts[index]?.failed !== undefined) start = index;
+    else if (surprise(total(parts.slice(index, start)).ok, total(parts.slice(start))) > 8) break;
+  }
+  return start;
+}
+
+/** Nodes follow a change within a moment of each other, so the outcomes may overlap that much. */
+function separate(bucket: Bucket): readonly Bucket[] {
+  const { ok, failed, first } = bucket;
+  if (ok === undefined || failed === undefined) return [bucket];
+  if (ok.from <= failed.from && ok.to <= failed.from + 250) return [{ ok }, { failed, first }];
+  return failed.to <= ok.from + 250 ? [{ failed, first }, { ok }] : [bucket];
+}
+
+function withoutOutages(parts: readonly Bucket[]): readonly Bucket[] {
+  const runs: Bucket[] = [];
+  for (const part of parts)
+    runs.push(part.ok === undefined && runs.at(-1)?.ok === undefined ? total([runs.pop() ?? {}, part]) : part);
+  return runs.filter(
+    ({ ok, failed }) => ok ?? (failed && (failed.count < 5 || failed.to - failed.from < MIN_OUTAGE_MS)),
+  );
+}
+
+function lastSuccesses(parts: readonly Bucket[]): Span | undefined {
+  const end = parts.findLastIndex(({ ok }) => ok !== undefined) + 1;
+  const outage = parts.slice(0, end).findLastIndex(({ ok, failed }) => !ok && (failed?.count ?? 0) > 2);
+  return total(parts.slice(outage + 1, end)).ok;
+}

@@ -1,0 +1,135 @@
+import type { Flow } from "../../audit-log/activity/flows.ts";
+import { takesPassword } from "../../audit-log/activity/names.ts";
+import { lastOf, total } from "../../audit-log/activity/series.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { intervalOf, isOutage, latestEpisode, MIN_OUTAGE_MS, type Episode } from "./episode.ts";
+
+export type FailingFlow = Episode & {
+  readonly flow: Flow;
+  /** The flow that succeeded until this one began, if this one never has. */
+  readonly replaces?: Flow;
+};
+
+/** A failure whose caller has stopped trying ends after this. */
+const GIVEN_UP_MS = 600_000;
+const RECOVERED_MS = 3_600_000;
+
+/** A deployment may take this long between the old version's last request and the new one's first. */
+const HANDOVER_MS = 120_000;
+
+/** Each of these is compared with every other flow. */
+const MAX_COMPARED = 100;
+
+/** Compares each flow with its own past. One that has none is compared with the flow it replaced, or with its group. */
+export function findFailingFlows(
+  flows: readonly Flow[],
+  now: Timestamp,
+): { readonly failing: readonly FailingFlow[]; readonly recovered: readonly Flow[] } {
+  let compared = 0;
+  const episodes = flows.flatMap((flow): readonly FailingFlow[] => {
+    const episode = now - lastOf(flow.series, "failed") < RECOVERED_MS ? latestEpisode(flow.series, now) : undefined;
+    if (episode === undefined) return [];
+    const isCompared = isLasting(episode) && compared++ < MAX_COMPARED;
+    return [isCompared ? withRelatives({ ...episode, flow }, flows, now) : { ...episode, flow }];
+  });
+  const open = episodes.filter(({ isOver, failed }) => !isOver && now - failed.to < GIVEN_UP_MS);
+  const failing = new Set([
+    ...open.filter(failsAlone),
+    ...failTogether(open, flows, ({ caller, mount }) => `${caller} ${mount}`),
+    ...failTogether(open, flows, ({ namespace, path, operation }) => `${operation} ${namespace}${path}`),
+  ]);
+  return { failing: [...failing], recovered: episodes.filter(({ isOver }) => isOver).map(({ flow }) => flow) };
+}
+
+function isLasting({ failed, ok, isOver }: Episode): boolean {
+  return !isOver && ok === 0 && failed.count >= 3 && failed.to - failed.from >= MIN_OUTAGE_MS;
+}
+
+function isByPassword({ operation, mountType }: Flow): boolean {
+  return operation === "login" && takesPassword(mountType);
+}
+
+function failsAlone(episode: FailingFlow): boolean {
+  const { flow, first, past, failed } = episode;
+  // Whoever goes through ids finds that some are missing.
+  if (first.isNotFound && first.stage === "mount" && flow.path.includes("*")) return false;
+  // Only a program logs in this often.
+  if (isByPassword(flow) && (failed.count < 10 || (past.ok?.count ?? 0) < 10)) return false;
+  return isOutage(episode);
+}
+
+/** A client that is deployed with another path, namespace or credential begins a new flow. So may its repair. */
+function withRelatives(episode: FailingFlow, flows: readonly Flow[], now: Timestamp): FailingFlow {
+  const { flow, failed, past } = episode;
+  if (isByPassword(flow)) return episode;
+  const relatives = flows.filter((other) => other !== flow && isRelative(flow, other));
+  const replaces = past.ok === undefined ? findReplaced(episode, relatives) : undefined;
+  const successors = relatives.filter((other) => other === replaces || isMoved(flow, other));
+  const isOver =
+    now - failed.to > Math.max(10_000, 2 * (intervalOf(failed) ?? 0)) &&
+    successors.some((other) => lastOf(other.series, "ok") > failed.to && !succeedsDuring(other, episode));
+  if (replaces === undefined) return { ...episode, isOver };
+  const before = pastOf(replaces, episode);
+  return { ...episode, isOver, replaces, past: before, usual: before.ok };
+}
+
+function isRelative(flow: Flow, other: Flow): boolean {
+  const isSameCaller = flow.caller === other.caller && flow.caller !== "";
+  const isUnnamedLogin = flow.operation === "login" && flow.caller === "" && flow.mount === "";
+  return flow.operation === other.operation && (isSameCaller || isUnnamedLogin || flow.path === other.path);
+}
+
+function isMoved(flow: Flow, other: Flow): boolean {
+  return flow.caller === other.caller && flow.path.split("/").at(-1) === other.path.split("/").at(-1);
+}
+
+function middleOf({ failed }: Episode): Timestamp {
+  return Math.min((failed.from + failed.to) / 2, failed.from + HANDOVER_MS);
+}
+
+function pastOf({ series }: Flow, episode: Episode): Episode["past"] {
+  return total(series.filter(({ ok }) => ok !== undefined && ok.to <= middleOf(episode)));
+}
+
+function succeedsDuring({ series }: Flow, episode: Episode): boolean {
+  return series.some(({ ok }) => ok !== undefined && ok.to > middleOf(episode) && ok.from < episode.failed.to - 5000);
+}
+
+/** It was steady, and fell silent when the failures began. */
+function findReplaced(episode: FailingFlow, relatives: readonly Flow[]): Flow | undefined {
+  const { failed } = episode;
+  const stopped = relatives.flatMap((flow) => {
+    const { ok } = pastOf(flow, episode);
+    if (ok === undefined || ok.count < 3 || failed.from - ok.from < MIN_OUTAGE_MS || ok.to - ok.from < MIN_OUTAGE_MS)
+      return [];
+    const [interval, gap] = [intervalOf(ok) ?? 0, Math.abs(failed.from - ok.to)];
+    const isSilent = !succeedsDuring(flow, episode) && lastOf(flow.series, "failed") < failed.from;
+    return isSilent && failed.to - ok.to > 2.5 * interval && gap < HANDOVER_MS + interval ? { flow, gap } : [];
+  });
+  return stopped.toSorted((left, right) => left.gap - right.gap)[0]?.flow;
+}
+
+/** Several flows that each tried too rarely, in a group where nothing has succeeded since. */
+function failTogether(
+  open: readonly FailingFlow[],
+  flows: readonly Flow[],
+  groupOf: (flow: Flow) => string,
+): readonly FailingFlow[] {
+  const candidates = open.filter(({ ok, first, past }) => ok === 0 && (past.ok !== undefined || !first.isNotFound));
+  const suspects = [...Map.groupBy(candidates, ({ flow }) => groupOf(flow))].filter(([, group]) => group.length >= 3);
+  const groups = Map.groupBy(suspects.length === 0 ? [] : flows, groupOf);
+  return suspects.flatMap(([key, episodes]) => {
+    const good = (groups.get(key) ?? []).map(({ series }) => total(series)).filter(({ ok }) => ok !== undefined);
+    const { ok } = total(good);
+    if (ok === undefined) return [];
+    // A flow without a past counts only where most flows are used once.
+    const isOneOff = good.length >= 10 && ok.count < 2 * good.length;
+    const members = episodes.filter(
+      ({ failed, past, flow }) =>
+        failed.from >= ok.to - 1000 && (past.ok !== undefined || (isOneOff && !isByPassword(flow))),
+    );
+    const { failed } = total(members.map((each) => ({ failed: each.failed })));
+    const isOut = members.length >= 3 && failed && failed.count >= 5 && failed.to - failed.from >= MIN_OUTAGE_MS;
+    return isOut ? members : [];
+  });
+}

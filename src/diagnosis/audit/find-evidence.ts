@@ -1,0 +1,132 @@
+import { idOf, type Flow } from "../../audit-log/activity/flows.ts";
+import { lastOf } from "../../audit-log/activity/series.ts";
+import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import type { AuditEvidence, ClientFailure } from "./audit-evidence.ts";
+import { callersOf, quoteFailure, type FailureGroup } from "./describe-failure.ts";
+import { adviceFor, explainFailure, type ExplainedFlow } from "./explain-failure.ts";
+import { findFailingFlows, type FailingFlow } from "./failing-flows.ts";
+
+export type EvidenceContext = {
+  readonly at: Timestamp;
+  readonly leader: string | undefined;
+  /** The hashed errors that were recovered, by their digest. */
+  readonly errors?: ReadonlyMap<string, string>;
+};
+
+const MAX_FLOWS = 300;
+const MAX_FAILURES = 30;
+const MAX_IDS = 20;
+const MAX_LAG_MS = 30_000;
+
+/** sealwatch's own reads are in the leader's log more often than this. */
+const MAX_SILENCE_MS = 150_000;
+
+/** Says who fails, with which error, and what went before. */
+export function findAuditEvidence(
+  audit: ClusterAudit,
+  { at, leader, errors = new Map() }: EvidenceContext,
+): AuditEvidence {
+  const { sources, activity } = audit;
+  const { failing, recovered } = findFailingFlows(activity.flows, at);
+  const successes = lastSuccesses(failing.length > 0 ? activity.flows : []);
+  const othersSucceed = ({ flow, failed }: FailingFlow): boolean =>
+    (successes.get(kindOf(flow)) ?? 0) > failed.from + 5000;
+  const explained = failing
+    .toSorted((left, right) => left.failed.from - right.failed.from)
+    .slice(0, MAX_FLOWS)
+    .map((each) => explainFailure(each, activity.changes, othersSucceed(each)));
+  const hasGap = [...sources.values()].some(({ droppedAt = 0 }) => at - droppedAt < 3_600_000);
+  const failures = groupFailures(explained).map((group): ClientFailure => {
+    const failure = toFailure(group, othersSucceed(group[0]));
+    const { since, mount, problem } = failure;
+    const words = quoteFailure(group, { now: at, since: activity.since ?? at, hasGap, errors });
+    return {
+      ...failure,
+      quotes: words.map((each) => ({ ...each, node: "", at: since, relevance: "client", mount, problem })),
+    };
+  });
+  const gap = [...sources].map(([node, source]) => describeGap(node, source, at)).find(Boolean);
+  const isArriving = at - (activity.lastRecords.get(leader ?? "") ?? 0) < MAX_SILENCE_MS;
+  const isPage = ({ problem }: ClientFailure): number => Number(problem === "mount-failing");
+  return {
+    ...audit,
+    isCurrent: isArriving && gap === undefined,
+    gap,
+    failures: failures.toSorted((left, right) => isPage(right) - isPage(left)).slice(0, MAX_FAILURES),
+    recovered: recovered.map(idOf),
+  };
+}
+
+function describeGap(
+  node: string,
+  { error, lagMs, dropped, droppedAt = 0 }: AuditSource,
+  at: Timestamp,
+): string | undefined {
+  if (error !== undefined) return `the audit log of ${node} cannot be read`;
+  const isDropping = dropped > 0 && at - droppedAt < MAX_LAG_MS;
+  return lagMs > MAX_LAG_MS || isDropping ? `a part of the audit log of ${node} was not read` : undefined;
+}
+
+/** An operator's writes to a mount say nothing about its logins or credentials. */
+function kindOf({ mount, operation, path, namespace, mountType }: Flow): string {
+  return `${operation} ${mount}${mountType === "kv" ? "" : (namespace + path).slice(mount.length).split("/", 1).join("")}`;
+}
+
+function lastSuccesses(flows: readonly Flow[]): ReadonlyMap<string, Timestamp> {
+  const last = new Map<string, Timestamp>();
+  for (const flow of flows) last.set(kindOf(flow), Math.max(last.get(kindOf(flow)) ?? 0, lastOf(flow.series, "ok")));
+  return last;
+}
+
+function groupFailures(flows: readonly ExplainedFlow[]): readonly FailureGroup[] {
+  const groups: [ExplainedFlow, ...ExplainedFlow[]][] = [];
+  for (const flow of flows) {
+    const group = groups.find(([lead]) => isSameFailure(lead, flow));
+    if (group === undefined) groups.push([flow]);
+    else group.push(flow);
+  }
+  return groups;
+}
+
+function isSameFailure(left: ExplainedFlow, right: ExplainedFlow): boolean {
+  const isSameCaller = left.flow.caller === right.flow.caller;
+  if (left.cause !== right.cause || left.change !== right.change) return false;
+  // An invalid token fails wherever it goes.
+  if (isSameCaller && left.first.stage === "token" && right.first.stage === "token") return true;
+  if (left.flow.mount !== right.flow.mount || left.flow.operation !== right.flow.operation) return false;
+  if (left.change !== undefined) return true;
+  const isSameError = left.first.error === right.first.error && left.first.hashedError === right.first.hashedError;
+  return isSameError && (isSameCaller || (left.cause === "unknown" && left.flow.path === right.flow.path));
+}
+
+function toFailure(group: FailureGroup, othersSucceed: boolean): Omit<ClientFailure, "quotes"> {
+  const [lead] = group;
+  const { flow, failed, first, cause, change } = lead;
+  const { operation, namespace, path, mount, mountType } = flow;
+  const isLockedOut = group.some((each) => each.flow.lockedOutAt >= each.failed.from);
+  return {
+    ids: group.slice(0, MAX_IDS).map((each) => idOf(each.flow)),
+    problem: problemOf(group, othersSucceed),
+    callers: callersOf(group),
+    operation,
+    namespace,
+    path,
+    mount,
+    mountType,
+    since: failed.from,
+    cause,
+    change,
+    isLockedOut,
+    hashedError: first.stage === "mount" ? first.hashedError : "",
+    advice: adviceFor(lead, isLockedOut),
+  };
+}
+
+/** It pages as the metrics would: when a mount gives no token, lease or certificate to anyone. */
+function problemOf([{ flow, first }]: FailureGroup, othersSucceed: boolean): ClientFailure["problem"] {
+  if (first.stage === "token" || first.stage === "policy" || first.stage === "router") return "clients-refused";
+  if (!othersSucceed && (flow.operation === "login" || flow.isLeased || flow.mountType === "pki"))
+    return "mount-failing";
+  return first.isNotFound ? "client-errors" : "mount-degraded";
+}
