@@ -1,6 +1,7 @@
 import express, { type Router } from "express";
 import { hasValidSecret } from "../alerting/credentials.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import { createPeriodicTask, type PeriodicTask } from "../lib/periodic-task.ts";
@@ -14,6 +15,9 @@ const REFRESH_EVERY_MS = 1000;
 /** Another replica, or a restart, knows what this process had read this long ago. */
 const SYNC_EVERY_MS = 5000;
 
+/** How long the first read waits for the store, which names the callers of tokens that were issued long ago. */
+const FIRST_SYNC_MS = 2000;
+
 /** Starts the subsystem once a cluster has a log source, at the start or after a reload. It works without the store. */
 export function startLogs(context: MonitoringContext): void {
   const { parts, reloadable, env, logs } = context;
@@ -24,9 +28,16 @@ export function startLogs(context: MonitoringContext): void {
     start: async () => {
       const service = (await import("./server-logs.ts")).openServerLogs(reloadable.config.current, env);
       logs.service = service;
-      tasks = [refresh, sync].map((task) =>
-        createPeriodicTask(async (signal) => await task(context, service, signal), systemTimers),
-      );
+      const storeDeadline = AbortSignal.timeout(FIRST_SYNC_MS);
+      const synced = Promise.withResolvers<void>();
+      const ready = finishesInTime(synced.promise, { signal: storeDeadline });
+      tasks = [
+        async (signal: AbortSignal) => {
+          await finishesInTime(ready, { signal });
+          return await refresh(context, service, signal);
+        },
+        async () => await sync(context, service, synced.resolve),
+      ].map((task) => createPeriodicTask(task, systemTimers));
       for (const task of tasks) task.start();
     },
     stop: async () => {
@@ -50,9 +61,10 @@ async function refresh(context: MonitoringContext, service: ServerLogs, signal: 
   return REFRESH_EVERY_MS;
 }
 
-async function sync(context: MonitoringContext, service: ServerLogs, _signal: AbortSignal): Promise<number> {
+async function sync(context: MonitoringContext, service: ServerLogs, onSynced: () => void): Promise<number> {
   try {
     for (const { name } of followedClusters(context)) await service.sync(name, context.store.store.records);
+    onSynced();
     return SYNC_EVERY_MS;
   } catch (error) {
     // The store reports its own failures.
@@ -70,15 +82,15 @@ export function logsRouter({ reloadable, env, clusters, logs }: MonitoringContex
         const source = push()?.token;
         return await hasValidSecret(header, { token: source && (async () => await readSecret(source, { env })) });
       },
-      findSink: (name, node) => {
+      findSink: (name, node, kind) => {
         const cluster = clusters.byName.get(name);
-        return cluster && logs.service?.findSink(cluster, node);
+        return cluster && logs.service?.findSink(cluster, node, kind);
       },
       clock: systemClock,
     }),
   );
   const router = express.Router();
-  router.post("/logs/:cluster/:node", async (request, response, next) => {
+  router.post(["/logs/:cluster/:node", "/logs/:cluster/:node/audit"], async (request, response, next) => {
     if (push() === undefined) response.status(404).json({ error: "cannot take the log: set serverLogs.push" });
     else if (logs.service === undefined)
       response.status(503).json({ error: "cannot take the log: sealwatch is starting" });

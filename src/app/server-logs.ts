@@ -7,8 +7,8 @@ import type { RecordStore } from "../runs/runner/ports.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
 import { AuditFollowers } from "../server-log/sources/audit-followers.ts";
 import { LogFollowers, type LogTarget, type LogTargets } from "../server-log/sources/log-followers.ts";
-import type { LogSink } from "../server-log/sources/log-source.ts";
 import type { PodReader } from "../server-log/sources/pod-source.ts";
+import type { LogKind, PushSink } from "../server-log/sources/push-router.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { podLogLocation } from "./log-targets.ts";
 import { systemClock } from "./system.ts";
@@ -25,7 +25,7 @@ export type ServerLogs = {
   readonly sync: (cluster: string, records: Records) => Promise<void>;
   /** Makes no request. */
   readonly current: (cluster: string) => ClusterLogs;
-  readonly findSink: (cluster: Cluster, node: string) => LogSink | undefined;
+  readonly findSink: (cluster: Cluster, node: string, kind: LogKind) => PushSink | undefined;
   /** Closes the files of a cluster until its next `refresh`. */
   readonly pause: (cluster: string) => Promise<void>;
   /** Releases the sources of all clusters but these. */
@@ -52,13 +52,13 @@ export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]
       const { server, audit } = followersOf(cluster.name);
       await Promise.all([
         audit.refresh(targetsOf(cluster, "auditLog"), { signal, withinMs }),
-        server.refresh(targetsOf(cluster, "log"), signal),
+        server.refresh(targetsOf(cluster, "log"), signal, withinMs !== undefined),
       ]);
     },
     sync: async (cluster, records) => await sync(cluster, followersOf(cluster), records),
     current: (cluster) => ({ ...logsOf(all.get(cluster)), hints: config().serverLogs?.hints ?? [] }),
-    findSink: ({ name, nodes }, node) =>
-      nodes.some((each) => each.name === node) ? followersOf(name).server.sinkFor(node) : undefined,
+    findSink: ({ name, nodes }, node, kind) =>
+      nodes.some((each) => each.name === node) ? followersOf(name)[kind].sinkFor(node) : undefined,
     pause: async (cluster) => await release(followersOf(cluster)),
     close: async (except = []) => {
       const closed = [...all].filter(([name]) => !except.includes(name));
@@ -70,11 +70,12 @@ export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]
 
 function createFollowers(activity: ClusterActivity): Followers {
   const audit = new AuditFollowers(activity, systemClock);
-  return { audit, server: new LogFollowers(systemClock) };
+  return { audit, server: new LogFollowers(systemClock, (node) => audit.podStreamFor(node)) };
 }
 
 function logsOf(followers: Followers | undefined): Omit<ClusterLogs, "hints"> {
-  return { nodes: followers?.server.nodes() ?? new Map(), audit: followers?.audit.current() };
+  const nodes = followers?.server.nodes() ?? new Map<string, never>();
+  return { nodes, audit: followers?.audit.current(nodes) };
 }
 
 async function sync(cluster: string, { server, audit }: Followers, records: Records): Promise<void> {
@@ -112,9 +113,10 @@ function createTargetFinder(
     if (cluster === undefined) return new Map();
     const pods = podsOf(cluster);
     const targets = nodes.flatMap(({ name, pod }): (readonly [string, LogTarget])[] => {
-      const file = cluster.nodes.find((node) => node.name === name)?.[kind]?.file;
+      const listed = cluster.nodes.find((node) => node.name === name);
+      const file = listed?.[kind]?.file;
       // Beside discovered pods, a listed node may be a machine.
-      const podName = pod ?? (cluster.kubernetes && name);
+      const podName = listed?.log ? undefined : (pod ?? (cluster.kubernetes && name));
       if (file !== undefined) return [[name, { source: "file", name: file }]];
       if (pods !== undefined && podName !== undefined) return [[name, { source: "pod", name: podName, pods }]];
       return config().serverLogs?.push === undefined ? [] : [[name, { source: "push" }]];

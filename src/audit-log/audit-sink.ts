@@ -5,7 +5,7 @@ import { createEntryReader, MAX_RECORD_BYTES } from "./read-entries.ts";
 import type { Line } from "./split-lines.ts";
 
 /** The device logs no response to these, or none if it is the one that is disabled. */
-const UNANSWERED = "sys/(?:seal|step-down|audit/)";
+export const UNANSWERED = "sys/(?:seal|step-down|audit/)";
 const UNANSWERED_PATH = new RegExp(`^${UNANSWERED}`, "u");
 const UNANSWERED_LINE = new RegExp(UNANSWERED.replaceAll("/", String.raw`\\?/`), "u");
 
@@ -27,6 +27,8 @@ export class AuditSink {
       skips: (text) => isRequestLine(text) && !UNANSWERED_LINE.test(text),
       onEntry: ({ entry, at }: TimedEntry) => {
         if (entry.type === "request" && !UNANSWERED_PATH.test(entry.request.path)) return;
+        // A refused change of a device does get a response, and would count twice.
+        if (entry.type === "request" && entry.error && entry.request.path.startsWith("sys/audit/")) return;
         this.lastRecordAt = Math.max(at, this.lastRecordAt ?? at);
         onEntry(entry, at);
       },

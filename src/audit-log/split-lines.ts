@@ -61,6 +61,11 @@ export function createLineSplitter({ maxBytes, onLine }: SplitterOptions): LineS
   };
 }
 
+/** A text that a source has split already, cut as a splitter would cut it. */
+export function toLine(text: string, maxBytes: number): Pick<Line, "bytes" | "cut"> {
+  return createLineBuffer(maxBytes).finish(Buffer.from(text));
+}
+
 /** Keeps the first `maxBytes` of a line, and its tail. */
 export function createLineBuffer(maxBytes: number): LineBuffer {
   let head: Buffer[] = [];

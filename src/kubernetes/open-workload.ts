@@ -102,12 +102,23 @@ function listEvents(name: string, namespace: string): Request<readonly ObjectEve
 /** How much of a log is read, because all of it is in memory at once. */
 const LOG_LIMITS = { tailLines: 5000, limitBytes: 4_000_000 } as const;
 
-function getLog({ pod: name, tailLines = LOG_LIMITS.tailLines, ...query }: LogQuery, namespace: string): Request<Log> {
+function getLog(
+  { pod: name, sinceTime, tailLines = LOG_LIMITS.tailLines, ...query }: LogQuery,
+  namespace: string,
+): Request<Log> {
   return {
     task: `read the log of the pod ${name}`,
     grant: { ...PERMISSIONS.getLog, namespace },
     send: async (client, configuration) => {
-      const api = new client.CoreV1Api(configuration);
+      // The client has no parameter for it.
+      const since: (typeof configuration.middleware)[number] = {
+        pre: (request) => {
+          if (sinceTime !== undefined) request.setQueryParam("sinceTime", new Date(sinceTime).toISOString());
+          return new client.Observable(Promise.resolve(request));
+        },
+        post: (response) => new client.Observable(Promise.resolve(response)),
+      };
+      const api = new client.CoreV1Api({ ...configuration, middleware: [...configuration.middleware, since] });
       const text = await api.readNamespacedPodLog({ namespace, name, ...query, ...LOG_LIMITS, tailLines });
       const isTooLong = Buffer.byteLength(text) >= LOG_LIMITS.limitBytes;
       const lines = text.split(/\r?\n/u);

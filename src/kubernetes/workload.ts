@@ -133,7 +133,9 @@ export type ObjectEvent = {
 export type LogQuery = {
   readonly pod: string;
   readonly container: string;
-  readonly sinceSeconds: number;
+  readonly sinceSeconds?: number;
+  /** Instead of `sinceSeconds`: a whole second by the kubelet's clock, in milliseconds. */
+  readonly sinceTime?: number;
   /** The container that ran before the last restart. */
   readonly previous: boolean;
   /** The kubelet puts its time before each line. */

@@ -24,11 +24,21 @@ function listAt(fields: unknown, key: string): readonly Fields[] {
   return Array.isArray(list) ? list.filter(isRecord) : [];
 }
 
-/** Only texts matter, and only in the body itself or a map in it. */
-function valueOf(value: unknown, depth = 0): string | Fields | undefined {
-  if (!isRecord(value)) return undefined;
-  if (typeof value["stringValue"] === "string") return value["stringValue"];
-  const pairs = depth < 2 ? listAt(value["kvlistValue"], "values") : [];
+/** Deeper than anything that is read of an audit record. */
+const MAX_DEPTH = 10;
+
+function valueOf(value: unknown, depth = 0): unknown {
+  if (!isRecord(value) || depth > MAX_DEPTH) return null;
+  const { stringValue, boolValue, doubleValue, intValue, arrayValue, kvlistValue } = value;
+  // An integer may be written as a string.
+  if (typeof intValue === "string") return Number(intValue);
+  if (arrayValue !== undefined) return listAt(arrayValue, "values").map((each) => valueOf(each, depth + 1));
+  if (kvlistValue === undefined)
+    return (
+      [stringValue, boolValue, doubleValue, intValue].find((each) => each !== undefined && typeof each !== "object") ??
+      null
+    );
+  const pairs = listAt(kvlistValue, "values");
   return Object.fromEntries(
     pairs.map((pair) => [typeof pair["key"] === "string" ? pair["key"] : "", valueOf(pair["value"], depth + 1)]),
   );

@@ -1,33 +1,18 @@
 import { copyFile, truncate, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import { SHIPPERS } from "../../src/cli/init/log-shippers.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
-import { startOwnedProcess } from "../../src/demo/openbao/owned-process.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { visibleText } from "../acceptance/threads/count-words.ts";
-import { COMMAND } from "../../src/slack/ids.ts";
 import { startDrill, type DrillFixture, type DrillOptions } from "../runbooks/drills/drill-fixture.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
-import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
-import { PEOPLE } from "../support/slack-people.ts";
 import { every, startApplication } from "./application.ts";
+import { readCard } from "./client-screens.ts";
 import { logOf, WITH_LOG_FILES } from "./log-files.ts";
 import { damageDatabase, SERVER_OUTAGES, type ServerOutage } from "./server-outages.ts";
+import { startSyslogNg, systemdLogOf } from "./syslog-ng.ts";
 
 jest.setTimeout(240_000);
-
-/** Types `/vault status`. */
-async function readCard({ slack }: DrillFixture): Promise<string> {
-  const replies = () => [...slack.messages(), ...slack.ephemerals(PEOPLE.alice)];
-  const before = new Set(replies().map(({ ts }) => ts));
-  await slack.as(PEOPLE.alice).slash(COMMAND, "status");
-  return visibleText(
-    await waitFor("a reply", async () => replies().find(({ ts, blocks }) => !before.has(ts) && blocks.length > 0)),
-  );
-}
 
 async function expectCause(fixture: DrillFixture, { cause, failsToStart = false }: ServerOutage): Promise<void> {
   const card = await waitFor(
@@ -75,8 +60,6 @@ for (const [title, outage] of Object.entries<ServerOutage>(SERVER_OUTAGES))
     });
   });
 
-const systemdLogOf = ({ directory }: OpenBaoNode) => join(directory, "systemd.log");
-
 const OUT_OF_MEMORY: ServerOutage = {
   product: "vault",
   cause: /vault\.service: .*OOM killer/u,
@@ -94,26 +77,6 @@ const OUT_OF_MEMORY: ServerOutage = {
     },
   }),
 };
-
-/** The fragment is as `init` writes it. Files stand for the journal. */
-async function startSyslogNg({ app, env }: DrillFixture, node: OpenBaoNode) {
-  const [config, directory] = [join(node.directory, "syslog-ng.conf"), node.directory];
-  const url = `${app.address}/logs/prod/${node.name}`;
-  const fragment = SHIPPERS["syslog-ng"].fragment({
-    url,
-    token: env["WEBHOOK"] ?? "",
-    unit: "vault.service",
-    program: "vault",
-  });
-  const from = (file: string, program: string) => `file("${file}" flags(no-parse) program-override("${program}"));`;
-  const source = `source s_src { ${from(logOf(node), "vault")} ${from(systemdLogOf(node), "systemd")} };`;
-  await writeFile(systemdLogOf(node), "");
-  await writeFile(config, `@version: current\n${source}\n${fragment}`);
-  const files = ["persist-file", "pidfile", "control"].map((flag) => `--${flag}=${directory}/syslog-ng.${flag}`);
-  const args = ["--foreground", "--no-caps", `--cfgfile=${config}`, ...files];
-  const logFile = join(directory, "syslog-ng.log");
-  return await startOwnedProcess({ name: "syslog-ng", command: requireBinary("syslog-ng"), args, directory, logFile });
-}
 
 describeWith(["vault", "vault-2", "etcd", "syslog-ng"], "a log that syslog-ng sends", () => {
   it.each([

@@ -3,6 +3,7 @@ import type { Config } from "../../config/schema.ts";
 import { commentedYaml, type Comments } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
 import { raftPathOf } from "./raft-path.ts";
+import type { LogFiles } from "./log-files.ts";
 import type { NodeEntry } from "./read-cluster.ts";
 
 type ConfigInput = z.input<typeof Config>;
@@ -81,10 +82,9 @@ function clusterOf(plan: Plan): ClusterInput {
 }
 
 /** `--node` may have renamed the nodes. A pod of sealwatch cannot read this host's files. */
-export function withLogFile(node: NodeEntry, { found, helm }: Plan): NodeEntry & { readonly log?: { file: string } } {
+export function withLogFile(node: NodeEntry, { found, helm }: Plan): NodeEntry & LogFiles {
   const name = found.nodes.find(({ address }) => address === node.address)?.name;
-  const file = helm === undefined && name !== undefined ? found.logFiles?.get(name) : undefined;
-  return file === undefined ? node : { ...node, log: { file } };
+  return helm === undefined && name !== undefined ? { ...node, ...found.logFiles?.get(name) } : node;
 }
 
 function discoveryOf(

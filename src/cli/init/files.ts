@@ -8,7 +8,7 @@ import { loginScript } from "../login-script.ts";
 import { rulesText } from "../subcommands/alerts.ts";
 import { manifestText } from "../subcommands/slack-manifest.ts";
 import { AUDIENCE, configurationText, helmValuesText, RELEASE, SECRETS } from "./configuration.ts";
-import { SHIPPERS } from "./log-shippers.ts";
+import { SHIPPERS, shippedAuditFile } from "./log-shippers.ts";
 import { alertmanagerFile, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
@@ -51,7 +51,12 @@ function shipperFiles({ logShipper, name: cluster, nodes, externalUrl, found }: 
   const server = { unit: `${found.product}.service`, program: found.product === "vault" ? "vault" : "bao" };
   const fragments = nodes.map(({ name }) => ({
     path: `logs/${encodeURIComponent(name)}.${extension}`,
-    text: fragment({ ...server, token, url: `${externalUrl}/logs/${cluster}/${encodeURIComponent(name)}` }),
+    text: fragment({
+      ...server,
+      token,
+      auditFile: shippedAuditFile(found),
+      url: `${externalUrl}/logs/${cluster}/${encodeURIComponent(name)}`,
+    }),
     isSecret: true,
     purpose: `for ${logShipper} on ${name}`,
   }));

@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { UNANSWERED } from "../../audit-log/audit-sink.ts";
 
 /** What one node's shipper needs to know. `unit` is the server's systemd unit, and `program` its binary. */
 export type ShipperSettings = {
@@ -6,31 +7,58 @@ export type ShipperSettings = {
   readonly token: string;
   readonly unit: string;
   readonly program: string;
+  readonly auditFile: string;
 };
 
 type Shipper = { readonly extension: string; readonly fragment: (settings: ShipperSettings) => string };
 
+/** The usual path stands in for one that the cluster has not reported in full. */
+export function shippedAuditFile({
+  product,
+  auditPath,
+}: {
+  readonly product: string;
+  readonly auditPath?: string | undefined;
+}): string {
+  return auditPath?.startsWith("/") === true ? auditPath : `/var/log/${product}/audit.log`;
+}
+
+/** The half of an audit log that sealwatch reads. */
+const WANTED = `"type":"response"|"path":"${UNANSWERED}`;
+
 /**
  * Each fragment sends a unit's journal within a second or two: the server's stdout and stderr, and what systemd says
- * about the unit, because a server that is killed or cannot be executed writes nothing.
+ * about the unit, because a server that is killed or cannot be executed writes nothing. It sends the audit log
+ * separately, so that a backlog there delays no error.
  */
 export const SHIPPERS = {
   opentelemetry: {
     extension: "yaml",
-    fragment: ({ url, token, unit }) =>
-      stringify({
-        receivers: { "journald/sealwatch": { units: [unit], priority: "info" } },
-        exporters: {
-          "otlphttp/sealwatch": { logs_endpoint: url, encoding: "json", headers: { Authorization: `Bearer ${token}` } },
+    fragment: ({ url, token, unit, auditFile }) => {
+      const exporter = (logs_endpoint: string) => ({
+        logs_endpoint,
+        encoding: "json",
+        headers: { Authorization: `Bearer ${token}` },
+      });
+      const operators = [{ type: "filter", expr: `not (body matches '${WANTED}')` }];
+      return stringify({
+        receivers: {
+          "journald/sealwatch": { units: [unit], priority: "info" },
+          "filelog/sealwatch": { include: [auditFile], operators },
         },
+        exporters: { "otlphttp/sealwatch": exporter(url), "otlphttp/sealwatch-audit": exporter(`${url}/audit`) },
         service: {
-          pipelines: { "logs/sealwatch": { receivers: ["journald/sealwatch"], exporters: ["otlphttp/sealwatch"] } },
+          pipelines: {
+            "logs/sealwatch": { receivers: ["journald/sealwatch"], exporters: ["otlphttp/sealwatch"] },
+            "logs/sealwatch-audit": { receivers: ["filelog/sealwatch"], exporters: ["otlphttp/sealwatch-audit"] },
+          },
         },
-      }),
+      });
+    },
   },
   "fluent-bit": {
     extension: "yaml",
-    fragment: ({ url, token, unit }) => {
+    fragment: ({ url, token, unit, auditFile }) => {
       const { protocol, hostname, port, pathname } = new URL(url);
       const isTls = protocol === "https:";
       const input = {
@@ -45,29 +73,53 @@ export const SHIPPERS = {
         uri: pathname,
         tls: isTls ? "on" : "off",
       };
-      const output = { name: "http", match: "sealwatch", ...target, format: "json_lines" };
+      const output = {
+        name: "http",
+        match: "sealwatch",
+        ...target,
+        format: "json_lines",
+        header: `Authorization Bearer ${token}`,
+      };
+      const tag = "sealwatch-audit";
       return stringify({
-        pipeline: { inputs: [input], outputs: [{ ...output, header: `Authorization Bearer ${token}` }] },
+        pipeline: {
+          inputs: [input, { name: "tail", tag, path: auditFile, buffer_max_size: "1M", skip_long_lines: "on" }],
+          filters: [{ name: "grep", match: tag, regex: `log (${WANTED})` }],
+          outputs: [output, { ...output, match: tag, uri: `${pathname}/audit` }],
+        },
       });
     },
   },
   vector: {
     extension: "yaml",
-    fragment: ({ url, token, unit }) =>
-      stringify({
-        sources: { sealwatch_journal: { type: "journald", include_matches: { _SYSTEMD_UNIT: [unit], UNIT: [unit] } } },
-        sinks: {
-          sealwatch: {
-            type: "http",
-            inputs: ["sealwatch_journal"],
-            uri: url,
-            auth: { strategy: "bearer", token },
-            encoding: { codec: "json", only_fields: ["timestamp", "message"] },
-            framing: { method: "newline_delimited" },
-            batch: { max_bytes: 500_000, timeout_secs: 1 },
+    fragment: ({ url, token, unit, auditFile }) => {
+      const sink = (input: string, uri: string, encoding: object) => ({
+        type: "http",
+        inputs: [input],
+        uri,
+        auth: { strategy: "bearer", token },
+        encoding,
+        framing: { method: "newline_delimited" },
+        batch: { max_bytes: 500_000, timeout_secs: 1 },
+      });
+      return stringify({
+        sources: {
+          sealwatch_journal: { type: "journald", include_matches: { _SYSTEMD_UNIT: [unit], UNIT: [unit] } },
+          sealwatch_file: { type: "file", include: [auditFile], read_from: "end", max_line_bytes: 500_000 },
+        },
+        transforms: {
+          sealwatch_filter: {
+            type: "filter",
+            inputs: ["sealwatch_file"],
+            condition: `match(string!(.message), r'${WANTED}')`,
           },
         },
-      }),
+        sinks: {
+          sealwatch: sink("sealwatch_journal", url, { codec: "json", only_fields: ["timestamp", "message"] }),
+          sealwatch_audit: sink("sealwatch_filter", `${url}/audit`, { codec: "text" }),
+        },
+      });
+    },
   },
   "syslog-ng": {
     extension: "conf",
@@ -76,6 +128,7 @@ export const SHIPPERS = {
       token,
       unit,
       program,
+      auditFile,
     }) => `# Needs the module http. s_src is the source that reads the journal in Debian's syslog-ng.conf.
 log {
   source(s_src);
@@ -88,6 +141,19 @@ log {
       frac-digits(3) delimiter("\\n") batch-lines(500) batch-bytes(500000) batch-timeout(1000) time-reopen(10)
     );
   };
+};
+log {
+  source { file(${JSON.stringify(auditFile)} flags(no-parse) log-msg-size(1048576) log-iw-size(5000) persist-name("sealwatch")); };
+  filter { message('${WANTED}'); };
+  destination {
+    http(
+      url("${url}/audit")
+      headers("Authorization: Bearer ${token}")
+      body("$MESSAGE")
+      delimiter("\\n") batch-lines(500) batch-bytes(500000) batch-timeout(1000) time-reopen(10)
+    );
+  };
+  flags(flow-control);
 };
 `,
   },

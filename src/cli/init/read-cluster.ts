@@ -7,7 +7,7 @@ import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
 import type { Env } from "../settings.ts";
-import { findLogFiles } from "./log-files.ts";
+import { findLogFiles, readAuditPath, type LogFiles } from "./log-files.ts";
 import { readRaftStanza, type RaftStanza } from "./raft-path.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
@@ -28,7 +28,9 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly telemetry: "on" | "off" | "unknown";
   readonly raft?: RaftStanza | undefined;
   /** Of the nodes that run on this host, by name. */
-  readonly logFiles?: ReadonlyMap<string, string>;
+  readonly logFiles?: ReadonlyMap<string, LogFiles>;
+  /** Where an audit device writes: a file, or `stdout`. */
+  readonly auditPath?: string | undefined;
 };
 
 type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
@@ -61,7 +63,8 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
   const product = health.hasVaultOnlyKeys ? "vault" : "openbao";
   const members = await readMembers(cluster, entry);
   const raft = await readRaftStanza(entry, members.nodes, PACKAGED_CONFIG[product]);
-  const logFiles = await findLogFiles(members.nodes);
+  const auditPath = await readAuditPath(entry);
+  const logFiles = await findLogFiles(members.nodes, auditPath);
   return {
     product,
     version,
@@ -70,6 +73,7 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
     ...members,
     raft,
     logFiles,
+    auditPath,
     telemetry: await readTelemetry(entry),
   };
 }

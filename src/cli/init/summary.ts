@@ -1,6 +1,7 @@
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
 import { RELEASE, SECRETS, TELEMETRY_STANZA, withLogFile } from "./configuration.ts";
+import { shippedAuditFile } from "./log-shippers.ts";
 import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
@@ -94,7 +95,7 @@ function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
 function logNote(plan: Plan): string | undefined {
   const { logShipper, pods, nodes, externalUrl } = plan;
   if (logShipper !== undefined)
-    return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}.`;
+    return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}. Let it read the audit log at ${shippedAuditFile(plan.found)}, or correct that path.`;
   if (pods !== undefined || nodes.every((node) => withLogFile(node, plan).log !== undefined)) return undefined;
   return "Failures are shown without Vault's own error until you connect each node's log: set nodes[].log, or use --log-shipper.";
 }

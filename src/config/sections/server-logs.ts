@@ -12,7 +12,7 @@ export const ServerLogs = z.strictObject({
   push: z
     .strictObject({ token: SecretSource.describe("Bearer token that a shipper must send.") })
     .optional()
-    .describe("Takes logs from a shipper at `POST /logs/CLUSTER/NODE`."),
+    .describe("Takes logs from a shipper at `POST /logs/CLUSTER/NODE`, and audit logs at `…/NODE/audit`."),
   hints: z.array(Hint).max(200).default([]).describe("Advice for errors; it comes before the built-in hints."),
 });
 

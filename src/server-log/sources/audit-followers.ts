@@ -4,6 +4,7 @@ import { AuditSink } from "../../audit-log/audit-sink.ts";
 import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
+import type { ClusterLogs } from "../node-log.ts";
 import { openAuditFile, readAuditFiles, type AuditFile, type ReadOptions } from "./audit-files.ts";
 import { createAuditStream, type AuditStream } from "./audit-stream.ts";
 import type { LogTarget, LogTargets } from "./log-followers.ts";
@@ -17,6 +18,7 @@ const SHARE_DROPS_MS = 3_600_000;
 const Shared = z.object({
   lastRecordAt: z.number().optional(),
   lagMs: z.number(),
+  isPushed: z.literal(true).optional(),
   dropped: z.number(),
   droppedAt: z.number().optional(),
 });
@@ -50,20 +52,23 @@ export class AuditFollowers {
     await this.#reading;
   }
 
-  /** Where the lines of this node's pod or shipper go. They do not count if its file is read. */
+  /** Where a shipper's lines for this node go. Its file takes precedence over them, and they do over its pod. */
   sinkFor(node: string): AuditSink {
-    const stream =
-      this.#streams.get(node) ??
-      createAuditStream(this.#clock, (entry) => {
-        if (this.#targets.get(node)?.source !== "file") this.activity.add(entry, node);
-      });
-    this.#streams.set(node, stream);
+    const stream = this.#streamOf(node);
+    stream.isPushed = true;
     return stream.sink;
   }
 
-  /** Undefined if no file is configured, and no record has arrived. */
-  current(): ClusterAudit | undefined {
-    const all = [...this.#targets].map(([node, target]) => [node, this.#sourceOf(node, target)] as const);
+  podStreamFor(node: string): AuditStream | undefined {
+    const stream = this.#targets.get(node)?.source === "pod" ? this.#streamOf(node) : undefined;
+    return stream?.isPushed ? undefined : stream;
+  }
+
+  /** Undefined if no file is configured, and no record has arrived. A pod's errors are those of its server's log. */
+  current(serverLogs?: ClusterLogs["nodes"]): ClusterAudit | undefined {
+    const all = [...this.#targets].map(
+      ([node, target]) => [node, this.#sourceOf(node, target, serverLogs?.get(node)?.error)] as const,
+    );
     const hasArrived = all.some(([, each]) => (each.lastRecordAt ?? each.droppedAt) !== undefined);
     const sources = new Map(all.filter(([, { source }]) => hasArrived || source === "file"));
     return sources.size === 0 ? undefined : { sources, activity: this.activity.current() };
@@ -86,6 +91,16 @@ export class AuditFollowers {
     await Promise.all([...this.#files.values()].map(async ({ file }) => await file.close()));
   }
 
+  #streamOf(node: string): AuditStream {
+    const stream =
+      this.#streams.get(node) ??
+      createAuditStream(this.#clock, (entry) => {
+        if (this.#targets.get(node)?.source !== "file") this.activity.add(entry, node);
+      });
+    this.#streams.set(node, stream);
+    return stream;
+  }
+
   #openFiles(): readonly AuditFile[] {
     const unused = new Map(this.#files);
     for (const [node, target] of this.#targets) {
@@ -103,13 +118,16 @@ export class AuditFollowers {
   }
 
   /** A command in a terminal also reports what the server has dropped. */
-  #sourceOf(node: string, target: LogTarget): AuditSource {
+  #sourceOf(node: string, target: LogTarget, podError: string | undefined): AuditSource {
     const own = this.#own(node, target);
     const merged = this.#withStored(node, own);
-    const { lastRecordAt, lagMs } = target.source === "file" ? own : merged;
     const { dropped } = this.#isReadOnly ? merged : own;
-    const error = target.source === "file" ? this.#files.get(target.name)?.error : undefined;
-    return { source: target.source, error, lastRecordAt, lagMs, dropped, droppedAt: merged.droppedAt };
+    const { lastRecordAt, lagMs, isPushed } = target.source === "file" ? own : merged;
+    const state = { lastRecordAt, lagMs, dropped, droppedAt: merged.droppedAt };
+    if (target.source === "file") return { ...state, source: "file", error: this.#files.get(target.name)?.error };
+    return target.source === "push" || isPushed
+      ? { ...state, source: "push" }
+      : { ...state, source: "pod", error: podError };
   }
 
   #own(node: string, target: LogTarget): Shared {
@@ -117,15 +135,21 @@ export class AuditFollowers {
     if (reader === undefined) return { lagMs: 0, dropped: 0 };
     const { lastRecordAt, dropped, droppedAt } = reader.sink;
     const lagMs = "file" in reader ? this.#clock.now() - (reader.readUpTo ?? Infinity) : reader.lagMs();
-    return { lastRecordAt, lagMs: lagMs < MIN_LAG_MS ? 0 : lagMs, dropped, droppedAt };
+    return {
+      lastRecordAt,
+      lagMs: lagMs < MIN_LAG_MS ? 0 : lagMs,
+      dropped,
+      droppedAt,
+      isPushed: this.#streams.get(node)?.isPushed,
+    };
   }
 
   #withStored(node: string, own: Shared): Shared {
     const stored = this.#stored.get(node) ?? own;
-    const { lastRecordAt, lagMs } = isAfter(stored.lastRecordAt, own.lastRecordAt) ? stored : own;
+    const { lastRecordAt, lagMs, isPushed } = isAfter(stored.lastRecordAt, own.lastRecordAt) ? stored : own;
     const recent = isAfter(stored.droppedAt, this.#clock.now() - SHARE_DROPS_MS) ? stored : own;
     const { droppedAt } = isAfter(recent.droppedAt, own.droppedAt) ? recent : own;
-    return { lastRecordAt, lagMs, dropped: Math.max(own.dropped, recent.dropped), droppedAt };
+    return { lastRecordAt, lagMs, isPushed, dropped: Math.max(own.dropped, recent.dropped), droppedAt };
   }
 }
 

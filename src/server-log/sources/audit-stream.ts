@@ -10,7 +10,12 @@ const REMEMBERED = 25_000;
 const IDLE_MS = 30_000;
 
 /** The audit records that arrive from a node's pod or shipper. */
-export type AuditStream = { readonly sink: AuditSink; readonly lagMs: () => number };
+export type AuditStream = {
+  readonly sink: AuditSink;
+  readonly lagMs: () => number;
+  readonly noteCaughtUp: () => void;
+  isPushed?: true;
+};
 
 /** A shipper sends a batch again if it has missed the response, so repeated records are left out. */
 export function createAuditStream(clock: Clock, onEntry: (entry: AuditEntry) => void): AuditStream {
@@ -26,6 +31,7 @@ export function createAuditStream(clock: Clock, onEntry: (entry: AuditEntry) => 
   });
   return {
     sink,
+    noteCaughtUp: () => void (arrivedAt = -Infinity),
     lagMs: () => (clock.now() - arrivedAt > IDLE_MS ? 0 : Math.max(0, arrivedAt - (sink.lastRecordAt ?? arrivedAt))),
   };
 }

@@ -4,6 +4,7 @@ import { toFailure } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import type { ClusterLogs, NodeLog } from "../node-log.ts";
 import { LogSummary, mergeSummaries } from "../summary.ts";
+import type { AuditStream } from "./audit-stream.ts";
 import { followFile } from "./file-source.ts";
 import { createLogSink, type LogSink, type LogSource } from "./log-source.ts";
 import { followPod, type PodReader } from "./pod-source.ts";
@@ -15,6 +16,8 @@ export type LogTarget =
   | { readonly source: "push" };
 
 export type LogTargets = ReadonlyMap<string, LogTarget>;
+
+type AuditOf = (node: string) => AuditStream | undefined;
 
 type Follower = {
   readonly id: string;
@@ -43,17 +46,20 @@ const StoredSummaries = z.array(z.tuple([z.string(), LogSummary]));
 /** The logs of one cluster's nodes: what this process reads and receives, merged with what others have stored. */
 export class LogFollowers {
   readonly #clock: Clock;
+  readonly #auditOf: AuditOf | undefined;
   readonly #followers = new Map<string, Follower>();
   readonly #pushed = new Map<string, { readonly sink: LogSink; at: Timestamp }>();
   #targets: LogTargets = new Map();
   #stored: ReadonlyMap<string, LogSummary> = new Map();
 
-  constructor(clock: Clock) {
+  /** `auditOf` says where the audit records in a pod's log go. */
+  constructor(clock: Clock, auditOf?: AuditOf) {
+    this.#auditOf = auditOf;
     this.#clock = clock;
   }
 
   /** Reads every source that is due. One that hangs holds up no other, and is not read twice at once. Never throws. */
-  async refresh(targets: LogTargets, signal: AbortSignal): Promise<void> {
+  async refresh(targets: LogTargets, signal: AbortSignal, isHurried = false): Promise<void> {
     this.#targets = targets;
     const now = this.#clock.now();
     for (const [node, { sink, at }] of this.#pushed) {
@@ -65,7 +71,7 @@ export class LogFollowers {
       this.#followers.delete(node);
       void release(follower);
     }
-    await Promise.all([...targets].map(async ([node, target]) => await this.#read(node, target, signal)));
+    await Promise.all([...targets].map(async ([node, target]) => await this.#read(node, target, signal, isHurried)));
   }
 
   /** Where a shipper's lines for this node go. */
@@ -114,15 +120,15 @@ export class LogFollowers {
     return first && rest.reduce(mergeSummaries, first);
   }
 
-  async #read(node: string, target: LogTarget, signal: AbortSignal): Promise<void> {
+  async #read(node: string, target: LogTarget, signal: AbortSignal, isHurried: boolean): Promise<void> {
     if (target.source === "push") return;
-    const follower = this.#followers.get(node) ?? this.#open(target);
+    const follower = this.#followers.get(node) ?? this.#open(node, target);
     this.#followers.set(node, follower);
     const now = this.#clock.now();
     // A time that is further ahead is from before the clock was set back.
     if (follower.reading === undefined && now < follower.dueAt && follower.dueAt - now <= RETRY_DENIED_MS) return;
     follower.reading ??= follower
-      .read(signal)
+      .read(signal, isHurried)
       .then(() => undefined, toFailure)
       .then((failure) => {
         const pauseMs = failure?.reason === "denied" ? RETRY_DENIED_MS : EVERY_MS[target.source];
@@ -132,12 +138,19 @@ export class LogFollowers {
     await follower.reading;
   }
 
-  #open(target: Exclude<LogTarget, { source: "push" }>): Follower {
+  #open(node: string, target: Exclude<LogTarget, { source: "push" }>): Follower {
     const sink = createLogSink(this.#clock);
     const source =
       target.source === "file"
         ? followFile(target.name, sink)
-        : { read: followPod(target.name, target.pods, sink, this.#clock) };
+        : {
+            read: followPod(
+              target.name,
+              target.pods,
+              { server: sink, audit: () => this.#auditOf?.(node) },
+              this.#clock,
+            ),
+          };
     return { id: idOf(target), sink, dueAt: 0, ...source };
   }
 }

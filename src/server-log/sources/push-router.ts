@@ -6,19 +6,49 @@ import express, {
   type Response,
   type Router,
 } from "express";
-import { createJsonSplitter, createLineSplitter, isJsonDocument, type Line } from "../../audit-log/split-lines.ts";
+import { MAX_RECORD_BYTES } from "../../audit-log/read-entries.ts";
+import {
+  createJsonSplitter,
+  createLineSplitter,
+  isJsonDocument,
+  toLine,
+  type Line,
+} from "../../audit-log/split-lines.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { isRecord, parseJson } from "../../lib/json.ts";
 import { MAX_LINE_BYTES } from "../envelope.ts";
 import { otlpLines } from "../otlp.ts";
 import type { LogSink } from "./log-source.ts";
 
-/** After decompression. */
-const MAX_BODY_BYTES = 1024 * 1024;
+const MIB = 1024 * 1024;
 
-/** Each node may send this much in a window. A request counts as at least `MIN_REQUEST_BYTES`. */
+/** Sizes are those after decompression. Each node may send `windowMib` in a window. */
+const ROUTES = [
+  {
+    kind: "server",
+    path: "",
+    bodyMib: 1,
+    windowMib: 4,
+    lineBytes: MAX_LINE_BYTES,
+    advice: "and no debug or audit lines",
+  },
+  {
+    kind: "audit",
+    path: "/audit",
+    bodyMib: 4,
+    windowMib: 256,
+    lineBytes: MAX_RECORD_BYTES,
+    advice: "and filter as docs/logs.md says",
+  },
+] as const;
+
+type Route = (typeof ROUTES)[number];
+export type LogKind = Route["kind"];
+export type PushSink = Pick<LogSink, "read"> & { readonly noteDropped: (bytes: number) => void };
+
 const WINDOW_MS = 10_000;
-const MAX_WINDOW_BYTES = 4 * 1024 * 1024;
+
+/** A request counts as at least this much. */
 const MIN_REQUEST_BYTES = 4096;
 
 /** So that a scrape never waits long for the reader. */
@@ -28,23 +58,25 @@ export type PushOptions = {
   /** Whether the `Authorization` header has the token. */
   readonly isAuthorized: (header: string) => Promise<boolean>;
   /** Undefined if the cluster has no such node. */
-  readonly findSink: (cluster: string, node: string) => LogSink | undefined;
+  readonly findSink: (cluster: string, node: string, kind: LogKind) => PushSink | undefined;
   readonly clock: Clock;
 };
 
-/** `POST /logs/CLUSTER/NODE` takes lines in any format that the reader knows, a JSON array of them, or OTLP as JSON. */
+/** `POST /logs/CLUSTER/NODE[/audit]` takes lines in any format that the reader knows, a JSON array of them, or OTLP as JSON. */
 export function createPushRouter(options: PushOptions): Router {
   const router = express.Router();
-  const quotas = createQuotas(options.clock);
-  const body = express.raw({ limit: MAX_BODY_BYTES, type: () => true });
-  const receive: RequestHandler = async (request, response) => {
-    const sink = response.locals["sink"] as LogSink;
-    const bytes = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
-    quotas.charge(sink, bytes.length - MIN_REQUEST_BYTES);
-    await readBody(bytes, sink);
-    response.json({});
-  };
-  router.post("/logs/:cluster/:node", admit(options, quotas), body, receive, refuseBody);
+  for (const route of ROUTES) {
+    const quotas = createQuotas(options.clock, route.windowMib * MIB);
+    const body = express.raw({ limit: route.bodyMib * MIB, type: () => true });
+    const receive: RequestHandler = async (request, response) => {
+      const sink = response.locals["sink"] as PushSink;
+      const bytes = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
+      quotas.charge(sink, bytes.length - MIN_REQUEST_BYTES);
+      await readBody(bytes, sink, route.lineBytes);
+      response.json({});
+    };
+    router.post(`/logs/:cluster/:node${route.path}`, admit(options, quotas, route), body, receive, refuseBody(route));
+  }
   return router;
 }
 
@@ -52,13 +84,14 @@ export function createPushRouter(options: PushOptions): Router {
 function admit(
   { isAuthorized, findSink }: PushOptions,
   quotas: Quotas,
+  { kind, windowMib, advice }: Route,
 ): RequestHandler<Record<"cluster" | "node", string>> {
   return async (request, response, next) => {
     if (!(await isAuthorized(request.get("authorization") ?? ""))) {
       response.set("WWW-Authenticate", "Bearer");
       return refuse(response, 401, "the bearer token is missing or wrong; send that of serverLogs.push.token");
     }
-    const sink = findSink(request.params.cluster, request.params.node);
+    const sink = findSink(request.params.cluster, request.params.node, kind);
     if (sink === undefined)
       return refuse(
         response,
@@ -67,12 +100,12 @@ function admit(
       );
     if (isProtobuf(request)) return refuse(response, 415, "protobuf is not read; set `encoding: json` in the exporter");
     if (!quotas.charge(sink, MIN_REQUEST_BYTES)) {
-      sink.noteDropped();
+      sink.noteDropped(sizeOf(request));
       response.set("Retry-After", String(WINDOW_MS / 1000));
       return refuse(
         response,
         429,
-        "this node has sent 4 MiB or 1,024 requests in 10 s; send batches, and no debug or audit lines",
+        `this node has sent ${windowMib} MiB or ${(windowMib * MIB) / MIN_REQUEST_BYTES} requests in 10 s; send batches, ${advice}`,
       );
     }
     response.locals["sink"] = sink;
@@ -84,31 +117,37 @@ function isProtobuf(request: Pick<Request, "get">): boolean {
   return request.get("content-type")?.includes("protobuf") === true;
 }
 
-const refuseBody: ErrorRequestHandler = (error: unknown, _request, response, next) => {
-  const status = isRecord(error) ? error["status"] : undefined;
-  const sink = response.locals["sink"] as LogSink | undefined;
-  if (sink === undefined || typeof status !== "number" || status >= 500) return next(error);
-  sink.noteDropped();
-  if (status === 413) refuse(response, 413, "the body is above 1 MiB; send smaller batches");
-  else refuse(response, status, "the body cannot be decoded; send it plain, or with gzip");
-};
+function sizeOf(request: Pick<Request, "get">): number {
+  return Number(request.get("content-length")) || 1;
+}
+
+function refuseBody({ bodyMib }: Route): ErrorRequestHandler {
+  return (error: unknown, request, response, next) => {
+    const status = isRecord(error) ? error["status"] : undefined;
+    const sink = response.locals["sink"] as PushSink | undefined;
+    if (sink === undefined || typeof status !== "number" || status >= 500) return next(error);
+    sink.noteDropped(sizeOf(request));
+    if (status === 413) refuse(response, 413, `the body is above ${bodyMib} MiB; send smaller batches`);
+    else refuse(response, status, "the body cannot be decoded; send it plain, or with gzip");
+  };
+}
 
 function refuse(response: Response, status: number, why: string): void {
   response.status(status).json({ error: `cannot take the log: ${why}` });
 }
 
-async function readBody(bytes: Buffer, sink: LogSink): Promise<void> {
+async function readBody(bytes: Buffer, sink: PushSink, maxBytes: number): Promise<void> {
   const isOtlp = /^\s*\{\s*"resourceLogs"/u.test(bytes.toString("latin1", 0, 64));
   const request = isOtlp ? parseJson(bytes.toString("utf8")) : undefined;
   if (isRecord(request)) {
     for (const [index, { text, at }] of otlpLines(request).entries()) {
-      sink.read({ bytes: Buffer.from(text.slice(0, MAX_LINE_BYTES)), cut: text.length > MAX_LINE_BYTES }, at);
-      if (index % 200 === 199) await nextTurn();
+      sink.read(toLine(text, maxBytes), at);
+      if (index % 50 === 49) await nextTurn();
     }
     return;
   }
   const create = isJsonDocument(bytes) ? createJsonSplitter : createLineSplitter;
-  const splitter = create({ maxBytes: MAX_LINE_BYTES, onLine: (line: Line) => sink.read(line) });
+  const splitter = create({ maxBytes, onLine: (line: Line) => sink.read(line) });
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
     if (start > 0) await nextTurn();
     splitter.push(bytes.subarray(start, start + CHUNK_BYTES));
@@ -117,16 +156,16 @@ async function readBody(bytes: Buffer, sink: LogSink): Promise<void> {
 }
 
 /** `charge` returns false, and counts nothing, if the node's window was full already. */
-type Quotas = { readonly charge: (sink: LogSink, bytes: number) => boolean };
+type Quotas = { readonly charge: (sink: PushSink, bytes: number) => boolean };
 
-function createQuotas(clock: Clock): Quotas {
-  const windows = new WeakMap<LogSink, { readonly from: number; readonly bytes: number }>();
+function createQuotas(clock: Clock, maxBytes: number): Quotas {
+  const windows = new WeakMap<PushSink, { readonly from: number; readonly bytes: number }>();
   return {
     charge: (sink, bytes) => {
       const now = clock.now();
       const known = windows.get(sink);
       const window = known !== undefined && Math.abs(now - known.from) < WINDOW_MS ? known : { from: now, bytes: 0 };
-      if (window.bytes >= MAX_WINDOW_BYTES) return false;
+      if (window.bytes >= maxBytes) return false;
       windows.set(sink, { from: window.from, bytes: window.bytes + Math.max(0, bytes) });
       return true;
     },

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { logs } from "../../../src/cli/doctor/rules/logs.ts";
+import { auditLogs, logs } from "../../../src/cli/doctor/rules/logs.ts";
 import { started, summarize } from "../../server-log/samples.ts";
 import { evaluation, exam } from "./exam.ts";
 
@@ -18,10 +18,30 @@ it.each([
   ["cannot be read any more", { source: "file", summary, error: "cannot read it: why; fix it" }, "warning"],
   ["comes too fast", { source: "file", summary: { ...summary, droppedAt: healthy.at } }, "warning"],
 ])("says of a node whose log %s", (_name, log, level) => {
-  const evidence = { quotes: [], failingStarts: [], sources: new Map(log ? [["vault-0", log]] : []) };
+  const evidence = {
+    quotes: [],
+    failingStarts: [],
+    sources: new Map([log ? ["vault-0", log] : ["vault-1", { source: "pod" }]]),
+  };
 
   expect(logs.evaluate(exam({ evaluation: { ...healthy, logs: evidence } }))[0]).toMatchObject({
     node: "vault-0",
     level,
   });
+});
+
+it.each([
+  ["arrive", {}, 0],
+  ["never came, which only the leader's must", { lastRecordAt: undefined }, 1],
+  ["have stopped", { lastRecordAt: healthy.at - 3_600_000 }, 1],
+  ["cannot be read", { error: "cannot read it: why; fix it" }, 3],
+  ["are late", { lagMs: 60_000 }, 3],
+  ["lose records", { dropped: 5, droppedAt: healthy.at }, 3],
+  ["lost records yesterday", { dropped: 5, droppedAt: healthy.at - 86_400_000 }, 0],
+])("evaluates audit logs that %s", (_name, state, warnings) => {
+  const source = { source: "file", lastRecordAt: healthy.at, lagMs: 0, dropped: 0, ...state };
+  const audit = { sources: new Map(healthy.nodes.map(({ name }) => [name, source])) };
+  const verdicts = auditLogs.evaluate(exam({ evaluation: { ...healthy, audit } }));
+
+  expect(verdicts.filter(({ level }) => level === "warning")).toHaveLength(warnings);
 });

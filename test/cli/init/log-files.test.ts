@@ -1,7 +1,7 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
-import { findLogFiles } from "../../../src/cli/init/log-files.ts";
+import { findLogFiles, readAuditPath } from "../../../src/cli/init/log-files.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 const NODES = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
@@ -34,10 +34,26 @@ it.each([
     "etc/a.hcl": config,
     "stderr.log": "",
     "own.log": "",
+    "audit.log": "",
   };
   for (const [name, text] of Object.entries(files)) await writeFile(at(name), text);
   await symlink(directory.path, at("proc/7/cwd"));
   await symlink(at(stderr), at("proc/7/fd/2"));
 
-  expect((await findLogFiles(NODES, at("proc"))).get("vault-0")).toBe(expected && at(expected));
+  const found = (await findLogFiles(NODES, "audit.log", at("proc"))).get("vault-0");
+  expect(found?.log?.file).toBe(expected && at(expected));
+  expect(found?.auditLog.file).toBe(found && at("audit.log"));
+});
+
+it.each([
+  [[{ file_path: "stdout" }, { path: "/a.log" }], "/a.log"],
+  [[{ file_path: "discard" }, { file_path: "/dev/null" }, { file_path: "/dev/stdout" }], "stdout"],
+  [
+    [{ log_raw: "true" }, { format: "jsonx" }, { filter: "x" }].map((each) => ({ ...each, file_path: "/a" })),
+    undefined,
+  ],
+])("chooses among the audit devices %j", async (devices, expected) => {
+  const data = Object.fromEntries(devices.map((options, index) => [index, { type: "file", options }]));
+
+  expect(await readAuditPath({ read: async ({ response }) => response.parse({ data }) })).toBe(expected);
 });

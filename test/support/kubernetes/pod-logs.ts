@@ -43,7 +43,8 @@ async function handleLogRequest({ node, attempts }: Kubelet, query: URLSearchPar
     const why = previous ? "previous terminated container not found" : "container is waiting to start";
     return { status: 400, body: `${why} in pod "${node.name}"` };
   }
-  const since = Date.now() - Number(query.get("sinceSeconds") ?? Infinity) * 1000;
+  const since =
+    Date.parse(query.get("sinceTime") ?? "") || Date.now() - Number(query.get("sinceSeconds") ?? Infinity) * 1000;
   const all = linesOf(await node.log(), attempt);
   const text = all
     .slice(Math.max(0, all.length - Number(query.get("tailLines") ?? Infinity)))
@@ -64,8 +65,8 @@ function kubeletTime(at: number, index: number): string {
 function linesOf(log: string, { startedAt, logFrom, exit }: Attempt): readonly Line[] {
   let at = startedAt.getTime();
   return (log.slice(logFrom, exit?.logTo).match(/[^\n]*\n/gu) ?? []).map((text) => {
-    const stamp = /^\d{4}-\d\d-\d\dT\S+/u.exec(text)?.[0];
-    if (stamp !== undefined) at = Date.parse(stamp);
+    const stamp = /^\d{4}-\d\d-\d\dT\S+/u.exec(text)?.[0] ?? /"time":"([^"]+)","type"/u.exec(text)?.[1];
+    if (stamp !== undefined) at = Math.max(at, Date.parse(stamp));
     return { at, text };
   });
 }

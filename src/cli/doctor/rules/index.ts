@@ -2,7 +2,7 @@ import type { Rule } from "../rule.ts";
 import { backups } from "./backups.ts";
 import { clients } from "./clients.ts";
 import { certificate, clock, identity, leader, members, problems, reachable, sealed, version } from "./cluster.ts";
-import { logs } from "./logs.ts";
+import { auditLogs, logs } from "./logs.ts";
 import { metricsAccess, telemetry } from "./metrics.ts";
 import { operator, permissions, token } from "./tokens.ts";
 
@@ -18,6 +18,7 @@ export const rules: readonly Rule[] = [
   version,
   problems,
   logs,
+  auditLogs,
   clients,
   backups,
   token,

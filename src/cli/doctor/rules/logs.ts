@@ -1,3 +1,5 @@
+import type { AuditSource } from "../../../audit-log/cluster-audit.ts";
+import { leaderOf } from "../../../diagnosis/leader-status.ts";
 import type { LogEvidence } from "../../../diagnosis/logs/log-quote.ts";
 import type { Timestamp } from "../../../lib/clock.ts";
 import { formatDuration } from "../../../lib/duration.ts";
@@ -37,4 +39,60 @@ function evaluateSource(node: string, { sources }: LogEvidence, at: Timestamp): 
     `read from ${SOURCES[source]}; the last line is ${formatDuration(Math.max(0, at - summary.lastLineAt))} old`,
     node,
   );
+}
+
+const AUDIT_OFFER =
+  "no record arrives; with nodes[].auditLog or a shipper, failing callers and recent changes are named";
+
+const MAX_LAG_MS = 30_000;
+
+/** sealwatch's own requests are audited, so a leader's log is not quiet for this long. */
+const MAX_QUIET_MS = 600_000;
+
+const IF_MISSING = {
+  file: "compare auditLog.file with `vault audit list -detailed`; after a rotation, send the server SIGHUP",
+  pod: "enable a file audit device with file_path=stdout, or check the node's shipper",
+  push: "start `sealwatch serve`, and read the shipper's own log",
+} as const;
+
+const IF_TOO_FAST = {
+  file: "give sealwatch more CPU, or filter at a shipper; see docs/logs.md",
+  pod: "raise the kubelet's containerLogMaxSize, or use a shipper; see docs/logs.md",
+  push: "read the shipper's own log, and filter there; see docs/logs.md",
+} as const;
+
+/** Vault's standbys write no records, and OpenBao's only if clients reach them. */
+export const auditLogs: Rule = {
+  name: "audit-log",
+  evaluate: ({ evaluation: { audit, nodes, leaderStatus, at } }) =>
+    audit === undefined
+      ? [ok(AUDIT_OFFER)]
+      : nodes.map(({ name }) =>
+          evaluateAuditSource(name, audit.sources.get(name), name === leaderOf(leaderStatus), at),
+        ),
+};
+
+function evaluateAuditSource(node: string, log: AuditSource | undefined, isLeader: boolean, at: Timestamp): Verdict {
+  if (log === undefined)
+    return warning("its audit log has no source", "set its auditLog.file, or serverLogs.push", node);
+  const { source, lastRecordAt } = log;
+  const fault = findFault(log, at);
+  if (fault !== undefined) return warning(...fault, node);
+  const ageMs = Math.max(0, at - (lastRecordAt ?? 0));
+  const last =
+    lastRecordAt === undefined
+      ? `no record has come from ${SOURCES[source]}`
+      : `the last record from ${SOURCES[source]} is ${formatDuration(ageMs)} old`;
+  if (ageMs <= MAX_QUIET_MS) return ok(last, node);
+  return isLeader ? warning(last, IF_MISSING[source], node) : ok(`${last}; a standby may write none`, node);
+}
+
+function findFault(
+  { source, error, lagMs, dropped, droppedAt = 0 }: AuditSource,
+  at: Timestamp,
+): readonly [string, string] | undefined {
+  if (error !== undefined) return splitAdvice(error, "correct that, and run doctor again");
+  if (dropped > 0 && at - droppedAt < RECENT_MS)
+    return [`records were dropped or unreadable in the last hour (about ${dropped} in all)`, IF_TOO_FAST[source]];
+  return lagMs > MAX_LAG_MS ? [`its records are read ${formatDuration(lagMs)} late`, IF_TOO_FAST[source]] : undefined;
 }
