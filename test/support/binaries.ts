@@ -167,6 +167,13 @@ export const TOOLS = {
   zsh: { paths: [], names: ["zsh"], versionArgs: ["--version"], get: "apt-get install zsh" },
   zstd: { paths: [], names: ["zstd"], versionArgs: ["--version"], get: "apt-get install zstd" },
   fish: { paths: [], names: ["fish"], versionArgs: ["--version"], get: "apt-get install fish" },
+  slapd: {
+    paths: [],
+    names: ["slapd"],
+    directories: ["/usr/sbin"],
+    versionArgs: ["-VV"],
+    get: "apt-get install slapd",
+  },
   "syslog-ng": {
     paths: [],
     names: ["syslog-ng"],
