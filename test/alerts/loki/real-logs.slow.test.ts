@@ -2,8 +2,12 @@ import { mkdtemp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { startReadyApp } from "../../../src/app/app.ts";
+import { systemClock } from "../../../src/app/system.ts";
+import { ClusterActivity } from "../../../src/audit-log/activity/cluster-activity.ts";
+import { AuditSink } from "../../../src/audit-log/audit-sink.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { AUDIT_EVENT_ALERTS } from "../../../src/lib/audit-events.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { writeSettings } from "../../app/settings-files.ts";
@@ -50,9 +54,23 @@ const CALLS: readonly (readonly [caller: Caller, call: string, status: number, c
   ["stranger", "GET secret/app", 403, "VaultDenialsBurst"],
 ];
 
-/** What each rule counts in these lines, without the rules that count none. */
+/** What each rule counts in these lines, without the rules that count none. sealwatch must count the same. */
 function countsIn(lines: readonly string[]): Readonly<Record<string, number>> {
   const counts = LOKI_RULES.map(({ alert, expr }) => [alert, countLines(expr, lines)] as const);
+  const counted = Object.fromEntries(counts.filter(([, count]) => count > 0));
+  expect(ownCountsIn(lines)).toEqual(counted);
+  return counted;
+}
+
+function ownCountsIn(lines: readonly string[]): Readonly<Record<string, number>> {
+  const activity = new ClusterActivity({ cluster: "prod", clock: systemClock });
+  const sink = new AuditSink(systemClock, (entry) => activity.add(entry, "vault-0"));
+  for (const line of lines) sink.read({ bytes: Buffer.from(line), cut: false });
+  const { events, denials } = activity.current().usage;
+  const counts = Object.entries(AUDIT_EVENT_ALERTS).map(
+    ([name, alert]) =>
+      [alert, name === "denials" ? denials : events.filter(({ kind }) => kind === name).length] as const,
+  );
   return Object.fromEntries(counts.filter(([, count]) => count > 0));
 }
 
@@ -88,7 +106,7 @@ async function scrapeWith({ nodes, caFile }: OpenBaoCluster, token: string): Pro
   }
 }
 
-describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a real audit log,", (product) => {
+describeOnBoth(["vault", "openbao"], "the filters of Loki and of sealwatch, on a real audit log,", (product) => {
   let cluster: OpenBaoCluster;
   let active: OpenBaoNode;
   let tokens: Readonly<Record<Caller, string>>;
