@@ -104,3 +104,50 @@ tests:
         ]
       outcome: resolved
       says: [Create or import a new issuer]
+
+  - name: a deleted secret is undeleted, and its reader succeeds again
+    cluster: { faults: [{ caller: secret-deleted }] }
+    changes: [{ when: fix_caller, after: 1m, do: [{ caller: succeeds }] }]
+    expect:
+      neverReaches: [log, fix, fix_unwatched]
+      outcome: resolved
+      commands: ["bao write secret/undelete/SECRET versions=$(bao read -field=current_version secret/metadata/SECRET)"]
+
+  - name: an expired secret ID is replaced, and then its role is unlocked
+    cluster: { faults: [{ caller: secret-id-expired }] }
+    changes: [{ when: fix_caller, after: 1m, do: [{ caller: succeeds }] }]
+    expect:
+      outcome: resolved
+      commands: [bao write -f auth/approle/role/ROLE/secret-id, bao read -format=json sys/locked-users]
+
+  - name: changed settings are restored, and another caller's failure is left to the next run
+    cluster: { faults: [{ caller: changed }] }
+    changes: [{ when: fix_caller, after: 1m, do: [{ caller: only-others-fail }] }]
+    expect:
+      reaches: [more]
+      outcome: resolved
+      commands: [bao write CHANGED_PATH @FILE]
+
+  - name: a policy that is not restored resolves nothing
+    cluster: { faults: [{ caller: policy-changed }] }
+    people: [{ at: fix_caller, skip: the change was intended }]
+    expect:
+      outcome: stopped
+      says: [Not fixed]
+      commands: [bao write sys/policies/acl/POLICY policy=@FILE]
+
+  - name: a caller that gives up has not recovered
+    cluster: { faults: [{ caller: token-expired }] }
+    changes: [{ when: fix_caller, after: 1m, do: [{ caller: gave-up }] }]
+    people: [{ at: fix_caller, skip: it runs again tomorrow, after: 5m }]
+    expect:
+      outcome: stopped
+      says: [Not verified]
+
+  - name: a failing caller at another mount does not replace the wanted one
+    inputs: { mount: pki }
+    cluster: { faults: [{ pki: issuer too short }, { caller: lease-ended }] }
+    changes: [{ when: fix, after: 1m, do: [{ pki: good }] }]
+    expect:
+      neverReaches: [fix_caller]
+      outcome: resolved

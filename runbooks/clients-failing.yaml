@@ -7,12 +7,12 @@ meaning: >-
   Clients fail while the nodes are healthy. The usual causes are a backend that refuses Vault or does not answer, an
   issuer or token that has expired, a changed policy, quota or mount, and locked-out users.
 impact: Applications cannot log in, or get no credentials or certificates. Those that still hold some fail when they expire.
-verify: sealwatch sees no failing clients, and the cause that it found is gone.
+verify: The clients that failed succeed again, and the cause that sealwatch found is gone.
 byHand:
   - say: "Do not restart a node or step down: the cause stays, and a request that hangs blocks the hand-over."
   - say: "Watch the active node's log while a client tries: `vault monitor -log-level=debug`"
   - say: "Look for requests that hang: `vault read sys/in-flight-req`"
-  - say: Look for `error` at the mount in the active node's audit log.
+  - say: "See who fails, and what was changed: `sealwatch status`, `sealwatch changes`"
   - say: "Look for what has expired: `sealwatch expiry`"
 escalate: Page the owner of the mount's backend, or of the application whose token is refused.
 departs: >-
@@ -29,9 +29,12 @@ inputs:
     label: mount
     default: ""
     description: The mount that fails, like auth/kubernetes; without it, sealwatch finds it
+  alert: { type: string, label: alertname, default: "", description: "The name of the alert that fires, if one does" }
 names:
   found: steps.clients
   is_seen: found.state == "there"
+  is_audited: found.cause != ""
+  is_certain: '!(found.cause in ["", "changed", "request-differs", "unknown"])'
   is_explained: found.problem in ["pki-expiry-imminent", "token-expiry-imminent", "mount-unavailable"]
   hangs: has(steps.waiting) && steps.waiting.stuck > 0
   is_ambiguous: hangs && size(steps.waiting.candidates) > 0
@@ -41,24 +44,34 @@ names:
   plugin: 'has_mount ? steps.status.type : ""'
   backend: 'has_mount && steps.status.backend != "" ? steps.status.backend : "its backend"'
   connection: 'has_mount && steps.status.connection != "" ? steps.status.connection : "CONNECTION"'
-  reported: 'has_mount ? steps.status.cause : ""'
+  has_lockout: has_mount && steps.status.cause == "lockout"
+  # The audit log has the error that came before a lockout.
+  reported: 'has_mount && !(is_audited && has_lockout) ? steps.status.cause : ""'
   # Without a mount, most of what a node logs has nothing to do with its clients.
   logged: 'has(steps.log) && (has_mount || steps.log.cause == "descriptors") ? steps.log.cause : ""'
   # The log is read beside a lockout, which often only follows from another cause.
   cause: >-
     hangs ? "hangs" : found.quota != "" ? "quota" : reported != "" && logged in ["", "other"] ? reported : logged
-  is_unexplained: cause in ["", "other"] && !is_explained
-  is_refused: found.problem == "clients-refused"
-  is_anywhere: mount == "" && !is_refused
+  is_unexplained: cause in ["", "other"] && !is_explained && !is_audited
+  undo: 'found.target != "" && !hangs && !from_status ? found.cause : ""'
+  unlocks: cause == "lockout" || found.locked_out || (is_audited && has_lockout)
+  accessor: 'has_mount && steps.status.accessor != "" ? steps.status.accessor : "MOUNT_ACCESSOR"'
   from_status: reported != "" && cause == reported
   from_log: logged != "" && cause == logged
   # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
-  standbys_lock: cause == "lockout" && product != "vault" && steps.look.nodes.unsealed > 1
+  standbys_lock: unlocks && product != "vault" && steps.look.nodes.unsealed > 1
   is_watched: is_seen && !standbys_lock
   clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
 goal:
-  - check: cluster.client-problems
-    with: &wanted { mount: "${inputs.mount}" }
+  - when: is_audited
+    check: cluster.client-recovery
+    with: &callers { ids: "${found.log_topics}" }
+    expect: result.state != "failing"
+    shows: { yes: "${result.says}", no: "${result.says}" }
+    unverified: [{ when: result.state == "unknown", say: "${result.says}" }]
+  - when: "!is_audited"
+    check: cluster.client-problems
+    with: &wanted { mount: "${inputs.mount}", alert: "${inputs.alert}" }
     expect: result.state == "not-there"
     shows: { yes: "${result.says}", no: "${result.says}" }
     timeout: 1m
@@ -99,7 +112,7 @@ steps:
     onFailure: continue
   - id: log
     title: Listen to the log
-    when: reported in ["", "lockout"] && !hangs && found.quota == ""
+    when: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain
     check: vault.server-log
     with: *there
     onFailure: continue
@@ -116,12 +129,15 @@ steps:
         say: If one mount fails, start this runbook again with its path. Otherwise check the load balancer and DNS.
         offer: self
       - else: No request to `${mount}` hangs, and it reports no fault. Read the error that its client gets.
+      - &connect
+        when: "!found.has_audit_log"
+        say: "To see which caller fails and why, connect the audit log: set `nodes[].auditLog`, then run `sealwatch doctor`."
     finish: stopped
   - point: before-fix
   - id: fix
     phase: Fix
     title: Fix ${target}
-    when: is_watched
+    when: is_watched && !is_audited
     manual: &advice
       - when: from_status
         say: >
@@ -132,13 +148,16 @@ steps:
       - elseWhen: hangs
         say: >
           *Cause:* requests to `${mount}` wait for ${backend}, the oldest for ${steps.waiting.oldest}.
-      - elseWhen: from_log
+      - elseWhen: from_log && !(found.locked_out && steps.log.cause == "other")
         say: >
           *Vault logs:* `${steps.log.error}`
-      - else: >
+      - elseWhen: "!is_audited"
+        say: >
           ${found.says}
       - when: cause == "hangs"
         say: Check that it answers, and the firewall in between. Do not step down or restart.
+      - elseWhen: undo != ""
+        say: ${found.helps}
       - elseWhen: cause == "issuer"
         say: "Lower the role's `ttl`, or add a new issuer and make it the default:"
       - elseWhen: cause == "crl"
@@ -153,12 +172,8 @@ steps:
         say: "If it throttles a noisy client as intended, fix that client. Otherwise raise its `rate`, and write back every field:"
       - elseWhen: cause == "not-mounted"
         say: "It was disabled or moved, or the path is wrong. Compare it with the mounts:"
-      - elseWhen: standbys_lock
-        say: >-
-          Correct the client's credentials, then unlock it. Standbys may refuse it until the lockout ends (default: 15
-          minutes), so try its login on each node.
       - elseWhen: cause == "lockout"
-        say: "Correct the client's credentials first, or it is locked out again. Then unlock it:"
+        say: Correct the client's credentials first, or it is locked out again. Then unlock it.
       - elseWhen: cause in ["backend-ca", "tls"]
         say: Compare the certificate of ${backend} with the CA in the mount's configuration, and renew what has expired.
       - elseWhen: cause == "credentials" && plugin == "kubernetes"
@@ -175,15 +190,17 @@ steps:
         say: A limit of ${backend} is reached. Raise it, or find the client that asks too often.
       - elseWhen: cause == "descriptors"
         say: The active node has no file descriptors left. Raise its limit with `prlimit`; that needs no restart.
-      - elseWhen: is_explained
+      - elseWhen: is_explained || is_audited
         say: ${found.helps}
-      - elseWhen: is_anywhere
-        say: "Find their path in the audit log of `${steps.look.leader.node}`, and what was changed there:"
-      - elseWhen: is_refused
+      - elseWhen: found.problem == "clients-refused"
         say: "Find the client in the audit log of `${steps.look.leader.node}`. With a name, its policy denies the path; without, its token has expired:"
-      - else: "Read the error in a failing client's log. The audit log of `${steps.look.leader.node}` lists these clients:"
+      - else: "Find the failing clients and paths in the audit log of `${steps.look.leader.node}`, and read the error in their own logs:"
+      - { when: undo == "policy-changed", say: FILE is the previous policy. }
+      - { when: undo == "changed", say: "FILE has all the previous settings, as JSON." }
+      - when: standbys_lock
+        say: "Standbys may refuse it until the lockout ends (default: 15 minutes), so try its login on each node."
     textFirst: true
-    secrets: cause == "credentials" && plugin == "kubernetes"
+    secrets: &secrets (cause == "credentials" && plugin == "kubernetes") || found.cause in ["secret-id-expired", "token-expired"]
     commands: &commands
       - { when: cause == "issuer", run: "${program} write ${mount}config/issuers default=NEW_ISSUER" }
       - { when: cause == "crl", run: "${program} read ${mount}crl/rotate" }
@@ -191,32 +208,30 @@ steps:
       - { when: cause == "plugin", run: "${program} plugin reload -mounts=${mount}" }
       - { when: cause == "not-mounted", run: "${program} secrets list; ${program} auth list" }
       - { when: cause == "quota", run: "${program} read sys/quotas/rate-limit/${found.quota}" }
-      - { when: cause == "lockout", run: "${program} read -format=json sys/locked-users" }
-      - { when: cause == "lockout", run: "${program} write -f sys/locked-users/${steps.status.accessor}/unlock/ALIAS" }
-      - when: cause == "credentials" && plugin == "database"
+      - when: cause == "credentials" && plugin == "database" && undo == ""
         run: "${program} write ${mount}config/${connection} password=@FILE"
-      - when: is_unexplained && is_anywhere
+      - when: undo == "secret-deleted"
         run: >-
-          tail -n 2000 AUDIT_LOG | jq -r '.response.data as $d | select(.type == "response" and (.error or $d.error or
-          $d.http_status_code == 404 or (.request.operation == "read" and $d == null))) | .request.path' | grep -vE
-          'sealwatch-probe|sys/monitor' | sort | uniq -c | sort -rn | head
-      - when: is_unexplained && is_refused
-        run: >-
-          tail -n 2000 AUDIT_LOG | jq -r 'select(.error // "" | test("denied")) | [.request.remote_address, .request.path,
-          .auth.display_name] | @tsv' | sort | uniq -c | sort -rn | head
-      - when: is_unexplained && !is_anywhere && !is_refused
-        run: >-
-          tail -n 2000 AUDIT_LOG | jq -r --arg m ${mount} '(.response.data.error // .error) as $e | select($e and
-          .request.operation != "help" and (.request.path | startswith($m))) | [.request.remote_address, $e] | @tsv' |
-          sort | uniq -c | sort -rn | head
+          ${program} write ${mount}undelete/${found.target}
+          versions=$(${program} read -field=current_version ${mount}metadata/${found.target})
+      - { when: undo == "secret-id-expired", run: "${program} write -f ${mount}role/${found.target}/secret-id" }
+      - { when: undo == "policy-changed", run: "${program} write ${found.target} policy=@FILE" }
+      - { when: undo == "changed", run: "${program} write ${found.target} @FILE" }
+      - { when: unlocks, run: "${program} read -format=json sys/locked-users" }
+      - { when: unlocks, run: "${program} write -f sys/locked-users/${accessor}/unlock/ALIAS" }
+      - { when: is_unexplained, run: sealwatch audit-log search --file AUDIT_LOG --from 5m --failed --paths }
     help: &help
+      - when: found.has_audit_log
+        say: "`sealwatch changes ${inputs.cluster}` lists what was changed, and by whom."
+      - *connect
+      - { when: is_audited, say: "The run waits for a success of this caller. If it has stopped retrying, restart it." }
       - "Watch the log while a client tries: `${program} monitor -log-level=debug`."
       - when: standbys_lock
         say: >-
           If it cannot wait, send its logins to `${steps.look.leader.node}`. Or run `${program} auth tune
           -user-lockout-disable=true PATH`, without `auth/`. Anyone can then guess without limit, so set it to `false`
           when the lockout has ended.
-      - when: is_unexplained && mount != ""
+      - when: (is_unexplained || found.cause == "unknown") && mount != ""
         say: >-
           The audit log hashes most errors. To see them, run `${program} write sys/mounts/${mount}tune
           audit_non_hmac_response_keys=error`, which replaces the mount's list of such keys.
@@ -238,11 +253,33 @@ steps:
   - id: fix_unwatched
     phase: Fix
     title: Fix ${target}
-    when: "!is_watched"
+    when: "!is_watched && !is_audited"
     manual: *advice
     textFirst: true
-    secrets: cause == "credentials" && plugin == "kubernetes"
+    secrets: *secrets
     commands: *commands
     help: *help
     labels: { done: It is fixed }
+  - id: fix_caller
+    phase: Fix
+    title: Fix ${target}
+    when: is_audited
+    manual: *advice
+    textFirst: true
+    secrets: *secrets
+    commands: *commands
+    help: *help
+    labels: { skip: Stop waiting }
+    ifSkipped: Unless the caller has succeeded by then, the run ends unresolved.
+    watch:
+      check: cluster.client-recovery
+      with: *callers
+      until: result.state == "recovered"
+      progress: ${result.says}
+      every: 5s
   - point: after-fix
+  - id: more
+    title: Other clients fail too
+    when: has(steps.fix_caller) && steps.fix_caller.others > 0
+    say: Other callers still fail. Start this runbook again.
+    offer: self

@@ -93,7 +93,7 @@ tests:
       says: ["no data"]
 
   - name: one client is limited, its owner repairs it, and the quota is taken away again
-    cluster: { faults: [{ slow: client }] }
+    cluster: { faults: [{ slow: client }, { caller: floods }] }
     changes: [{ when: limited, do: [{ slow: none }] }]
     people:
       - { at: limit, by: viewer, approve: true, refused: role }
@@ -109,8 +109,8 @@ tests:
         - { step: limit, danger: reversible, approvals: 1, outcome: agreed }
         - { step: unlimit, danger: reversible, approvals: 1, outcome: agreed }
       outcome: resolved
-      says: ["Noisy client: 20 requests in flight", "429 above 90 requests/s"]
-      saysNot: [192.0.2.7]
+      says: ["Noisy client: 20 requests in flight", "429 above 90 requests/s", 90 % of the requests]
+      saysNot: [192.0.2.7, shop]
 
   - name: nobody comes to limit the client, then somebody says no, and somebody repairs it meanwhile
     cluster: { faults: [{ slow: client }] }

@@ -61,6 +61,7 @@ names:
   was_slow: is_slow || earlier.was_slow == "true"
   fixed_elsewhere: cause in ["audit", "leases", "kms"]
   client: 'cause == "client" ? measured.client : earlier.client'
+  knows_caller: has(steps.caller) && steps.caller.found
   new_quota: string(measured.mount_limit) + " requests/s on " + measured.client_mount
   quota: "has(steps.limit) ? new_quota : earlier.quota"
   quota_left: 'has(steps.unlimit) ? "" : quota'
@@ -158,6 +159,10 @@ steps:
                 phase: Fix
                 when: cause == "client" || earlier.quota != ""
                 steps:
+                  - id: caller
+                    title: Who makes the requests?
+                    check: cluster.busiest-caller
+                    with: { of: requests, mount: '${steps.?measure.?client_mount.orValue("")}' }
                   - id: limit
                     title: Rate limit `${measured.client_mount}`
                     when: earlier.quota == ""
@@ -175,10 +180,11 @@ steps:
                     until: result.cause != "client"
                     timeout: 2m
                   - id: repair_client
-                    title: Find the client in the audit log of `${measured.node}`
-                    commands:
-                      - "tail -n 2000 AUDIT_LOG | jq -r '.auth.entity_id // .auth.client_token' | sort | uniq -c | sort -rn | head"
+                    title: Have the client fixed
+                    commands: [{ when: "!knows_caller", run: sealwatch audit-log search --file AUDIT_LOG --from 15m }]
                     manual:
+                      - { when: knows_caller, say: "${steps.caller.says}" }
+                      - else: Find the client in the audit log of `${measured.node}`.
                       - Ask its owner to cache secrets, renew tokens instead of logging in, and back off after errors.
                       - when: quota != ""
                         say: >-

@@ -462,3 +462,15 @@ tests:
       reaches: [done, partial]
       outcome: stopped
       says: [There may be another source]
+
+  - name: the audit log shows the caller, and the record does not name it
+    cluster: { faults: [{ caller: floods }] }
+    people:
+      - { at: which, answer: this one }
+      - { at: source, confirm: true }
+      - { at: limit, answer: it is stopped }
+      - { at: next, answer: wait }
+    expect:
+      outcome: resolved
+      says: [90 % of the new leases]
+      saysNot: [shop, Find it]

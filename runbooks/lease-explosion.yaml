@@ -122,12 +122,17 @@ steps:
       finish: stopped
       say: "`${result.prefix}` is refused: ${result.why}. Start this runbook again with the prefix of one role or user."
       offer: self
+  - id: caller
+    title: Who creates them?
+    check: cluster.busiest-caller
+    with: { of: leases, mount: "${target.mount}" }
 
   - id: source
     phase: Stop it
     title: Stop the client of `${target.prefix}`
     manual:
-      - "1. Find it: the audit log has the token, entity and address of each request to `${target.path}`."
+      - { when: has(steps.caller) && steps.caller.found, say: "1. ${steps.caller.says}" }
+      - else: "1. Find it: the audit log has the token, entity and address of each request to `${target.path}`."
       - { when: target.logins, say: Look for an application that logs in for every request. }
       - 2. Have its owner stop it, roll it back or scale it to zero.
       - 3. If the role has no TTL, set a short one. That affects only new leases.

@@ -41,7 +41,9 @@ import { certificates } from "./checks/certificates.ts";
 import { clocks } from "./checks/clocks.ts";
 import { clusterNodes } from "./checks/cluster-nodes.ts";
 import { clusterPorts } from "./checks/cluster-ports.ts";
+import { clusterBusiestCaller } from "./checks/cluster-busiest-caller.ts";
 import { clusterClientProblems } from "./checks/cluster-client-problems.ts";
+import { clusterClientRecovery } from "./checks/cluster-client-recovery.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
 import { clusterNextStep } from "./checks/cluster-next-step.ts";
 import { clusterRemedy } from "./checks/cluster-remedy.ts";
@@ -118,7 +120,9 @@ const CHECKS = [
   withBlindSpot(clocks),
   withBlindSpot(clusterNodes),
   clusterPorts,
+  clusterBusiestCaller,
   clusterClientProblems,
+  clusterClientRecovery,
   clusterProblems,
   clusterRemedy,
   clusterNextStep,

@@ -272,8 +272,11 @@ export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) =>
 /** The services that checks and actions may use besides the cluster. */
 export type ActionServices = {
   readonly diagnose?: PollCluster;
-  /** What the nodes' logs said at the last `diagnose`, for a run's record. Makes no request. */
-  readonly logQuotes?: (cluster: string) => readonly string[];
+  /** What the nodes' logs said at the last `diagnose`, for a run's record. Absent if runs may record no log text. */
+  readonly logQuotes?: (
+    cluster: string,
+    results: Readonly<Record<string, Readonly<Record<string, Json>>>>,
+  ) => readonly string[];
   /** Checks return no line of a log. */
   readonly hidesLogs?: boolean;
   readonly lastProgress?: LastProgress;

@@ -3,6 +3,7 @@ import type { Config } from "../config/schema.ts";
 import type { Evaluation } from "../diagnosis/evaluation.ts";
 import { formatQuote } from "../diagnosis/logs/log-quote.ts";
 import { buildStatusView } from "../diagnosis/status-view.ts";
+import { logTopicsOf, quotesFor } from "../runs/screen/own-quotes.ts";
 import { systemClock } from "./system.ts";
 
 const FRESH_MS = 15_000;
@@ -17,14 +18,14 @@ export function withLogQuoting(diagnose: PollCluster, { signIn }: Pick<Config, "
   return {
     diagnose: async (cluster, options) => {
       const evaluation = await diagnose(cluster, options);
-      if (evaluation.logs?.quotes.length) last.set(cluster.name, evaluation);
+      if (evaluation.logs?.quotes.length || evaluation.audit) last.set(cluster.name, evaluation);
       else last.delete(cluster.name);
       return evaluation;
     },
-    logQuotes: (cluster) => {
+    logQuotes: (cluster, results) => {
       const evaluation = last.get(cluster);
       if (evaluation === undefined || systemClock.now() - evaluation.at > FRESH_MS) return [];
-      return buildStatusView(evaluation).next?.logQuotes?.map(formatQuote) ?? [];
+      return quotesFor(buildStatusView(evaluation), logTopicsOf({ results })).map(formatQuote);
     },
   };
 }

@@ -8,6 +8,8 @@ import type { LoadedRun } from "../runs/runner/ports.ts";
 export function describeRun({ run }: LoadedRun, publicUrl: string | undefined): object {
   const { id, title, cluster, state, nextActor, progress, gate, question, assignee, dryRun, drill } = viewRun(run);
   const manual = run.status === "open" && run.phase.name === "manual" ? run.phase : undefined;
+  // Assistants get no text of a log (P18).
+  const hasLogNames = Object.values(run.results).some((result) => result["has_log_names"] === true);
   return {
     id,
     runbook: run.runbook.id,
@@ -24,7 +26,7 @@ export function describeRun({ run }: LoadedRun, publicUrl: string | undefined): 
     progress,
     next: nextActor,
     question: question?.text,
-    workForAPerson: manual && { text: manual.text, commands: manual.commands },
+    workForAPerson: manual && { text: manual.text, commands: hasLogNames ? [] : manual.commands },
     waitingCall: gate && {
       call: gate.call,
       danger: gate.danger,

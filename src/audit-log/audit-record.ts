@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { isRecord } from "../lib/json.ts";
 import type { AuditEntry, EntryAuth } from "./audit-entry.ts";
 import type { TimedEntry } from "./parse-entry.ts";
 
@@ -36,6 +37,8 @@ export type AuditRecord = {
   readonly mountType: string;
   /** It was refused, or it failed. */
   readonly failed: boolean;
+  /** It failed, its response holds an error, or it found nothing. */
+  readonly unsuccessful: boolean;
   /** The token that the response issued, by a login or as a child. */
   readonly issued: NamedToken | undefined;
   /** That token's value, for comparing only; empty if there is none. */
@@ -60,9 +63,18 @@ export function recordOf({ entry: line, at }: TimedEntry): AuditRecord {
     mount: mountOf(line, namespace, path),
     mountType: truncate(mountType),
     failed: typeof line.error === "string" && line.error !== "",
+    unsuccessful: isUnsuccessful(line),
     issued: issuedBy(line),
     issuedToken: truncate(line.response?.auth?.client_token),
   };
+}
+
+function isUnsuccessful({ error, request, response }: AuditEntry): boolean {
+  if (error) return true;
+  // A request has no response, and a long one was skipped.
+  if (!response || response.wrap_info) return false;
+  const { data } = response;
+  return isRecord(data) ? "error" in data || Number(data["http_status_code"]) >= 400 : request?.operation === "read";
 }
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */

@@ -10,6 +10,7 @@ export type RecordFilter = {
   /** A path prefix, as in the log or as a user would type it. */
   readonly path?: string | undefined;
   readonly operations?: readonly string[] | undefined;
+  readonly failed?: boolean | undefined;
   readonly entities?: readonly string[] | undefined;
   /** As the log has them, or as they were given to `token create`. */
   readonly displayNames?: readonly string[] | undefined;
@@ -33,7 +34,7 @@ type MatchRecord = (record: AuditRecord, text: string) => Match | undefined;
 
 /** One part of a filter, named after its command-line flag. */
 export type Condition = {
-  readonly name: "from" | "to" | "path" | "operation" | "display-name" | "entity" | "accessor" | "hash-of";
+  readonly name: "from" | "to" | "path" | "operation" | "failed" | "display-name" | "entity" | "accessor" | "hash-of";
   readonly holds: (record: AuditRecord, text: string) => boolean;
 };
 
@@ -67,13 +68,14 @@ export function conditionsOf(filter: RecordFilter): readonly Condition[] {
   return [...recordConditions(filter), ...ofToken];
 }
 
-function recordConditions({ from, to, path, operations, values }: RecordFilter): readonly Condition[] {
+function recordConditions({ from, to, path, operations, failed, values }: RecordFilter): readonly Condition[] {
   const conditions: Condition[] = [];
   if (from !== undefined) conditions.push({ name: "from", holds: ({ at }) => at >= from });
   if (to !== undefined) conditions.push({ name: "to", holds: ({ at }) => at < to });
   if (path !== undefined) conditions.push({ name: "path", holds: createPathMatcher(path) });
   if (operations !== undefined)
     conditions.push({ name: "operation", holds: ({ operation }) => operations.includes(operation) });
+  if (failed === true) conditions.push({ name: "failed", holds: ({ unsuccessful }) => unsuccessful });
   if (values !== undefined) {
     const findValues = createValueFinder(values);
     conditions.push({ name: "hash-of", holds: (record, text) => findValues(record, text).length > 0 });

@@ -7,7 +7,7 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
     ["run", "start a runbook; export or verify a run"],
     ["runs, follow", "list runs; follow an open one"],
     ["silence", "silence alerts in Alertmanager"],
-    ["audit-log", "search Vault's audit logs"],
+    ["changes, audit-log", "who changed what; search Vault's audit logs"],
     ["login, logout", "use a running sealwatch from this terminal"],
   ],
   "In a run": [

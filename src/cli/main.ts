@@ -4,6 +4,7 @@ import type { ServeFlags } from "../app/monitoring.ts";
 import { packageVersion } from "../lib/package/files.ts";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
 import type { SearchFlags } from "./audit-log/parse-search.ts";
+import { addChangesCommand } from "./changes-command.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
 import { overview } from "./help.ts";
@@ -59,6 +60,7 @@ export function createProgram(cli: Cli): Command {
   program.helpInformation = overview;
   addServerCommands(program, cli);
   addExpiryCommand(program, cli);
+  addChangesCommand(program, cli);
   addRunCommands(program, cli);
   addPeopleCommands(program, cli);
   addRunbookCommands(program, cli);
@@ -268,6 +270,7 @@ export function addAuditLogCommands(program: Command, { io, env, signal, done }:
       "--device <name>",
       "the audit device that wrote the log; --hash-of needs it, and --list tries each without it",
     )
+    .option("--failed", "only requests that got an error, or found nothing")
     .option("--paths", "also count the requests per path", false)
     .option(
       "--list <name>",

@@ -61,7 +61,7 @@ function gapsOf({ isCurrent, sources }: AuditEvidence, since: Timestamp): readon
     .filter(([, { error, droppedAt = -Infinity }]) => error !== undefined || droppedAt > since)
     .map(([node]) => node);
   return [
-    ...(isCurrent ? [] : ["The active node's log is not arriving."]),
+    ...(isCurrent ? [] : ["It is not up to date."]),
     ...(lossy.length === 0 ? [] : [`Some records of ${shortList(lossy)} were not read.`]),
   ];
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { KEY_CONDITIONS, KEY_PROVIDERS } from "../lib/key-condition.ts";
 import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
 import { GENERATED_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
-import { BACKEND_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
+import { BACKEND_STATES, CALLER_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
 import { accessorOf } from "../sandbox/vault/token-access.ts";
 import { ScriptedResponse } from "./scripted-response.ts";
 import { KubernetesChange } from "./kubernetes-setting.ts";
@@ -119,6 +119,10 @@ export const Change = z
       .enum(BACKEND_STATES)
       .optional()
       .describe("The database behind database/ refuses Vault's password, which Vault logs, or lets its requests hang."),
+    caller: z
+      .enum(CALLER_STATES)
+      .optional()
+      .describe("The audit log is connected, and shows how the role shop fares, or why it fails."),
     pki: z.enum(PKI_STATES).optional().describe("A PKI is mounted at pki/, in this state."),
     keyring: z.literal("rotated").optional().describe("The key that encrypts storage is rotated, but not by the run."),
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),

@@ -4,16 +4,26 @@ import { inputsFor } from "../runbook/request/targets.ts";
 import type { Bot } from "./bot.ts";
 import type { Prefill } from "./render/start-button.ts";
 
-/** A runbook, prefilled with the cluster and node of a problem. */
+/** A runbook, prefilled with the cluster, node and mount of a problem. */
 export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };
 
-type FixableProblem = { readonly runbook?: string | undefined; readonly node?: string | undefined };
+type FixableProblem = {
+  readonly runbook?: string | undefined;
+  readonly node?: string | undefined;
+  readonly mount?: string | undefined;
+};
 
 /** A problem without a runbook of its own gets the general one. */
 export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, problem: FixableProblem): Fix | undefined {
   const { runbook } = catalog().get(problem.runbook ?? "") ?? catalog().get("diagnose") ?? {};
   if (runbook === undefined) return undefined;
-  return { id: runbook.id, title: runbook.title, inputs: inputsFor(runbook.inputs, { cluster, node: problem.node }) };
+  const { node, mount } = problem;
+  const atMount = mount !== undefined && runbook.inputs["mount"]?.label === "mount" && { mount };
+  return {
+    id: runbook.id,
+    title: runbook.title,
+    inputs: { ...inputsFor(runbook.inputs, { cluster, node }), ...atMount },
+  };
 }
 
 /** None while a run is open. A team's own set of runbooks may lack the action's, and then the problem's serves. */
@@ -21,7 +31,8 @@ export function nextFix(bot: Pick<Bot, "catalog">, { cluster, next, problems }: 
   if (next?.run !== null) return undefined;
   const isKnown = bot.catalog().has(next.runbook?.id ?? "");
   const problem = problems.find(({ isCovered }) => isCovered) ?? {};
-  return fixFor(bot, cluster, isKnown ? { runbook: next.runbook?.id, node: next.nodes[0] } : problem);
+  const { id, inputs } = next.runbook ?? {};
+  return fixFor(bot, cluster, isKnown ? { runbook: id, node: next.nodes[0], mount: inputs?.["mount"] } : problem);
 }
 
 type CurrentFixes = {

@@ -48,6 +48,8 @@ export const ACTIONS = {
   /** Opens the form for a silence. */
   silence: "sealwatch.silence.open",
   removeSilence: "sealwatch.silence.remove",
+  /** The value is the cluster. */
+  changes: "sealwatch.cluster.changes",
   postmortem: "sealwatch.run.postmortem",
 } as const;
 

@@ -6,6 +6,7 @@ import express, {
   type Router,
 } from "express";
 import { z } from "zod";
+import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import { explainDenial, type Actor } from "../people/access/person.ts";
@@ -14,6 +15,7 @@ import type { AvailableRunbooks } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { RunResponse } from "../runs/runner/ports.ts";
+import { quotesFor } from "../runs/screen/own-quotes.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
 import { redactTexts, redactRun } from "./redact-run.ts";
@@ -69,7 +71,14 @@ export function createApiRouter(options: ApiOptions): Router {
     if (why === undefined) response.json(offerOf(options));
     else refuse(response, 403, why);
   });
-  router.get("/clusters/:name/next", sendNextAction(options));
+  router.get(
+    "/clusters/:name/next",
+    sendOfCluster(options, ({ next }) => next),
+  );
+  router.get(
+    "/clusters/:name/quotes",
+    sendOfCluster(options, (view, { topics }) => quotesFor(view, typeof topics === "string" ? topics.split(",") : [])),
+  );
   addRunRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
   router.use(handleFailure);
@@ -77,15 +86,18 @@ export function createApiRouter(options: ApiOptions): Router {
 }
 
 /** It has lines of the nodes' logs, so it needs a role (P18). */
-function sendNextAction({ signIn, clusters, poll }: ApiOptions): RequestHandler<{ name: string }> {
+function sendOfCluster(
+  { signIn, clusters, poll }: ApiOptions,
+  select: (view: ClusterStatusView, query: Readonly<Record<string, unknown>>) => object | undefined,
+): RequestHandler<{ name: string }> {
   return async (request, response) => {
     const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: "viewer" });
     if (why !== undefined) return refuse(response, 403, why);
     const cluster = clusters().find(({ name }) => name === request.params.name);
     if (cluster === undefined) return refuse(response, 404, "there is no such cluster");
-    const { next } = await poll(cluster);
-    if (next === undefined) response.status(204).end();
-    else response.json(next);
+    const selected = select(await poll(cluster), request.query);
+    if (selected === undefined) response.status(204).end();
+    else response.json(selected);
   };
 }
 

@@ -5,6 +5,7 @@ import { createClusterReader } from "./cluster-reader.ts";
 import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { unavailablePage } from "./pages/error-pages.ts";
+import { showChanges } from "./routes/changes.ts";
 import { showOverview } from "./routes/overview.ts";
 import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
 import { showRunbook, startRun } from "./routes/runbook.ts";
@@ -20,6 +21,7 @@ export function createWebRouter(options: WebOptions): Router {
   if (signIn !== undefined) router.use(identifyVisitor(signIn));
   router.use(limitPages(clock));
   router.get("/", showOverview(web));
+  router.get("/changes", showChanges(web));
   router.get("/runbooks/:id", showRunbook(web));
   router.get("/runs", showRuns(web));
   router.get("/runs/:id.json", showRunAsJson(web));

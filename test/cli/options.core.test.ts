@@ -23,6 +23,7 @@ type Case = Omit<Line, "args"> & {
   readonly shows: RegExp | ((captured: CommandResult) => boolean);
 };
 
+const CHANGES = "changes --config=audited.yaml";
 const SEARCH = "audit-log search --file audit.log";
 const DRILL = "drill restore --from nightly";
 const FETCH = "snapshot fetch --config=backups.yaml c.snap";
@@ -59,6 +60,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
 const PRINTING: Readonly<Record<string, string>> = {
   status: "status",
   expiry: "expiry",
+  changes: "changes",
   doctor: "doctor",
   "run verify": "run verify kept",
   "run export": "run export kept",
@@ -393,6 +395,13 @@ const cases: Readonly<Record<string, Case>> = {
     with: `${SEARCH} --accessor=hmac-sha256:aaaaaaaaaaaa`,
     shows: /^1 request/mu,
   },
+  "audit-log search --failed": { without: SEARCH, with: `${SEARCH} --failed`, shows: /--failed leaves out/u },
+  "changes --from": { with: "changes --from=soon", shows: /--from takes a time/u },
+  "changes --to": { with: "changes --from=1h --to=2h", shows: /must be before --to/u },
+  "changes --path": { without: CHANGES, with: `${CHANGES} --path=auth/`, shows: /No change was found/u },
+  "changes --caller": { without: CHANGES, with: `${CHANGES} --caller=web`, shows: /No change was found/u },
+  "changes --event": { with: "changes --event=root", shows: /one of root-token/u },
+  "changes --limit": { with: "changes --limit=0", shows: /--limit takes a number/u },
   "audit-log search --paths": { without: SEARCH, with: `${SEARCH} --paths`, shows: /secret\/app/u },
   "audit-log search --hash-of": { with: `${SEARCH} --hash-of=values`, shows: /--hash-of needs --device/u },
   "audit-log search --device": { with: `${SEARCH} --hash-of=values --device=nowhere`, shows: /nowhere/u },
@@ -499,6 +508,23 @@ beforeAll(async () => {
     ),
   ];
   await writeFile(join(directory, "audit.log"), `${log.join("\n")}\n`);
+  const request = {
+    id: "3",
+    operation: "update",
+    path: "sys/policies/acl/shop",
+    mount_point: "sys/",
+    mount_type: "system",
+  };
+  const write = {
+    time: new Date().toISOString(),
+    type: "response",
+    auth: { display_name: "ci" },
+    request,
+    response: {},
+  };
+  await writeFile(join(directory, "writes.log"), `${JSON.stringify(write)}\n`);
+  const audited = { name: "prod", nodes: nodes.map((node) => ({ ...node, auditLog: { file: "writes.log" } })) };
+  await writeFile(join(directory, "audited.yaml"), JSON.stringify({ clusters: [audited] }));
   const gates = [1, 2, 3, 4, 5, 6].map((number) => [`gate${number}`, toGate] as const);
   const manuals = ["manual1", "manual2", "manual3", "kept", "follow", ...Object.keys(ANSWERS)].map(
     (id) => [id, toManual] as const,

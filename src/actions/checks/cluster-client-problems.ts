@@ -1,11 +1,14 @@
 import { z } from "zod";
+import type { ClientFailure } from "../../diagnosis/audit/audit-evidence.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
+import { isAlertOfProblem } from "../../diagnosis/firing.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { problemSentence } from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
+import { fixTarget } from "../shared/clients/fix-target.ts";
 
 /** Failures that clients meet while the nodes may be healthy. Of several, the first is worked on. */
 const CLIENT_PROBLEMS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =>
@@ -14,10 +17,15 @@ const CLIENT_PROBLEMS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =
   .toSorted((left, right) => left.rank - right.rank)
   .map(({ name }) => name);
 
+const NOT_AUDITED = { cause: "", locked_out: false, log_topics: [], target: "", has_log_names: false };
+
 export const clusterClientProblems = defineCheck({
   name: "cluster.client-problems",
   summary: "Say which clients fail, and at which mount",
-  input: z.strictObject({ mount: OptionalMount }),
+  input: z.strictObject({
+    mount: OptionalMount,
+    alert: z.string().default("").describe("Of several failures in the audit log, take that of this alert."),
+  }),
   output: z.object({
     state: z.enum(["there", "not-there", "unknown"]).describe("Whether clients fail."),
     problem: z.string().describe("The name of the first such problem; empty if there is none."),
@@ -26,10 +34,24 @@ export const clusterClientProblems = defineCheck({
     helps: z.string().describe("What helps against it."),
     quota: z.string().describe("The rate limit quota that causes it; empty if none does."),
     others: z.int().describe("How many more such problems there are."),
+    has_audit_log: z.boolean().describe("Whether the leader's audit log arrives."),
+    cause: z
+      .string()
+      .describe(
+        "What preceded the failure in the audit log, such as `secret-deleted` or `unknown`; empty if it shows no failure.",
+      ),
+    locked_out: z.boolean().describe("Whether a lockout has followed the first error."),
+    log_topics: z
+      .array(z.string())
+      .describe("Digests of the failing callers. The run's screens quote the audit log on them."),
+    target: z
+      .string()
+      .describe("The secret, role or path to fix, or a placeholder; empty if there is none. Use it only in commands."),
+    has_log_names: z.boolean().describe("Whether `target` is from the log."),
   }),
   sentence: ({ says }) => says,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal }, { mount: typed }) => {
+  read: async ({ cluster, services, signal }, { mount: typed, alert }) => {
     const diagnose = requiredService(services.diagnose, {
       task: "say which clients fail",
       lack: "this process does not diagnose",
@@ -42,32 +64,79 @@ export const clusterClientProblems = defineCheck({
         (each) => each.name === name && (isOfUnknownMount(each) || concerns(locationOf(each, evaluation), wanted)),
       ),
     );
-    const [first] = found;
-    if (first !== undefined) {
-      const details = {
-        problem: first.name,
-        says: problemSentence(first),
-        helps: first.helps,
-        others: found.length - 1,
-      };
-      return {
-        state: "there" as const,
-        mount: wanted || locationOf(first, evaluation),
-        quota: quotaOf(first, evaluation),
-        ...details,
-      };
+    const alerted = PROBLEMS.filter((problem) => isAlertOfProblem(alert, problem)).map(({ name }) => name);
+    const asked = found.find(({ name }) => alerted.includes(name));
+    const failure = chooseFailure(evaluation, wanted, asked);
+    const common = { has_audit_log: evaluation.audit?.isCurrent === true, others: Math.max(0, found.length - 1) };
+    if (failure === undefined) {
+      const first = evaluation.audit?.failures.length ? (asked ?? found[0]) : found[0];
+      return { ...common, ...NOT_AUDITED, ...describeProblem(first, evaluation, wanted) };
     }
-    const doubt = evaluation.unknown.find(
-      ({ name, reason }) => CLIENT_PROBLEMS.includes(name) && reason !== "not-reported",
-    );
-    const says =
-      doubt === undefined
-        ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`
-        : `Not known whether clients fail: ${doubt.why}.`;
-    const state = doubt === undefined ? ("not-there" as const) : ("unknown" as const);
-    return { state, problem: "", mount: wanted, says, helps: "", quota: "", others: 0 };
+    const mayName = services.logQuotes !== undefined && services.hidesLogs !== true;
+    return { ...common, ...describeFailure(failure, found, evaluation), ...fixTarget(failure, mayName) };
   },
 });
+
+/** The first that `status` shows at the wanted mount, unless a path below it or an alert names another. */
+function chooseFailure(
+  { audit, problems }: Evaluation,
+  wanted: string,
+  asked: FoundProblem | undefined,
+): ClientFailure | undefined {
+  const atMount = (audit?.failures ?? []).filter(({ mount }) => concerns(mount, wanted));
+  const atPath = atMount.filter(({ namespace, path }) =>
+    [path, path.replace("/data/", "/")].some((each) => `${namespace}${each}/`.startsWith(wanted)),
+  );
+  const candidates = atPath.length > 0 ? atPath : atMount;
+  const rank = ({ problem, mount }: ClientFailure): number => {
+    const index = problems.findIndex((each) => each.name === problem && (each.mount ?? "") === mount);
+    return index === -1 ? problems.length : index;
+  };
+  if (asked === undefined) return candidates.toSorted((left, right) => rank(left) - rank(right))[0];
+  const own = candidates.filter(({ mount }) => mount === (asked.mount ?? ""));
+  return own.find(({ problem }) => problem === asked.name) ?? own[0];
+}
+
+/** `helps` and `quota` are those of a measured cause at the same mount, if the audit log has no better one. */
+function describeFailure(failure: ClientFailure, found: readonly FoundProblem[], evaluation: Evaluation) {
+  const { mount, problem, cause, advice, isLockedOut, ids } = failure;
+  const atMount = found.filter((each) => (each.mount ?? "") === mount);
+  const own = atMount.find(({ name }) => name === problem);
+  const measured = atMount.find(({ name }) => ["mount-unavailable", "pki-expiry-imminent"].includes(name));
+  const first = (cause === "unknown" ? measured : undefined) ?? own;
+  return {
+    state: "there" as const,
+    problem: first?.name ?? problem,
+    mount,
+    says: first?.says ?? "The audit log shows failing clients.",
+    helps: first === undefined || first === own ? advice : first.helps,
+    quota: first !== undefined && cause === "unknown" ? quotaOf(first, evaluation) : "",
+    cause,
+    locked_out: isLockedOut,
+    log_topics: [...ids],
+  };
+}
+
+function describeProblem(first: FoundProblem | undefined, evaluation: Evaluation, wanted: string) {
+  if (first !== undefined)
+    return {
+      state: "there" as const,
+      problem: first.name,
+      mount: wanted || locationOf(first, evaluation),
+      says: problemSentence(first),
+      helps: first.helps,
+      quota: quotaOf(first, evaluation),
+    };
+  const doubt = evaluation.unknown.find(
+    ({ name, reason }) => CLIENT_PROBLEMS.includes(name) && reason !== "not-reported",
+  );
+  const says =
+    doubt === undefined
+      ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`
+      : `Not known whether clients fail: ${doubt.why}.`;
+  const state = doubt === undefined ? ("not-there" as const) : ("unknown" as const);
+  return { state, problem: "", mount: wanted, says, helps: "", quota: "" };
+}
 
 /** Requests that hang in an unknown namespace may be those of the wanted mount. */
 function isOfUnknownMount({ name, mount }: FoundProblem): boolean {

@@ -19,6 +19,7 @@ export type SearchFlags = {
   readonly list?: string;
   readonly tokenFile?: string;
   readonly mostTokens: string;
+  readonly failed?: boolean;
   readonly paths: boolean;
   readonly json: boolean;
 };
@@ -47,16 +48,19 @@ const OPERATION_ALIASES = new Map([
 
 /** Validates the flags of a search. A time is RFC 3339, or a duration before now (`90m`). */
 export function parseSearch(flags: SearchFlags, now: Timestamp): ParsedSearch {
-  const from = flags.from === undefined ? undefined : timeOf(flags.from, now);
-  const to = flags.to === undefined ? undefined : timeOf(flags.to, now);
+  const window = parseWindow(flags, now);
+  if (typeof window === "string") return { ok: false, why: window };
   const mostTokens = Number(flags.mostTokens);
   const accessors = trimmed(flags.accessor)?.map((each) => each.replace(/(?:…|[.]{3})$/u, ""));
   const operations = flags.operation?.flatMap(operationsOf);
-  const why = firstError({ flags, from, to, mostTokens, accessors, operations });
+  const why = firstError({ flags, mostTokens, accessors, operations });
   if (why !== undefined) return { ok: false, why };
   const [path, entities, displayNames] = [flags.path?.trim(), trimmed(flags.entity), trimmed(flags.displayName)];
-  const window = { from: from ?? undefined, to: to ?? undefined };
-  return { ok: true, filter: { ...window, path, operations, entities, displayNames, accessors }, mostTokens };
+  return {
+    ok: true,
+    filter: { ...window, path, operations, entities, displayNames, accessors, failed: flags.failed },
+    mostTokens,
+  };
 }
 
 function trimmed(values: readonly string[] | undefined): readonly string[] | undefined {
@@ -70,23 +74,27 @@ function operationsOf(typed: string): readonly string[] {
 
 type Parts = {
   readonly flags: SearchFlags;
-  readonly from: Timestamp | null | undefined;
-  readonly to: Timestamp | null | undefined;
   readonly mostTokens: number;
   readonly accessors: readonly string[] | undefined;
   readonly operations: readonly string[] | undefined;
 };
 
 function firstError(parts: Parts): string | undefined {
-  return validateWindow(parts) ?? validateOperation(parts) ?? validateInput(parts) ?? validateList(parts);
+  return validateOperation(parts) ?? validateInput(parts) ?? validateList(parts);
 }
 
-function validateWindow({ flags, from, to }: Parts): string | undefined {
+/** Returns why the flags are invalid, if they are. */
+export function parseWindow(
+  flags: Pick<SearchFlags, "from" | "to">,
+  now: Timestamp,
+): Pick<RecordFilter, "from" | "to"> | string {
+  const from = flags.from === undefined ? undefined : timeOf(flags.from, now);
+  const to = flags.to === undefined ? undefined : timeOf(flags.to, now);
   const form = "takes a time like 2026-01-31T03:02:00Z, or a duration like 90m (that long ago)";
   if (from === null) return `--from ${form}, not "${flags.from}"`;
   if (to === null) return `--to ${form}, not "${flags.to}"`;
   if (from !== undefined && to !== undefined && from >= to) return "--from must be before --to";
-  return undefined;
+  return { from, to };
 }
 
 function validateOperation({ operations = [] }: Parts): string | undefined {

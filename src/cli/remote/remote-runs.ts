@@ -1,4 +1,5 @@
 import { systemTimers } from "../../app/system.ts";
+import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { NextAction } from "../../diagnosis/next-action.ts";
 import { wait } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
@@ -67,6 +68,11 @@ function clusterAccess(api: ServerApi): ClusterAccess {
   return {
     nextAction: async (name, signal) =>
       await abortable(api.get<NextAction>(`clusters/${encodeURIComponent(name)}/next`), signal).catch(() => undefined),
+    logQuotes: async (name, topics, signal) => {
+      // Any one of a failure's topics finds it, and a URL's length is limited.
+      const path = `clusters/${encodeURIComponent(name)}/quotes?topics=${encodeURIComponent(topics.slice(0, 50).join(","))}`;
+      return await abortable(api.get<LogQuote[]>(path), signal).catch(() => undefined);
+    },
     mayHaveLogs: () => true,
   };
 }

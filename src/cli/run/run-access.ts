@@ -1,3 +1,4 @@
+import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { NextAction } from "../../diagnosis/next-action.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
@@ -20,6 +21,12 @@ export type RemoteTerminal = {
 export type ClusterAccess = {
   /** As `status` shows it. Undefined if nothing is wrong, or the cluster cannot be read. Never throws. */
   readonly nextAction: (cluster: string, signal: AbortSignal) => Promise<NextAction | undefined>;
+  /** For a run with these topics. Undefined if the cluster cannot be read. Never throws. */
+  readonly logQuotes: (
+    cluster: string,
+    topics: readonly string[],
+    signal: AbortSignal,
+  ) => Promise<readonly LogQuote[] | undefined>;
   readonly mayHaveLogs: (cluster: string) => boolean;
 };
 

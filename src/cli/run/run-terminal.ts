@@ -8,13 +8,14 @@ import { terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
-import { buildStatusView } from "../../diagnosis/status-view.ts";
+import { buildStatusView, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
 import { findResponder } from "../../people/lookup/people.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { RunResponse } from "../../runs/runner/ports.ts";
+import { quotesFor } from "../../runs/screen/own-quotes.ts";
 import { allClusterNames } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
@@ -62,13 +63,15 @@ export async function withRuns(
 }
 
 function clusterAccess({ clusters, poll }: Core, config: Config): ClusterAccess {
+  const read = async (name: string): Promise<ClusterStatusView | undefined> => {
+    const cluster = clusters.get(name);
+    // A poll ends by itself. An aborted one would store that every node has timed out.
+    const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
+    return evaluation && buildStatusView(evaluation);
+  };
   return {
-    nextAction: async (name) => {
-      const cluster = clusters.get(name);
-      // A poll ends by itself. An aborted one would store that every node has timed out.
-      const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
-      return evaluation && buildStatusView(evaluation).next;
-    },
+    nextAction: async (name) => (await read(name))?.next,
+    logQuotes: async (name, topics) => quotesFor((await read(name)) ?? {}, topics),
     mayHaveLogs: (name) => config.clusters.some((cluster) => cluster.name === name && hasLogSource(cluster, config)),
   };
 }

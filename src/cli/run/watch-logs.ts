@@ -1,6 +1,7 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { Timers } from "../../lib/clock.ts";
 import { createPeriodicTask } from "../../lib/periodic-task.ts";
+import { logTopicsOf } from "../../runs/screen/own-quotes.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { fingerprintOf } from "../../server-log/message.ts";
 import type { ClusterAccess } from "./run-access.ts";
@@ -21,9 +22,10 @@ export function watchLogs(clusters: ClusterAccess, timers: Timers, onNewQuote: (
   const seen = new Set<string>();
   const pending: LogQuote[] = [];
   let cluster: string | undefined;
+  let topics: readonly string[] = [];
   const task = createPeriodicTask(async (signal) => {
-    const next = cluster === undefined ? undefined : await clusters.nextAction(cluster, signal);
-    for (const quote of next?.logQuotes ?? []) {
+    const quotes = cluster === undefined ? undefined : await clusters.logQuotes(cluster, topics, signal);
+    for (const quote of quotes ?? []) {
       const key = `${quote.node} ${fingerprintOf(quote.text)}`;
       if (!seen.has(key)) pending.push(quote);
       seen.add(key);
@@ -35,6 +37,7 @@ export function watchLogs(clusters: ClusterAccess, timers: Timers, onNewQuote: (
     update: (run) => {
       const isWaiting = run.status === "open" && WAITING_PHASES.has(run.phase.name);
       cluster = isWaiting && clusters.mayHaveLogs(run.cluster) ? run.cluster : undefined;
+      topics = logTopicsOf(run);
       if (cluster !== undefined) task.start();
       return run.status === "open" ? pending.splice(0) : [];
     },

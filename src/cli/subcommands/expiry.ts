@@ -1,13 +1,11 @@
-import { loginDependencies, openClusters } from "../../app/clusters.ts";
-import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { expiryTitle, type Expiry } from "../../diagnosis/clients/expiry.ts";
 import type { Evaluation } from "../../diagnosis/evaluate.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { formatIsoTime, formatMinute } from "../../lib/iso-time.ts";
-import { silentLogger } from "../../lib/logger.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
+import { readClusters } from "../read-clusters.ts";
 import type { Env } from "../settings.ts";
 
 type ExpiryOptions = { readonly cluster: string | undefined; readonly env: Env; readonly json: boolean };
@@ -20,7 +18,7 @@ export async function expiry(io: Io, settings: ConfigSettings, { cluster, env, j
     io.err(`sealwatch expiry: ${whyNoCluster(settings, cluster ?? "")}`);
     return EXIT.badInput;
   }
-  const evaluations = await readClusters({ ...settings.config, clusters: wanted }, env);
+  const evaluations = await readClusters({ ...settings.config, clusters: wanted }, env, "readAnew");
   const rows = evaluations
     .flatMap(({ cluster: name, at, clients }) =>
       (clients?.expiries ?? []).map((each): Row => ({ ...each, cluster: name, now: at })),
@@ -31,24 +29,6 @@ export async function expiry(io: Io, settings: ConfigSettings, { cluster, env, j
   else for (const line of [...render(rows), ...unread.map((each) => `${each.cluster}: ${each.why}`)]) io.out(line);
   const isWhole = evaluations.every(({ clients }) => clients?.unread === undefined);
   return isWhole ? EXIT.fine : EXIT.failed;
-}
-
-async function readClusters(config: ConfigSettings["config"], env: Env): Promise<readonly Evaluation[]> {
-  const { identityMemory, readAnew } = createTerminalDiagnosis(config, env);
-  const login = loginDependencies(env, silentLogger);
-  // A list must not make the canaries log in.
-  const entries = config.clusters.map(({ clients, ...rest }) => ({
-    ...rest,
-    clients: clients && { ...clients, canaries: [] },
-  }));
-  const clusters = openClusters(entries, { env, identityMemory, logger: silentLogger, login });
-  try {
-    await clusters.discover();
-    const { signal } = new AbortController();
-    return await Promise.all(clusters.all.map(async (each) => await readAnew(each, { signal })));
-  } finally {
-    await clusters.close();
-  }
 }
 
 function gapsOf({ clients }: Evaluation): readonly string[] {

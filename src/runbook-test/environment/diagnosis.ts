@@ -6,6 +6,7 @@ import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
+import { simulatedAudit } from "./audit-log.ts";
 import { simulatedKms } from "./kms.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
@@ -34,5 +35,10 @@ export function simulatedDiagnosis(
     keys: async (deadline) => await request(name, deadline),
     runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
   }));
-  return diagnosisServices(diagnosis, time.clock);
+  const poll: typeof diagnosis.poll = async (reads) => {
+    const evaluation = await diagnosis.poll(reads);
+    const { caller } = cluster.state.system;
+    return caller === undefined ? evaluation : { ...evaluation, audit: simulatedAudit(caller, name, time.clock) };
+  };
+  return diagnosisServices({ ...diagnosis, poll }, time.clock);
 }

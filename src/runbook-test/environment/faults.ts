@@ -57,6 +57,7 @@ function changeCredentials(simulation: Simulation, change: Change): void {
   if (change.ceremony !== undefined) holdCeremony(simulation, change.ceremony);
   if (change.database !== undefined) simulation.state.system.database = change.database;
   if (change.backend !== undefined) simulation.state.system.backend = change.backend;
+  if (change.caller !== undefined) simulation.state.system.caller = change.caller;
   if (change.pki !== undefined) simulation.state.system.pki = change.pki;
   if (change.keyring !== undefined) rotateKeyring(simulation.state, simulation.clock.now());
 }

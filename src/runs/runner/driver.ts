@@ -286,9 +286,9 @@ class DriverState {
   }
 
   /** Lines that the store does not take are offered again after the next reading. */
-  async #quoteLogs({ id, cluster }: OpenRun): Promise<void> {
+  async #quoteLogs({ id, cluster, results }: OpenRun): Promise<void> {
     const { services, timeline, clock } = this.#deps;
-    const lines = services.logQuotes?.(cluster) ?? [];
+    const lines = services.logQuotes?.(cluster, results) ?? [];
     if (lines.length > 0)
       await timeline.dispatch(id, { type: "quote-logs", lines, at: clock.now() }).catch(() => undefined);
   }

@@ -5,6 +5,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
+import { logTopicsOf, quotesFor } from "./own-quotes.ts";
 import { isRemark, isWarning, latestRemarks, type AnyRun } from "./remarks.ts";
 
 /** The cluster as it is now: its state, what is wrong, and what that forbids. */
@@ -36,7 +37,9 @@ export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, no
 
 function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const { condition, problems, doNot, gaps, firingNames = [] } = view;
-  if (condition === "Healthy") return { condition, sentences: [] };
+  const logQuotes = quotesFor(view, logTopicsOf(run));
+  const quoted = logQuotes.length > 0 && { logQuotes };
+  if (condition === "Healthy") return { condition, sentences: [], ...quoted };
   const worst = primaryProblem(run, problems);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
@@ -44,9 +47,8 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
     worst === undefined ? (firing ?? maintenanceLine(view) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
   const prohibition =
     worst?.hasProhibition === true || (condition === "Degraded" && hasOwnWarning(run)) ? undefined : doNot[0];
-  const { logQuotes } = view.next ?? {};
   const sentences = [wrong, prohibition].filter((sentence) => sentence !== undefined);
-  return { condition, sentences, ...(logQuotes && { logQuotes }) };
+  return { condition, sentences, ...quoted };
 }
 
 /** A screen has one warning at most. "Not working?" lists all of the cluster's. */
@@ -61,6 +63,10 @@ function primaryProblem(run: AnyRun, problems: readonly ProblemView[]): ProblemV
   const relevant = problems.filter(
     (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),
   );
+  const atMount = relevant.find(
+    (each) => isOwn(each) && each.mount !== undefined && each.mount === run.inputs["mount"],
+  );
+  if (atMount !== undefined && relevant[0]?.runbook === atMount.runbook) return atMount;
   const gravest = relevant.filter(({ severity }) => severity === relevant[0]?.severity);
   const own = gravest.filter(isOwn);
   return own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];

@@ -120,6 +120,8 @@ type SystemState = {
   pki?: (typeof PKI_STATES)[number];
   /** What the database behind `database/` does to Vault's requests; default: it works. */
   backend?: (typeof BACKEND_STATES)[number];
+  /** What the audit log shows of one caller; default: sealwatch gets no audit log. */
+  caller?: CallerState;
   rootGeneration: Ceremony | undefined;
   rekey: Ceremony | undefined;
   /** The servers' configuration lets key holders make a root token without logging in. */
@@ -136,6 +138,22 @@ export const DATABASE_FAULTS = ["none", "down", "password in url", "user shared"
 export const PKI_STATES = ["good", "issuer too short", "crl expired"] as const;
 
 export const BACKEND_STATES = ["works", "refuses", "hangs"] as const;
+
+export const CALLER_STATES = [
+  "succeeds",
+  "only-others-fail",
+  "floods",
+  "gave-up",
+  "secret-deleted",
+  "policy-changed",
+  "changed",
+  "secret-id-expired",
+  "token-expired",
+  "lease-ended",
+  "request-differs",
+  "unknown",
+] as const;
+export type CallerState = (typeof CALLER_STATES)[number];
 
 /** A key ceremony in progress. */
 type Ceremony = { readonly nonce: string; readonly shares: number; readonly threshold: number; progress?: number };

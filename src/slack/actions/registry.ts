@@ -9,6 +9,7 @@ import { followUp, showDetails, showHelp, stopBlocker } from "./run-details.ts";
 import { openRunbook, openRunbookForm } from "./open-runbook.ts";
 import { draftPostmortem } from "./postmortem.ts";
 import { rejectGate, submitReject } from "./reject.ts";
+import { showChanges } from "./show-changes.ts";
 import { openSilence } from "./silence-form.ts";
 import { removeSilence, submitSilence } from "./silence.ts";
 import { changeCluster, pickRunbook, startFollowUp, submitStartRun } from "./start-run.ts";
@@ -59,6 +60,7 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.deleteMessage]: deleteMessage,
   [ACTIONS.silence]: openSilence,
   [ACTIONS.removeSilence]: removeSilence,
+  [ACTIONS.changes]: showChanges,
   [ACTIONS.postmortem]: draftPostmortem,
 };
 

@@ -7,6 +7,7 @@ import type { Bot } from "../bot.ts";
 import { textContent, section, type Content } from "../render/content.ts";
 import { secretRefusal } from "../secrets.ts";
 import { backup } from "./backup.ts";
+import { changes } from "./changes.ts";
 import { helpContent, whoami } from "./help.ts";
 import { leases } from "./leases.ts";
 import { runs } from "./list-runs.ts";
@@ -26,6 +27,7 @@ const help: Subcommand = {
 
 const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   status,
+  changes,
   runbook,
   runs,
   run,

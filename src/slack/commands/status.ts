@@ -3,6 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
+import { changesButton, CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
 import {
   clusterState,
   firingLines,
@@ -63,7 +64,12 @@ async function readRefusals({ messages, clock }: Bot): Promise<readonly string[]
 type RenderOptions = { readonly oldest: Timestamp | undefined; readonly now: Timestamp; readonly externalUrl: string };
 
 /** A problem's lines, with the runbook that its button opens. With `isWhole` they are not shortened. */
-type Row = { readonly lines: readonly string[]; readonly fix?: Fix | undefined; readonly isWhole?: boolean };
+type Row = {
+  readonly lines: readonly string[];
+  readonly fix?: Fix | undefined;
+  readonly isWhole?: boolean;
+  readonly below?: readonly Block[];
+};
 
 /** Each takes up to two of the 50 blocks that Slack allows. */
 const MAX_ROWS = 20;
@@ -73,12 +79,12 @@ function toBlocks(all: readonly (string | Row)[], more: (left: number) => string
   const rows = all.map((each): Row => (typeof each === "string" ? { lines: [each] } : each));
   let plain: string[] = [];
   let [budget, count] = [BUDGET, 0];
-  for (const { lines, fix, isWhole = fix !== undefined } of rows) {
+  for (const { lines, fix, below = [], isWhole = fix !== undefined } of rows) {
     const size = [...plain, ...lines].join("\n").length;
     if (!isWhole || size > budget || count++ >= MAX_ROWS) plain.push(...lines);
     else {
       const text = lines.join("\n");
-      blocks.push(...fitLines(plain, Infinity, more), fix ? startRow(text, fix, "Runbook…") : section(text));
+      blocks.push(...fitLines(plain, Infinity, more), fix ? startRow(text, fix, "Runbook…") : section(text), ...below);
       budget -= size;
       plain = [];
     }
@@ -117,7 +123,16 @@ function clusterLines(
     ...upgradeLines(view),
     ...(lead === undefined ? [] : [datedLine(lead)]),
     ...quoteLines(next?.logQuotes).map((quote) => ({ lines: [quote], isWhole: true })),
-    ...(next ? [{ lines: [nextActionText(next, bot.externalUrl)], fix: nextFix(bot, view), isWhole: true }] : []),
+    ...(next
+      ? [
+          {
+            lines: [nextActionText(next, bot.externalUrl)],
+            fix: nextFix(bot, view),
+            isWhole: true,
+            below: offerChanges(view, inFull),
+          },
+        ]
+      : []),
     ...problems
       .filter(({ isCovered }) => !isCovered)
       .map((problem) => ({
@@ -134,6 +149,11 @@ function clusterLines(
     ...shown.map(nodeLine),
     ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),
   ];
+}
+
+function offerChanges(view: ClusterStatusView, inFull: boolean): readonly Block[] {
+  const clientsFail = view.problems.some(({ runbook }) => runbook === CLIENTS_RUNBOOK);
+  return inFull && clientsFail && hasChanges(view) ? [changesButton(view.cluster)] : [];
 }
 
 function datedLine(problem: ProblemView): string {

@@ -1,13 +1,16 @@
 import { valuesOf } from "../../alerting/records/read-alerts.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { isAuditEventAlert } from "../../lib/audit-events.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Insight } from "../insight.ts";
 import type { AlertCard } from "../render/alert-card.ts";
+import { CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
 import type { MatchAlert } from "./match-alert.ts";
 
 export type AlertActionReader = (
   group: AlertGroup,
-) => Promise<Pick<AlertCard, "next" | "recovery"> & { readonly againAt?: Timestamp }>;
+) => Promise<Pick<AlertCard, "next" | "recovery" | "changesOf"> & { readonly againAt?: Timestamp }>;
 
 /** The action changes without a notification, so a card that may show one is rendered again. */
 const REFRESH_MS = 10_000;
@@ -32,7 +35,7 @@ export function createAlertActionReader(
     );
     if (cluster === undefined || other !== undefined || select === undefined) {
       newest.delete(group.key);
-      return {};
+      return await offerEvents(insight, { ...group, alerts });
     }
     const byAge = [...newest.set(group.key, group.startsAt)].toSorted(([, left], [, right]) => right - left);
     newest = new Map(byAge.slice(0, MAX_CARDS));
@@ -41,6 +44,20 @@ export function createAlertActionReader(
     const againAt = clock.now() + REFRESH_MS;
     if (view === undefined || clock.now() - view.at > STALE_MS) return { againAt };
     const { next, recovery } = select(view);
-    return { next, recovery: match(group, recovery) && recovery, againAt };
+    return { next, recovery: match(group, recovery) && recovery, changesOf: offerChanges(view, next), againAt };
   };
+}
+
+function offerChanges(view: ClusterStatusView, next: AlertCard["next"]): string | undefined {
+  return next?.runbook?.id === CLIENTS_RUNBOOK && hasChanges(view) ? view.cluster : undefined;
+}
+
+/** The alert of a security event names nobody, and the list does. */
+async function offerEvents(
+  insight: Pick<Insight, "cluster">,
+  group: AlertGroup,
+): Promise<Pick<AlertCard, "changesOf">> {
+  const [cluster, other] = valuesOf(group, "vault_cluster");
+  if (cluster === undefined || other !== undefined || !valuesOf(group, "alertname").some(isAuditEventAlert)) return {};
+  return hasChanges(await insight.cluster(cluster)) ? { changesOf: cluster } : {};
 }

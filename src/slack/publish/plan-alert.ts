@@ -98,7 +98,7 @@ type AlertRenderInput = {
 function currentMessages(
   { offered, externalUrl }: AlertPlanner,
   input: AlertRenderInput,
-  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery">,
+  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf">,
 ): readonly DesiredMessage[] {
   const { group, id, records, silences } = input;
   // "Resolved" from before the alert came back must not stand beside "Firing".

@@ -5,6 +5,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
+import { changesButton } from "./changes.ts";
 import { nextActionText } from "./cluster-status.ts";
 import { quoteLines } from "./log-quotes.ts";
 import {
@@ -58,6 +59,8 @@ export type AlertCard = {
   readonly next?: NextAction | undefined;
   /** The runbook that leads to `next`, if that is a recovery step. It replaces the alert's own. */
   readonly recovery?: string | undefined;
+  /** The cluster whose recent changes a button shows. */
+  readonly changesOf?: string | undefined;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   /** Undefined if silences cannot be made from Slack. */
@@ -102,6 +105,7 @@ export function alertCard(card: AlertCard): Content {
     ),
     ...(resolved || card.broken === undefined ? [] : [section(`:warning: ${card.broken}`)]),
     ...(resolved || card.runbook === undefined ? [] : openButtons(card, card.runbook)),
+    ...(card.changesOf === undefined ? [] : [changesButton(card.changesOf)]),
     ...silenceButton(card, state),
   ];
   return { text: alertCardText(group, state), blocks };

@@ -7,6 +7,7 @@ import {
 } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Measures } from "../sources.ts";
+import { changesLink } from "./changes-page.ts";
 import { logQuotes } from "./log-quotes.ts";
 import { measuresPanel } from "./measures.ts";
 import { clockTag, inline, type Reader } from "./text.ts";
@@ -22,7 +23,7 @@ export function clusterPanel({ view, measures }: ClusterPanelData, reader: Reade
   return html`<p>${stateChip(view)}</p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${lead && problemText(lead, cluster)}
-    ${logQuotes(next?.logQuotes, shown.logQuotes)}${next && html`${actionText(next)}${actionButton(next)}`}
+    ${logQuotes(next?.logQuotes, shown.logQuotes)}${next && html`${actionText(next)}${actionButton(next)}`}${changesLink(shown)}
     ${problems.map((problem) => problem !== lead && problemText(problem, cluster))}
     ${doNot.some((line) => line !== next?.warning) && html`<details class="soft"><summary>What not to do, and why</summary>${doNot.map((line) => html`<p>${inline(line)}</p>`)}</details>`}
     ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}

@@ -34,9 +34,13 @@ export type Web = WebOptions & { readonly logger: Logger };
 export const MAX_RUNS = 50;
 
 /** Only a signed-in person with a role sees lines of the nodes' logs, whatever else is open to visitors (P18). */
+export function maySeeLogs(response: Response): boolean {
+  return covers(visitorOf(response).person?.actor.role, "viewer");
+}
+
 export async function pollFor({ poll }: Web, response: Response, cluster: VaultCluster): Promise<ClusterStatusView> {
   const view = await poll(cluster);
-  return covers(visitorOf(response).person?.actor.role, "viewer") ? view : withoutLogs(view);
+  return maySeeLogs(response) ? view : withoutLogs(view);
 }
 
 /** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */

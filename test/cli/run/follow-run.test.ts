@@ -300,7 +300,7 @@ function follow(
         };
   const { io, out, err } = captureIo(noting);
   const interrupted = new AbortController();
-  const clusters = { nextAction: async () => next, mayHaveLogs: () => true };
+  const clusters = { nextAction: async () => next, logQuotes: async () => next?.logQuotes, mayHaveLogs: () => true };
   const loadRunbook = async (id: string) => ({ id, title: id, inputs: { cluster: { type: "cluster" } } });
   const code = followRun("R1", {
     io,

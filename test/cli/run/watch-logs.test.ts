@@ -5,9 +5,9 @@ import { play, start, toManual } from "../../runs/engine/run-specification.ts";
 
 function startWatch(hasLogs: boolean) {
   const state = { texts: [] as string[], polls: 0, wakes: 0, due: undefined as (() => void) | undefined };
-  const nextAction = async () => (state.polls++, { logQuotes: state.texts.map((text) => ({ node: "a", text })) });
+  const logQuotes = async () => (state.polls++, state.texts.map((text) => ({ node: "a", text })));
   const timers = { after: (_ms, callback) => ((state.due = callback), () => undefined) };
-  const watch = watchLogs({ nextAction, mayHaveLogs: () => hasLogs }, timers, () => state.wakes++);
+  const watch = watchLogs({ logQuotes, mayHaveLogs: () => hasLogs }, timers, () => state.wakes++);
   const poll = async (commands, ...texts: string[]) => {
     const { run } = play(commands);
     state.texts = texts;

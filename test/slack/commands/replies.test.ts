@@ -70,6 +70,8 @@ const ROWS: readonly Row[] = [
   { text: "whoami", user: VIEWER, says: ["the role *viewer*"], never: ["start runs and drills"] },
   { text: "whoami", user: NOBODY, says: ["You are *dave*", "no role"] },
   { text: "whoami", user: APPROVER, says: ["the role *approver*", "approve what disrupts"] },
+  { text: "changes", says: ["Name a cluster"] },
+  { text: "changes prod", user: NOBODY, says: ["You need the role viewer"] },
   // unknown subcommands
   { text: "stauts prod", says: ["There is no `stauts`.", "Did you mean `/vault status`?"] },
   { text: "Runbok", says: ["*A node is sealed*"] },

@@ -1,0 +1,43 @@
+import { z } from "zod";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { defineCheck } from "../action.ts";
+import { requiredService } from "../services.ts";
+
+export const clusterClientRecovery = defineCheck({
+  name: "cluster.client-recovery",
+  summary: "Say whether the audit log shows that failed callers succeed again",
+  input: z.strictObject({ ids: z.array(z.string()).min(1).describe("The `log_topics` of `cluster.client-problems`.") }),
+  output: z.object({
+    state: z
+      .enum(["recovered", "failing", "unknown"])
+      .describe("`unknown` if a caller has stopped trying, or the log does not arrive."),
+    says: z.string().describe("That in a sentence."),
+    others: z.int().describe("How many other failures the log shows."),
+  }),
+  sentence: ({ says }) => says,
+  policy: DIAGNOSIS_POLICY,
+  read: async ({ cluster, services, signal }, { ids }) => {
+    const diagnose = requiredService(services.diagnose, {
+      task: "say whether clients have recovered",
+      lack: "this process does not diagnose",
+      advice: "run sealwatch status",
+    });
+    const { audit } = await diagnose(cluster, { signal });
+    if (audit?.isCurrent !== true)
+      return {
+        state: "unknown" as const,
+        says: "The audit log is missing or incomplete. Run `sealwatch doctor`.",
+        others: 0,
+      };
+    const others = audit.failures.filter((failure) => !failure.ids.some((id) => ids.includes(id))).length;
+    if (others < audit.failures.length)
+      return { state: "failing" as const, says: "The caller has not recovered yet.", others };
+    const missing = ids.filter((id) => !audit.recovered.includes(id)).length;
+    if (missing === 0) return { state: "recovered" as const, says: "The caller succeeds again.", others };
+    const says =
+      missing === ids.length
+        ? "The caller has not succeeded yet, and may have given up. Restart it."
+        : `${missing} of ${ids.length} callers or paths have had no success yet. Have them try again.`;
+    return { state: "unknown" as const, says, others };
+  },
+});

@@ -1,0 +1,87 @@
+import type { ConfigSettings } from "../../app/load-settings.ts";
+import { systemClock } from "../../app/system.ts";
+import { barePath } from "../../audit-log/record-filter.ts";
+import { recentChanges, type ListedChange, type RecentChanges } from "../../diagnosis/recent-changes.ts";
+import { AUDIT_EVENT_KINDS } from "../../lib/audit-events.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { toIso } from "../../lib/iso-time.ts";
+import { limitChanges, pathSpellings } from "../../lib/search-changes.ts";
+import { parseWindow } from "../audit-log/parse-search.ts";
+import { clean } from "../audit-log/render-result.ts";
+import { whyNoCluster } from "../choose-cluster.ts";
+import { EXIT, type Io } from "../io.ts";
+import { readClusters } from "../read-clusters.ts";
+import type { Env } from "../settings.ts";
+
+export type ChangesFlags = Readonly<Partial<Record<"from" | "to" | "path" | "caller" | "event" | "limit", string>>>;
+
+type ChangesOptions = ChangesFlags & {
+  readonly cluster: string | undefined;
+  readonly env: Env;
+  readonly json: boolean;
+};
+type ClusterChanges = RecentChanges & { readonly cluster: string; readonly more: number };
+
+const DEFAULT_LIMIT = 50;
+
+export async function changes(io: Io, settings: ConfigSettings, options: ChangesOptions): Promise<number> {
+  const { cluster, env, json, limit } = options;
+  const clusters = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
+  const filter =
+    clusters.length === 0 ? whyNoCluster(settings, cluster ?? "") : parseFilter(options, systemClock.now());
+  if (typeof filter === "string") {
+    io.err(`sealwatch changes: ${filter}`);
+    return EXIT.badInput;
+  }
+  const lists = (await readClusters({ ...settings.config, clusters }, env, "poll")).map(
+    (evaluation): ClusterChanges => {
+      const recent = recentChanges(evaluation.audit);
+      const found = recent.changes.filter(filter);
+      const shown =
+        limit === undefined ? limitChanges(found, json ? Infinity : DEFAULT_LIMIT) : found.slice(0, Number(limit));
+      return { ...recent, cluster: evaluation.cluster, changes: shown, more: found.length - shown.length };
+    },
+  );
+  for (const line of json ? [JSON.stringify(lists.map(toReport), undefined, 2)] : lists.flatMap(render)) io.out(line);
+  return lists.every(({ isComplete }) => isComplete) ? EXIT.fine : EXIT.failed;
+}
+
+/** Returns why the flags are invalid, if they are. */
+export function parseFilter(flags: ChangesFlags, now: Timestamp): string | ((change: ListedChange) => boolean) {
+  const { path = "", caller = "", event, limit = "1" } = flags;
+  const window = parseWindow(flags, now);
+  const kind = AUDIT_EVENT_KINDS.find((each) => each === event);
+  if (typeof window === "string") return window;
+  if (kind !== event) return `--event takes one of ${AUDIT_EVENT_KINDS.join(", ")}, not "${event}"`;
+  if (!/^[1-9]\d*$/u.test(limit)) return `--limit takes a number from 1, not "${limit}"`;
+  const { from = -Infinity, to = Infinity } = window;
+  const [prefix, who] = [barePath(path.trim()), caller.trim().toLowerCase()];
+  return (change) =>
+    change.at >= from &&
+    change.at < to &&
+    pathSpellings(change.path).some((each) => each.startsWith(prefix)) &&
+    (change.caller.toLowerCase().includes(who) || change.address === who) &&
+    (kind === undefined || change.events.includes(kind));
+}
+
+/** Scripts read it: keys may be added, but never renamed or removed. */
+function toReport({ cluster, since, isComplete, coverage, more, changes: shown }: ClusterChanges): object {
+  const rows = shown.map(({ at, isPinned: _pinned, ...change }) => ({ at: toIso(at), ...change }));
+  return {
+    cluster,
+    since: since === undefined ? null : toIso(since),
+    complete: isComplete,
+    coverage,
+    changes: rows,
+    more,
+  };
+}
+
+function render({ cluster, since, coverage, more, changes: shown }: ClusterChanges): readonly string[] {
+  return [
+    `${cluster}: ${coverage}`,
+    ...shown.map(({ at, says }) => `  ${toIso(at).slice(0, 19).replace("T", " ")}  ${clean(says)}`),
+    ...(shown.length === 0 && since !== undefined ? ["  No change was found."] : []),
+    ...(more > 0 ? [`  and ${more} more: use a filter or --limit`] : []),
+  ];
+}

@@ -1,0 +1,20 @@
+import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { AnyRun } from "./remarks.ts";
+
+/** What a run's checks have asked to see of the audit log. Topics name nobody, so a run may record them. */
+export function logTopicsOf({ results }: Pick<AnyRun, "results">): readonly string[] {
+  const topics: unknown = Object.values(results).findLast((result) => "log_topics" in result)?.["log_topics"];
+  return Array.isArray(topics) ? topics.map(String) : [];
+}
+
+/** The quotes for a run's screens and record. Of the audit log it gets its own topics, and no other failure. */
+export function quotesFor(
+  { next, audit }: Pick<ClusterStatusView, "next" | "audit">,
+  topics: readonly string[],
+): readonly LogQuote[] {
+  const all = audit?.topics ?? [];
+  const own = all.find(({ ids }) => ids.some((id) => topics.includes(id)))?.quotes ?? [];
+  const ofServers = (next?.logQuotes ?? []).filter((quote) => !all.some(({ quotes }) => quotes.includes(quote)));
+  return [...own, ...ofServers];
+}

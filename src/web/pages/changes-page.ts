@@ -1,0 +1,33 @@
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { html, type Html, type Page } from "../../lib/html.ts";
+import { limitChanges, searchChanges } from "../../lib/search-changes.ts";
+import { clockTag, inline } from "./text.ts";
+
+const MAX_CHANGES = 100;
+
+type Search = { readonly cluster: string; readonly words: string };
+
+export function changesPage(views: readonly ClusterStatusView[], { cluster, words }: Search): Page {
+  const body = html`<h1>Recent changes</h1>
+    <form action="/changes" role="search"><input type="hidden" name="cluster" value="${cluster}" /><label>Search by caller, address, path or field<input type="search" name="q" value="${words}" /></label><button>Search</button></form>
+    ${views.map((view) => clusterSection(view, words))}
+    ${views.length === 0 && html`<p>There is no such cluster. <a href="/changes">All clusters</a></p>`}`;
+  return { title: "Recent changes", body, ...(views.length === 0 && { status: 404 }) };
+}
+
+function clusterSection({ cluster, at: now, audit }: ClusterStatusView, words: string): Html | undefined {
+  if (audit === undefined) return undefined;
+  const found = searchChanges(audit.changes, words.split(/\s+/u));
+  const shown = limitChanges(found, MAX_CHANGES);
+  return html`<section><h2>Cluster ${cluster}</h2><p>${inline(audit.coverage)}</p>
+    <ul class="rows">${shown.map(({ at, says }) => html`<li><span class="soft">${clockTag(at, now)}</span><br />${inline(says)}</li>`)}</ul>
+    ${found.length === 0 && audit.since !== undefined && html`<p class="soft">No change was found.</p>`}
+    ${found.length > shown.length && html`<p class="soft">And ${found.length - shown.length} more: search for them.</p>`}</section>`;
+}
+
+export function changesLink({ cluster, audit }: ClusterStatusView): Html | false {
+  return (
+    audit?.since !== undefined &&
+    html`<p><a href="/changes?cluster=${encodeURIComponent(cluster)}">Recent changes</a></p>`
+  );
+}

@@ -1,0 +1,67 @@
+import { expect, it } from "@jest/globals";
+import { clusterClientProblems } from "../../src/actions/checks/cluster-client-problems.ts";
+import { clusterClientRecovery } from "../../src/actions/checks/cluster-client-recovery.ts";
+import { fixTarget } from "../../src/actions/shared/clients/fix-target.ts";
+import { buildAuditView } from "../../src/diagnosis/audit-view.ts";
+import { quotesFor } from "../../src/runs/screen/own-quotes.ts";
+import { auditOf, changeOf, failureOf } from "../diagnosis/audit-samples.ts";
+
+const FAILURES = [
+  { ids: ["login"], problem: "mount-degraded", mount: "auth/approle/", path: "auth/approle/login" },
+  { ids: ["denied"], problem: "clients-refused", path: "secret/data/billing/db" },
+  { ids: ["deleted"] },
+].map((each) => failureOf({ ...each, quotes: [{ text: each.ids[0] }] }));
+
+async function read(check, input, audit = {}, services = {}) {
+  const problems = FAILURES.map(({ problem, mount }) => ({ name: problem, mount, says: "Clients fail." }));
+  const evaluation = { problems, consequences: [], unknown: [], audit: { ...auditOf(), failures: FAILURES, ...audit } };
+  return await check.read({ services: { diagnose: async () => evaluation, ...services } }, check.input.parse(input));
+}
+
+it.each([
+  [{}, ["login"]],
+  [{ mount: "secret" }, ["denied"]],
+  [{ mount: "secret/shop/db" }, ["deleted"]],
+  [{ mount: "secret/", alert: "VaultClientErrors" }, ["deleted"]],
+  [{ mount: "pki" }, []],
+])("follows and quotes only the failure that %j asks for", async (input, ids) => {
+  const { log_topics: topics } = await read(clusterClientProblems, input);
+  const audit = buildAuditView({ audit: { ...auditOf(), failures: FAILURES } });
+  const next = { logQuotes: [...FAILURES[0].quotes, { text: "of a server" }] };
+
+  expect(quotesFor({ audit, next }, topics).map(({ text }) => text)).toEqual([...ids, "of a server"]);
+});
+
+it("returns a name only if runs may record log text, and Slack may show it", async () => {
+  const settings = [{ logQuotes: () => [] }, { logQuotes: () => [], hidesLogs: true }, {}];
+  const results = await Promise.all(settings.map(async (each) => await read(clusterClientProblems, {}, {}, each)));
+
+  expect(results.map((result) => JSON.stringify(result).includes("shop"))).toEqual([true, false, false]);
+});
+
+it.each(["a b", "$(id)", "-force", "../sys", "a'b", "*", "a…", ""])("puts a placeholder for the name %j", (name) => {
+  const secret = failureOf({ change: changeOf({ path: `secret/data/${name}` }) });
+  const role = failureOf({ cause: "secret-id-expired", callers: [name] });
+
+  expect([secret, role].map((each) => fixTarget(each, true).target)).toEqual(["SECRET", "ROLE"]);
+});
+
+it.each([
+  ["config", "aws", "team/aws/config"],
+  ["config/rotate-root", "aws", ""],
+  ["keys/a/rotate", "transit", ""],
+  ["config", "kv", ""],
+])("offers to write %s of a mount %s again only if it holds settings", (path, mountType, target) => {
+  const change = changeOf({ namespace: "team/", mount: "team/aws/", mountType, path: `aws/${path}` });
+
+  expect(fixTarget(failureOf({ cause: "changed", change }), true).target).toBe(target);
+});
+
+it.each([
+  [{ recovered: ["a", "b"] }, "recovered"],
+  [{ recovered: ["a"] }, "unknown"],
+  [{ recovered: ["a", "b"], isCurrent: false }, "unknown"],
+  [{ recovered: ["a"], failures: [{ ids: ["b"] }] }, "failing"],
+])("takes %j as %s", async (audit, state) => {
+  expect(await read(clusterClientRecovery, { ids: ["a", "b"] }, audit)).toMatchObject({ state });
+});
