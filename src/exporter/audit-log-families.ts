@@ -22,7 +22,10 @@ const events = gauge(
   `Unix time of the latest event; 0 if none was read in the last day. event is ${AUDIT_EVENT_KINDS.join(", ")}.`,
   ["event"],
 );
-const current = gauge("sealwatch_audit_log_current", "1 if the active node's audit log is arriving, 0 if not.");
+const current = gauge(
+  "sealwatch_audit_log_current",
+  "1 if the active node's audit log is arriving, 0 if not. Absent while a log is unreadable, behind or dropping.",
+);
 const readable = gauge("sealwatch_audit_log_readable", "1 if the node's audit log can be read, 0 if not.", [
   "vault_node",
 ]);
@@ -57,7 +60,7 @@ export function auditLogFamilies(audit: AuditEvidence | undefined): readonly Fam
       [...usage.failures].map(([caller, value]) => ({ labels: { caller }, value })),
     ),
     withSamples(events, times),
-    withValue(current, Number(audit.isCurrent)),
+    withValue(current, audit.gap === undefined ? Number(audit.isCurrent) : undefined),
     withSamples(
       readable,
       byNode(({ error }) => Number(error === undefined)),

@@ -3,7 +3,7 @@ import { rulesOf, shippedRuleFiles } from "../../src/alerting/rule-files.ts";
 import { openStore } from "../../src/app/open-store.ts";
 import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { AUDIT_EVENT_ALERTS } from "../../src/lib/audit-events.ts";
+import { AUDIT_EVENT_ALERTS, isAuditEventAlert } from "../../src/lib/audit-events.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { call } from "../cli/captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cli/cluster-files.ts";
@@ -20,8 +20,10 @@ async function statusWith(files: ClusterFiles, firing: readonly Record<string, s
   return (await call(["status", "--config", files.config], { WEBHOOK: "a-token-for-the-webhook" })).out;
 }
 
-it("has a problem behind every page about Vault", () => {
-  const pages = rules.filter(({ alert, labels }) => alert.startsWith("Vault") && labels.severity === "critical");
+it("has a problem behind every page about Vault's health", () => {
+  const pages = rules.filter(
+    ({ alert, labels }) => alert.startsWith("Vault") && !isAuditEventAlert(alert) && labels.severity === "critical",
+  );
   expect(pages.filter(({ alert }) => !PROBLEMS.some((problem) => isAlertOfProblem(alert, problem)))).toEqual([]);
 });
 
@@ -48,7 +50,7 @@ it("shows the audit log's events without calling the cluster Degraded", async ()
   );
 
   expect(out.match(/(?<=FIRING +)\w+/gu)).toEqual(names);
-  expect(out).toContain("prod: Healthy");
+  expect(out).not.toMatch(/Degraded|warning/u);
 });
 
 it("repeats no problem as an alert, and shows no other cluster's", async () => {

@@ -115,9 +115,10 @@ export class UsageTracker {
   /** Exchanges events and baselines with other processes. Without `put` it only reads, and takes the server's load. */
   async sync(records: Records): Promise<void> {
     const { cluster, clock } = this.#options;
-    const [eventsKey, readsKey] = [`audit-events:${cluster}`, `audit-reads:${cluster}`];
-    const stored = parseRecord(Shared, await records.get(eventsKey));
-    for (const event of stored?.events ?? []) this.#events.add(event);
+    const key = `audit-events:${cluster}`;
+    const stored = parseRecord(Shared, await records.get(key));
+    const known = stored?.events ?? [];
+    for (const event of known) this.#events.add(event);
     const now = clock.now();
     const age = cacheAge(stored?.at ?? -Infinity, now);
     if (records.put === undefined) {
@@ -125,13 +126,17 @@ export class UsageTracker {
       return;
     }
     const { events, load } = this.current();
-    const hasChanged = JSON.stringify(events) !== JSON.stringify(stored?.events ?? []);
+    const hasChanged = JSON.stringify(events) !== JSON.stringify(known);
     if (hasChanged || (age >= TICK_MS && load.requests.length > 0))
-      await records.put(eventsKey, JSON.stringify({ events, load, at: now }));
-    if (cacheAge(this.#baselinesSyncedAt, now) < WINDOW_MS) return;
-    const known = parseRecord(StoredBaselines, await records.get(readsKey)) ?? [];
+      await records.put(key, JSON.stringify({ events, load, at: now }));
+    if (cacheAge(this.#baselinesSyncedAt, now) >= WINDOW_MS) await this.#syncBaselines(records, now);
+  }
+
+  async #syncBaselines(records: Records, now: Timestamp): Promise<void> {
+    const key = `audit-reads:${this.#options.cluster}`;
+    const known = parseRecord(StoredBaselines, await records.get(key)) ?? [];
     const merged = this.#callers.mergeBaselines(known, minuteOf(now));
-    if (merged.length + known.length > 0) await records.put(readsKey, JSON.stringify(merged));
+    if (merged.length + known.length > 0) await records.put?.(key, JSON.stringify(merged));
     this.#baselinesSyncedAt = now;
   }
 
