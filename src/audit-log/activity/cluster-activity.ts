@@ -88,6 +88,7 @@ export class ClusterActivity {
     if (Math.abs(clock.now() - this.#syncedAt) < SYNC_EVERY_MS) return;
     const key = `audit-log:${cluster}`;
     const text = await records.get(key);
+    this.#forwards.release(clock.now());
     const merged = this.#merge(Stored.safeParse(parseJson(text ?? "")).data ?? NOTHING);
     if (merged.since === Infinity) return;
     const next = JSON.stringify(merged);

@@ -8,8 +8,18 @@ const HOLD_MS = 7000;
 const MAX_HELD = 2000;
 const MAX_CONNECTIONS = 1000;
 
-/** The nodes' clocks differ, and the leader takes its time. */
-const SAME_REQUEST_MS = 2000;
+/** The leader answers this much later at most, or seems to answer this much earlier by its clock. */
+const MAX_DELAY_MS = 2000;
+const MAX_SKEW_MS = 500;
+
+/**
+ * SAFETY: at the start or end of an outage, a real error can lie beside a success. So a match counts only this long,
+ * until the hash has matched at so many separate times.
+ */
+const MATCH_MS = 5000;
+const CERTAIN_MATCHES = 8;
+
+type Matches = { readonly count: number; readonly at: Timestamp };
 
 /**
  * An OpenBao standby tries a request, logs an error and forwards it. Sometimes only the hashed error says so. Such a
@@ -17,7 +27,7 @@ const SAME_REQUEST_MS = 2000;
  */
 export class ForwardFilter {
   readonly #emit: (request: ParsedRequest) => void;
-  readonly #hashes = new BoundedMap<Digest, Timestamp>(100, (at) => at);
+  readonly #hashes = new BoundedMap<Digest, Matches>(100, ({ count }) => count);
   /** The last of each client port. */
   readonly #successes = new BoundedMap<number, ParsedRequest>(MAX_CONNECTIONS, ({ at }) => at);
   readonly #errors = new BoundedMap<number, ParsedRequest>(MAX_CONNECTIONS, ({ at }) => at);
@@ -36,7 +46,7 @@ export class ForwardFilter {
     if (outcome !== "error" || !failure?.hashedError) return this.#emit(request);
     this.#errors.set(port, request);
     this.#learn(request, this.#successes.get(port));
-    if (this.#hashes.has(failure.hashedError)) this.#pass(request);
+    if (this.#isForwarded(request)) this.#pass(request);
     else if (this.#held.push(request) > MAX_HELD) this.release(Infinity);
   }
 
@@ -49,22 +59,29 @@ export class ForwardFilter {
 
   /** Takes in what another process has stored, and returns what to store. */
   merge(stored: readonly Digest[]): Digest[] {
-    for (const digest of stored) this.#hashes.set(digest, this.#hashes.get(digest) ?? 0);
-    return [...this.#hashes.keys()];
+    for (const digest of stored) this.#hashes.set(digest, { count: CERTAIN_MATCHES, at: 0 });
+    return [...this.#hashes].filter(([, { count }]) => count >= CERTAIN_MATCHES).map(([digest]) => digest);
+  }
+
+  #isForwarded({ failure, at }: ParsedRequest): boolean {
+    const matches = this.#hashes.get(failure?.hashedError ?? "");
+    return matches !== undefined && (matches.count >= CERTAIN_MATCHES || at <= matches.at + MATCH_MS);
   }
 
   #pass(request: ParsedRequest): void {
-    const isForwarded = this.#hashes.has(request.failure?.hashedError ?? "");
-    this.#emit(isForwarded ? { ...request, outcome: "forwarded", failure: undefined } : request);
+    this.#emit(this.#isForwarded(request) ? { ...request, outcome: "forwarded", failure: undefined } : request);
   }
 
   #learn(error: ParsedRequest | undefined, success: ParsedRequest | undefined): void {
     if (error?.failure === undefined || success === undefined || error.node === success.node) return;
     const isSame =
-      Math.abs(success.at - error.at) < SAME_REQUEST_MS &&
+      success.at > error.at - MAX_SKEW_MS &&
+      success.at < error.at + MAX_DELAY_MS &&
       error.address === success.address &&
       error.path === success.path &&
       differingFields(error.fields, success.fields).length === 0;
-    if (isSame) this.#hashes.set(error.failure.hashedError, error.at);
+    const { count, at } = this.#hashes.get(error.failure.hashedError) ?? { count: 0, at: 0 };
+    if (isSame && error.at > at + MATCH_MS)
+      this.#hashes.set(error.failure.hashedError, { count: count + 1, at: error.at });
   }
 }

@@ -41,6 +41,7 @@ export function lastOf(series: readonly Bucket[], outcome: "ok" | "failed"): Tim
 
 /** Counts a success, or a failure if it has a `sample`. Requests may come in any order. */
 export function addOutcome(series: Bucket[], at: Timestamp, sample?: () => Sample): void {
+  if (sample !== undefined) splitAt(series, at);
   const index = series.findLastIndex((each) => startOf(each) <= at);
   const before = series[index];
   const fits = before !== undefined && (at <= endOf(before) || at - startOf(before) < BUCKET_MS);
@@ -50,9 +51,20 @@ export function addOutcome(series: Bucket[], at: Timestamp, sample?: () => Sampl
   span.count++;
   span.from = Math.min(span.from, at);
   span.to = Math.max(span.to, at);
-  if (fits) return;
-  series.splice(index + 1, 0, bucket);
-  compact(series);
+  if (!fits) {
+    series.splice(index + 1, 0, bucket);
+    compact(series);
+  }
+  while (series.length > MAX_BUCKETS) compact(series);
+}
+
+/** A failure that arrives late must not spoil a long run of successes. */
+function splitAt(series: Bucket[], at: Timestamp): void {
+  const index = series.findLastIndex((each) => startOf(each) <= at);
+  const { ok, failed } = series[index] ?? {};
+  if (ok === undefined || failed !== undefined || at > ok.to || ok.to - ok.from <= BUCKET_MS) return;
+  const spans = [clip(ok, 0, at - 1), clip(ok, at, at + BUCKET_MS - 1), clip(ok, at + BUCKET_MS, Infinity)];
+  series.splice(index, 1, ...spans.filter(Boolean).map((span) => ({ ok: span, failed: undefined, first: undefined })));
 }
 
 /** Merges the two neighbours that differ least. So the start of an outage stays exact, however long it lasts. */
@@ -111,8 +123,13 @@ export function extend(series: readonly Bucket[], other: readonly Bucket[]): Buc
   return extended;
 }
 
+/** The requests are taken to be evenly spaced. */
 function clip(span: Span | undefined, start: Timestamp, end: Timestamp): Span | undefined {
   if (span === undefined || span.to < start || span.from > end) return undefined;
-  const [from, to] = [Math.max(start, span.from), Math.min(end, span.to)];
-  return { from, to, count: 1 + Math.floor((span.count - 1) * ((to - from + 1) / (span.to - span.from + 1))) };
+  const { count, from, to } = span;
+  const step = (to - from) / Math.max(1, count - 1);
+  const first = start <= from ? 0 : Math.ceil((start - from) / step);
+  const last = end >= to ? count - 1 : Math.floor((end - from) / step);
+  const timeOf = (position: number): Timestamp => Math.round(from + position * step);
+  return last < first ? undefined : { count: last - first + 1, from: timeOf(first), to: timeOf(last) };
 }

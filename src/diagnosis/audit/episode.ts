@@ -1,4 +1,13 @@
-import { contrast, lastOf, total, type Bucket, type Sample, type Span } from "../../audit-log/activity/series.ts";
+import {
+  contrast,
+  endOf,
+  lastOf,
+  startOf,
+  total,
+  type Bucket,
+  type Sample,
+  type Span,
+} from "../../audit-log/activity/series.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 
 /** The latest stretch of failures in a series. */
@@ -20,7 +29,7 @@ export const MIN_OUTAGE_MS = 25_000;
 const MIN_PARTIAL_MS = 40_000;
 
 /** Other nodes' failures may still arrive. */
-const QUIET_MS = 9000;
+const QUIET_MS = 12_000;
 
 /** Log-likelihood ratios. A series that has never mixed its outcomes needs less: three failures after three successes. */
 const MIN_CLEAN_CONTRAST = 4;
@@ -99,9 +108,8 @@ function withoutOutages(parts: readonly Bucket[]): readonly Bucket[] {
   const runs: Bucket[] = [];
   for (const part of parts)
     runs.push(part.ok === undefined && runs.at(-1)?.ok === undefined ? total([runs.pop() ?? {}, part]) : part);
-  return runs.filter(
-    ({ ok, failed }) => ok ?? (failed && (failed.count < 5 || failed.to - failed.from < MIN_OUTAGE_MS)),
-  );
+  const standsOut = (run: Bucket): boolean => contrast(total(runs.filter((each) => each !== run)), run) >= MIN_CONTRAST;
+  return runs.filter((run) => run.ok !== undefined || endOf(run) - startOf(run) < MIN_OUTAGE_MS || !standsOut(run));
 }
 
 function lastSuccesses(parts: readonly Bucket[]): Span | undefined {

@@ -106,12 +106,18 @@ function relationToSystem({ namespace, path, operation }: Change, { flow, first 
 }
 
 function relationToAccess(change: Change, failing: FailingFlow): number {
-  const { stage, policies, difference } = failing.first;
+  const { stage, policies } = failing.first;
   const policy = policyOf(change);
   if (policy !== undefined)
     return stage === "policy" && policies.includes(policy) && failing.flow.namespace.startsWith(change.namespace)
       ? OWN
       : NONE;
+  return relationToGrant(change, failing);
+}
+
+/** Roles, entities and groups give a token its policies. */
+function relationToGrant(change: Change, failing: FailingFlow): number {
+  const { difference } = failing.first;
   const isIdentity = change.path.startsWith("identity/");
   const hasOtherPolicies =
     difference !== undefined && [...difference.lostPolicies, ...difference.gainedPolicies].length > 0;

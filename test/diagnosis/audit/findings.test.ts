@@ -1,0 +1,108 @@
+import { describe, expect, it } from "@jest/globals";
+import { createEvidenceReader } from "../../../src/diagnosis/audit/error-recovery.ts";
+import { findAuditEvidence } from "../../../src/diagnosis/audit/find-evidence.ts";
+import { withAuditFindings } from "../../../src/diagnosis/audit/findings.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { withoutLogs } from "../../../src/diagnosis/logs/without-logs.ts";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import type { Reads } from "../../../src/diagnosis/reads.ts";
+import { actionFor, buildStatusView } from "../../../src/diagnosis/status-view.ts";
+import { updateOnsets, urgentProblems } from "../../../src/diagnosis/urgency.ts";
+import { FailureError } from "../../../src/lib/failure.ts";
+import { buildClusterState } from "../cluster-state.ts";
+import { createTraffic, denied, failed, hashed, login, read } from "./audit-traffic.ts";
+
+function evaluate(traffic: ReturnType<typeof createTraffic>, source = {}) {
+  const at = traffic.now();
+  const sources = new Map([
+    ["vault-0", { source: "file" as const, lastRecordAt: at, lagMs: 0, dropped: 0, droppedAt: undefined, ...source }],
+  ]);
+  const audit = findAuditEvidence({ ...traffic.audit(), sources }, { at, leader: "vault-0" });
+  return evaluateCluster(
+    PROBLEMS,
+    { ...buildClusterState({ at }), logs: { nodes: new Map(), hints: [] }, audit },
+    undefined,
+  ).evaluation;
+}
+
+describe("the client problems with an audit log", () => {
+  const calls = [read("checkout"), read("ledger", "database/creds/ledger")];
+  const failing = createTraffic();
+  failing.repeat(60, calls);
+  failing.repeat(30, calls.map(denied));
+  const quiet = createTraffic();
+  quiet.repeat(60, calls);
+
+  it("gives each mount a card at once, with its own caller", () => {
+    const evaluation = evaluate(failing);
+    const view = buildStatusView(evaluation);
+    expect(urgentProblems(evaluation, updateOnsets(evaluation, undefined)).map(({ mount }) => mount)).toEqual([
+      "secret/",
+      "database/",
+    ]);
+    expect(view.problems.map((problem) => actionFor(view, problem)?.logQuotes?.[0]?.caption.split("`")[1])).toEqual([
+      "checkout",
+      "ledger",
+    ]);
+  });
+
+  it("keeps names out of problems, and from readers without a role", () => {
+    const evaluation = evaluate(failing);
+    expect(JSON.stringify([evaluation.problems, withoutLogs(buildStatusView(evaluation))])).not.toMatch(
+      /checkout|ledger/u,
+    );
+  });
+
+  it.each([{ error: "cannot read it" }, { lagMs: 60_000 }, { dropped: 1, droppedAt: quiet.now() }])(
+    "is unknown during a gap: %j",
+    (gap) => {
+      const unknown = (source: object) => evaluate(quiet, source).unknown.find(({ name }) => name === "client-errors");
+      expect(unknown({})).toBeUndefined();
+      expect(unknown(gap)?.why).toContain("vault-0");
+    },
+  );
+
+  it("drops the metrics' guesses only while the log is current, and can show them", () => {
+    const [guess, quota] = [{ mount: "secret/" }, { isUnaudited: true as const }];
+    const audit = quiet.evidence();
+    expect(withAuditFindings("clients-refused", audit, [guess, quota])).toEqual([quota]);
+    expect(withAuditFindings("clients-refused", { ...audit, isCurrent: false }, [guess])).toEqual([guess]);
+  });
+});
+
+describe("hashed errors", () => {
+  async function pollTwice(auditDevice: string | undefined, isPermitted: boolean) {
+    const traffic = createTraffic();
+    traffic.repeat(60, [login("shop")]);
+    traffic.repeat(40, [failed(login("shop"), "invalid credentials", "invalid role or secret ID")]);
+    const inputs: string[] = [];
+    const hash = ({ question: { input } }: { question: { input: string } }) => {
+      inputs.push(input);
+      if (!isPermitted) throw new FailureError({ reason: "denied", retryable: false, message: "denied" });
+      return hashed(input);
+    };
+    const reads = {
+      cluster: { name: "prod" },
+      auditDevice,
+      timeoutMs: 10_000,
+      signal: new AbortController().signal,
+      active: () => ({ read: hash }),
+    };
+    const readEvidence = createEvidenceReader();
+    const poll = async () =>
+      await readEvidence(reads as unknown as Reads, traffic.audit(), { at: traffic.now(), leader: "vault-0" });
+    await poll();
+    return { error: (await poll()).failures[0]?.quotes[0]?.text, inputs };
+  }
+
+  it("are recovered without asking twice", async () => {
+    const { error, inputs } = await pollTwice("file", true);
+    expect(error).toBe("invalid role or secret ID");
+    expect(inputs).toEqual([...new Set(inputs)]);
+  });
+
+  it("cost no request unless configured, and one without the right", async () => {
+    expect(await pollTwice(undefined, true)).toEqual({ error: "invalid credentials", inputs: [] });
+    expect(await pollTwice("file", false)).toEqual({ error: "invalid credentials", inputs: [expect.any(String)] });
+  });
+});
