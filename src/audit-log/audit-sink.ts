@@ -26,9 +26,7 @@ export class AuditSink {
       maxBytes: MAX_RECORD_BYTES,
       skips: (text) => isRequestLine(text) && !UNANSWERED_LINE.test(text),
       onEntry: ({ entry, at }: TimedEntry) => {
-        if (entry.type === "request" && !UNANSWERED_PATH.test(entry.request.path)) return;
-        // A refused change of a device does get a response, and would count twice.
-        if (entry.type === "request" && entry.error && entry.request.path.startsWith("sys/audit/")) return;
+        if (entry.type === "request" && !isUnanswered(entry)) return;
         this.lastRecordAt = Math.max(at, this.lastRecordAt ?? at);
         onEntry(entry, at);
       },
@@ -44,4 +42,9 @@ export class AuditSink {
     this.dropped += Math.ceil(bytes / USUAL_REQUEST_BYTES);
     this.droppedAt = Math.max(at, this.droppedAt ?? at);
   }
+}
+
+function isUnanswered({ request: { path }, auth, error }: TimedEntry["entry"]): boolean {
+  // A refused change of a device does get a response. A new device's test message has no caller.
+  return path.startsWith("sys/audit/") ? !error && auth?.display_name !== undefined : UNANSWERED_PATH.test(path);
 }

@@ -1,11 +1,17 @@
 import type { Stats } from "node:fs";
 import { open, stat, type FileHandle } from "node:fs/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { createLineSplitter, type Line, type LineSplitter } from "../../audit-log/split-lines.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 
 /** How much of what was read last is compared, to notice a file that was truncated and has grown again. */
 const MARK_BYTES = 2048;
+
+/** A read takes a trip through the thread pool, so it fetches several chunks. */
+const CHUNKS_AT_ONCE = 8;
+
+const NOTHING: Buffer = Buffer.alloc(0);
 
 type FileOptions = {
   /** The configuration key that names the file. */
@@ -26,15 +32,17 @@ export class FollowedFile {
   isReplaced = false;
   readonly #path: string;
   readonly #options: FileOptions;
-  readonly #chunk: Buffer;
+  readonly #buffer: Buffer;
+  /** The part of the buffer that follows the position. */
+  #ahead = NOTHING;
   #handle: FileHandle | undefined;
-  #mark = Buffer.alloc(0);
+  #mark = NOTHING;
   #splitter: LineSplitter;
 
   constructor(path: string, options: FileOptions) {
     this.#path = path;
     this.#options = options;
-    this.#chunk = Buffer.allocUnsafe(options.chunkBytes);
+    this.#buffer = Buffer.allocUnsafe(CHUNKS_AT_ONCE * options.chunkBytes);
     this.#splitter = this.#newSplitter();
   }
 
@@ -48,7 +56,9 @@ export class FollowedFile {
   }
 
   async readChunk(): Promise<void> {
-    const chunk = await this.#read(this.position, this.unread);
+    const ahead = await (this.#ahead.length > 0 ? nextTurn(this.#ahead) : this.#read(this.position, this.unread));
+    const chunk = ahead.subarray(0, this.#options.chunkBytes);
+    this.#ahead = ahead.subarray(chunk.length);
     // It was truncated meanwhile.
     if (chunk.length === 0) return void (this.size = this.position);
     this.position += chunk.length;
@@ -60,12 +70,12 @@ export class FollowedFile {
 
   /** The chunk at a position, without moving there. */
   async peek(position: number): Promise<string> {
-    return (await this.#read(position, Infinity)).toString("latin1");
+    return (await this.#read(position, this.#options.chunkBytes)).toString("latin1");
   }
 
   seek(position: number): void {
     this.position = position;
-    [this.#mark, this.#splitter] = [Buffer.alloc(0), this.#newSplitter()];
+    [this.#mark, this.#ahead, this.#splitter] = [NOTHING, NOTHING, this.#newSplitter()];
   }
 
   /** The next `update` opens it again, at the same position if it still has what was read last. */
@@ -109,12 +119,13 @@ export class FollowedFile {
     });
   }
 
-  /** At most one chunk, which is valid until the next read. */
+  /** The result is valid until the next read. */
   async #read(position: number, length: number): Promise<Buffer> {
+    this.#ahead = NOTHING;
     const result = await this.#handle
-      ?.read(this.#chunk, 0, Math.min(length, this.#chunk.length), position)
+      ?.read(this.#buffer, 0, Math.min(length, this.#buffer.length), position)
       .catch((error: unknown) => this.#fail(error));
-    return this.#chunk.subarray(0, result?.bytesRead ?? 0);
+    return this.#buffer.subarray(0, result?.bytesRead ?? 0);
   }
 
   #fail(error: unknown): never {
