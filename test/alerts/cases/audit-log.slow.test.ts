@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
+import { TEST_CASE_SPEED } from "../../support/rules.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase, Setup } from "./test-case.ts";
 
@@ -59,8 +60,8 @@ function eventCase({
     alert,
     how,
     thresholds: { auditEventMinutes: 0.4 },
-    patienceMs: 360_000,
-    provoke: async ({ cluster, prometheus, terminal, scrape }) => {
+    patienceMs: 90_000,
+    provoke: async ({ cluster, prometheus, terminal, scrape, tune }) => {
       for (const call of calls) await send(cluster, caller, call, body);
       await prometheus.waitForAlert(alert, "firing", 60_000);
       const fired = (await prometheus.alerts()).find(({ labels }) => labels["alertname"] === alert);
@@ -69,6 +70,9 @@ function eventCase({
         const lines = (await terminal(...command.split(" "))).split("\n");
         expect(lines.filter((line) => line.includes(path))).toContainEqual(expect.stringContaining(caller));
         expect(JSON.stringify(fired) + (await scrape())).not.toMatch(/deployer|visitor|payroll/u);
+        // Denials count for five real minutes.
+        if (alert === "VaultDenialsBurst")
+          await tune({ speed: TEST_CASE_SPEED, thresholds: { denials: calls.length } });
       };
     },
   };
@@ -113,7 +117,7 @@ const EVENTS: readonly Provocation[] = [
   },
   {
     alert: "VaultDenialsBurst",
-    how: "A caller is denied 101 times",
+    how: "A caller is denied 101 times; a raised threshold resolves it",
     caller: "visitor",
     calls: Array.from({ length: 101 }, () => "GET shop/item-2"),
   },
