@@ -1,3 +1,6 @@
+/** The prefix of a value that an audit device has hashed. */
+export const HASH_PREFIX = "hmac-sha256:";
+
 type Fields<K extends string> = { readonly [key in K]?: unknown };
 
 /** A token as an audit device writes it. */
@@ -35,7 +38,7 @@ export type AuditEntry = Fields<"time" | "@timestamp" | "type" | "error"> & {
         | "data"
       > & { readonly namespace?: Fields<"path"> | null })
     | null;
-  /** Missing if it was too long to be read. */
+  /** HashiCorp Vault leaves an empty one out. One that was too long to be read has empty `data`. */
   readonly response?:
     | (Fields<"data" | "mount_type" | "warnings"> & {
         readonly auth?: EntryAuth | null;

@@ -1,10 +1,10 @@
 import type { Timestamp } from "../lib/clock.ts";
-import { isRecord } from "../lib/json.ts";
+import type { Outcome } from "./activity/audited-request.ts";
+import { outcomeOf } from "./activity/outcome.ts";
 import type { AuditEntry, EntryAuth } from "./audit-entry.ts";
 import type { TimedEntry } from "./parse-entry.ts";
 
-/** The prefix of a value that an audit device has hashed. */
-export const HASH_PREFIX = "hmac-sha256:";
+export { HASH_PREFIX } from "./audit-entry.ts";
 
 /** A token, as an audit log names it. */
 export type NamedToken = {
@@ -63,19 +63,14 @@ export function recordOf({ entry: line, at }: TimedEntry): AuditRecord {
     mount: mountOf(line, namespace, path),
     mountType: truncate(mountType),
     failed: typeof line.error === "string" && line.error !== "",
-    unsuccessful: isUnsuccessful(line),
+    // sealwatch probes mounts with `help`, and expects an error.
+    unsuccessful: operation !== "help" && UNSUCCESSFUL.has(outcomeOf(line)),
     issued: issuedBy(line),
     issuedToken: truncate(line.response?.auth?.client_token),
   };
 }
 
-function isUnsuccessful({ error, request, response }: AuditEntry): boolean {
-  if (error) return true;
-  // A request has no response, and a long one was skipped.
-  if (!response || response.wrap_info) return false;
-  const { data } = response;
-  return isRecord(data) ? "error" in data || Number(data["http_status_code"]) >= 400 : request?.operation === "read";
-}
+const UNSUCCESSFUL: ReadonlySet<Outcome> = new Set(["denied", "not-found", "error"]);
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */
 function actorOf({ type, auth, request, response }: AuditEntry): NamedToken {

@@ -15,7 +15,14 @@ const FAILURES = [
 async function read(check, input, audit = {}, services = {}) {
   const problems = FAILURES.map(({ problem, mount }) => ({ name: problem, mount, says: "Clients fail." }));
   const evaluation = { problems, consequences: [], unknown: [], audit: { ...auditOf(), failures: FAILURES, ...audit } };
-  return await check.read({ services: { diagnose: async () => evaluation, ...services } }, check.input.parse(input));
+  return await check.read(
+    {
+      signal: new AbortController().signal,
+      cluster: { name: "prod" },
+      services: { diagnose: async () => evaluation, ...services },
+    },
+    check.input.parse(input),
+  );
 }
 
 it.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import type { AuditRecord, NamedToken } from "../../src/audit-log/audit-record.ts";
+import { recordOf as toRecord, type AuditRecord, type NamedToken } from "../../src/audit-log/audit-record.ts";
 import { createRecordMatcher, createValueFinder, type Match } from "../../src/audit-log/record-filter.ts";
 
 const tokenOf = (accessor: string): NamedToken => ({ accessor, displayName: "app", entityId: "" });
@@ -22,6 +22,7 @@ function recordOf(given: Partial<AuditRecord>): AuditRecord {
     clientTokens: [],
     issuedToken: "",
     failed: false,
+    unsuccessful: false,
     issued: undefined,
     ...given,
   };
@@ -127,3 +128,17 @@ function plainWay(
   if (known.includes(actor.accessor) || clientTokens.some((token) => known.includes(token))) return "actor";
   return issued !== undefined && (known.includes(issued.accessor) || known.includes("")) ? "issued" : "mention";
 }
+
+it.each([
+  [{ error: "permission denied" }, true],
+  [{ response: { data: { error: "hmac-sha256:0" } } }, true],
+  [{ response: { data: { http_content_type: "", http_status_code: 404 } } }, true],
+  [{ response: {} }, true],
+  [{ response: { data: { http_status_code: 200 } } }, false],
+  [{ response: { wrap_info: {} } }, false],
+  [{ error: "cannot write to readonly storage" }, false],
+])("takes a read with %j as failed: %s", (fields, isFailed) => {
+  const entry = { type: "response", request: { operation: "read", path: "secret/app" }, ...fields } as const;
+
+  expect(createRecordMatcher({ failed: true })(toRecord({ entry, at: 0 }), "") !== undefined).toBe(isFailed);
+});

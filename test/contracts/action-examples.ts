@@ -13,6 +13,8 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "backup.last-drill": { destination: "nightly" },
   "backup.restore-drill": { destination: "nightly" },
   "backup.snapshot": { name: "before-upgrade.snap" },
+  "cluster.busiest-caller": { of: "requests" },
+  "cluster.client-recovery": { ids: ["0a1b2c"] },
   "cluster.problems": { node: TARGET },
   "cluster.next-step": { node: TARGET },
   "cluster.remedy": { kind: "restart", nodes: [TARGET] },

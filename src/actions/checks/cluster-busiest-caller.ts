@@ -8,12 +8,12 @@ import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
 
 export const clusterBusiestCaller = defineCheck({
   name: "cluster.busiest-caller",
-  summary: "Find the caller behind the load in the audit log; the run's screens name it",
+  summary: "Find the caller behind the load",
   input: z.strictObject({ of: z.enum(["requests", "leases"]).describe("What to count."), mount: OptionalMount }),
   output: z.object({
     found: z.boolean().describe("Whether a caller stands out."),
     says: z.string().describe("Its rate and share without its name, or why there is none."),
-    log_topics: z.array(z.string()).describe("A digest of the caller."),
+    log_topics: z.array(z.string()).describe("A digest of the caller, whom the run shows from the audit log."),
   }),
   sentence: ({ says }) => says,
   policy: DIAGNOSIS_POLICY,

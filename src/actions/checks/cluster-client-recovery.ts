@@ -5,7 +5,7 @@ import { requiredService } from "../services.ts";
 
 export const clusterClientRecovery = defineCheck({
   name: "cluster.client-recovery",
-  summary: "Say whether the audit log shows that failed callers succeed again",
+  summary: "Say whether failed callers succeed again",
   input: z.strictObject({ ids: z.array(z.string()).min(1).describe("The `log_topics` of `cluster.client-problems`.") }),
   output: z.object({
     state: z

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from "node:crypto";
 import { isRecord } from "../../lib/json.ts";
-import { HASH_PREFIX } from "../audit-record.ts";
+import { HASH_PREFIX } from "../audit-entry.ts";
 import { toName } from "./names.ts";
 
 /** Stands for a value, to compare it with others. Empty if there is no value. */
