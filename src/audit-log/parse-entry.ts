@@ -63,7 +63,7 @@ function recordBeforeResponse(text: string): TimedEntry | undefined {
   const at = text.indexOf(RESPONSE_KEY);
   if (at === -1) return undefined;
   const end = TIME_AND_TYPE.exec(text.slice(-TAIL_BYTES))?.[0] ?? "}";
-  const json = parseObject(text.slice(0, at) + end);
+  const json = parseObject(`${text.slice(0, at)}${RESPONSE_KEY}"data":{}}${end}`);
   return json === undefined ? undefined : toEntry(json);
 }
 

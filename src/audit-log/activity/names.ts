@@ -5,12 +5,24 @@ import type { EntryAuth } from "../audit-entry.ts";
 const MAX_LENGTH = 160;
 
 /** Only a name with a strange character, or with a word as long as a token, needs the slow redaction. */
-const NEEDS_CARE = /[^\w./@-]|\w{20}|hv[sbr]\./u;
+const NEEDS_CARE = /[^\w./@-]|\b\w{20}|hv[sbr]\./u;
+
+/** Most names come again and again. Sharing them saves the check, and memory. */
+const checked = new Map<string, string>();
 
 /** Makes a name or path that a client chose safe to keep, and to show as code. */
 export function toName(value: unknown): string {
   if (typeof value !== "string") return "";
-  if (value.length <= MAX_LENGTH && !NEEDS_CARE.test(value)) return value;
+  if (value.length > MAX_LENGTH) return sanitize(value);
+  const known = checked.get(value);
+  if (known !== undefined) return known;
+  const name = NEEDS_CARE.test(value) ? sanitize(value) : value;
+  if (checked.size >= 2000) checked.clear();
+  checked.set(value, name);
+  return name;
+}
+
+function sanitize(value: string): string {
   const text = value
     .slice(0, 1024)
     .split("/")

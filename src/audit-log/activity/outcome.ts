@@ -23,12 +23,14 @@ export function outcomeOf(entry: AuditEntry): Outcome {
   const { type, error, request, response } = entry;
   if (typeof error === "string" && error !== "") return classify(error);
   if (type === "request") return "unanswered";
-  if (!response) return "success";
   const status = statusOf(entry);
   if (status >= 400) return status === 404 ? "not-found" : "error";
   if (detailOf(entry) !== undefined) return "error";
-  const isEmpty = !(response.data ?? response.auth ?? response.wrap_info);
-  return isEmpty && expectsData(request) ? "not-found" : "success";
+  return isEmpty(response) && expectsData(request) ? "not-found" : "success";
+}
+
+function isEmpty(response: AuditEntry["response"]): boolean {
+  return !(response?.data ?? response?.auth ?? response?.wrap_info);
 }
 
 function classify(error: string): Outcome {
@@ -71,7 +73,9 @@ export function errorOf(entry: AuditEntry, outcome: Outcome): { readonly error: 
 
 /** An error may repeat what the request has sent. */
 function withoutValues(text: string, { request }: AuditEntry): string {
-  return clearValues([request?.data, request?.client_token])
+  const values = clearValues([request?.data, request?.client_token]);
+  if (values.length === 0) return text;
+  return values
     .flatMap((value) => [value, JSON.stringify(value).slice(1, -1), value.toLowerCase(), ...value.split(/[,\n]/u)])
     .filter((value) => value.length > 3)
     .slice(0, 2000)

@@ -86,13 +86,14 @@ function lossOf(left: Bucket, right: Bucket): number {
 
 /** How unlikely it is that both have the same share of failures, as a log-likelihood ratio. */
 export function contrast(left: Bucket, right: Bucket): number {
-  return Math.max(0, likelihood(left) + likelihood(right) - likelihood(total([left, right])));
+  const [ok, failed] = [left.ok?.count ?? 0, left.failed?.count ?? 0];
+  const [moreOk, moreFailed] = [right.ok?.count ?? 0, right.failed?.count ?? 0];
+  const apart = likelihood(ok, failed) + likelihood(moreOk, moreFailed);
+  return Math.max(0, apart - likelihood(ok + moreOk, failed + moreFailed));
 }
 
-function likelihood({ ok, failed }: Bucket): number {
-  if (ok === undefined || failed === undefined) return 0;
-  const all = ok.count + failed.count;
-  return ok.count * Math.log(ok.count / all) + failed.count * Math.log(failed.count / all);
+function likelihood(ok: number, failed: number): number {
+  return ok === 0 || failed === 0 ? 0 : ok * Math.log(ok / (ok + failed)) + failed * Math.log(failed / (ok + failed));
 }
 
 export function total(series: readonly Bucket[]): Bucket {

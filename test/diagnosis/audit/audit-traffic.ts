@@ -44,7 +44,7 @@ export function login(role: string, secretId = role): Call {
 
 export const userLogin = (user: string) => call("", "update", `auth/ldap/login/${user}`, { password: hashed(user) });
 
-export const missing = (base: Call): Call => ({ ...base, response: {} });
+export const missing = ({ response: _response, ...base }: Call): Call => base;
 export const failed = (base: Call, error = "invalid request", detail = error): Call => ({
   ...base,
   auth: base.request?.client_token ? (base.auth ?? {}) : {},

@@ -68,7 +68,7 @@ it.each(["vault", "openbao"])(
     await log.write([record("long", { product, bytes: 2_000_000 }), record("broken", { product }).slice(0, 70)]);
     await log.read();
 
-    expect([responses, log.source("a").dropped]).toEqual([[undefined], 1]);
+    expect([responses, log.source("a").dropped]).toEqual([[{ data: {} }], 1]);
   },
 );
 
