@@ -28,7 +28,7 @@ const callers = graph({
   title: "Callers that fail most",
   description: "Failed requests of each caller in the five to six minutes before.",
   query: { "{{caller}}": highest("sealwatch_audit_log_recent_caller_failures", "caller") },
-  unit: "short",
+  unit: "none",
   empty: "None failed, or auditLog.callerLabels is off.",
   runbook: "clients-failing",
 });
