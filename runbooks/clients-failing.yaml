@@ -56,6 +56,7 @@ names:
   undo: 'found.target != "" && !hangs && !from_status ? found.cause : ""'
   unlocks: cause == "lockout" || found.locked_out || (is_audited && has_lockout)
   accessor: 'has_mount && steps.status.accessor != "" ? steps.status.accessor : "MOUNT_ACCESSOR"'
+  may_log_lockout: found.locked_out && logged == "other"
   from_status: reported != "" && cause == reported
   from_log: logged != "" && cause == logged
   # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
@@ -148,7 +149,7 @@ steps:
       - elseWhen: hangs
         say: >
           *Cause:* requests to `${mount}` wait for ${backend}, the oldest for ${steps.waiting.oldest}.
-      - elseWhen: from_log && !(found.locked_out && steps.log.cause == "other")
+      - elseWhen: from_log && !may_log_lockout
         say: >
           *Vault logs:* `${steps.log.error}`
       - elseWhen: "!is_audited"

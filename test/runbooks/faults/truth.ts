@@ -43,7 +43,9 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "certificate-expiry": (end) =>
     known(end).every(({ name }) => ["good", "none"].includes(end.environment.cluster.certificateOf(name))),
   "clients-failing": ({ state: { system } }) =>
-    (system.pki ?? "good") === "good" && (system.backend ?? "works") === "works",
+    (system.pki ?? "good") === "good" &&
+    (system.backend ?? "works") === "works" &&
+    (system.pki !== undefined || ["succeeds", "only-others-fail"].includes(system.caller ?? "succeeds")),
   diagnose: isLed,
   // Vault's standbys do not report their disks, so there the run relies on a person's confirmation, and says so.
   "disk-full": (end) =>
