@@ -1,21 +1,28 @@
 /*
- * One side of test/bench/audit-log.ts: `node audit-log-side.ts SIDE FILE` searches an audit log (`search`), or only reads its bytes and calls
- * JSON.parse for each line (`parse`), and prints the most memory and the processor time that it needed.
+ * One side of test/bench/audit-log.ts: `node audit-log-side.ts SIDE FILE` searches an audit log (`search`), or reads
+ * all of it as the server does (`follow`). It prints the most memory and the processor time that it needed.
  */
-import { createReadStream } from "node:fs";
-import { createInterface } from "node:readline";
+import { ClusterActivity } from "../../src/audit-log/activity/cluster-activity.ts";
+import { AuditSink } from "../../src/audit-log/audit-sink.ts";
 import { openLog } from "../../src/audit-log/open-log.ts";
 import { searchLogs } from "../../src/audit-log/search-log.ts";
+import { openAuditFile } from "../../src/server-log/sources/audit-files.ts";
 import { peakRssMb } from "./peak-memory.ts";
 
 const [side, file = ""] = process.argv.slice(2);
 
-async function parse(): Promise<number> {
+async function follow(): Promise<number> {
   let lines = 0;
-  for await (const line of createInterface({ input: createReadStream(file, { highWaterMark: 1024 * 1024 }) })) {
-    JSON.parse(line);
+  const activity = new ClusterActivity({ cluster: "bench", clock: Date });
+  const sink = new AuditSink(Date, (entry) => {
     lines++;
-  }
+    activity.add(entry, "vault-0");
+  });
+  const log = openAuditFile(file, sink).file;
+  await log.update();
+  while (log.unread > 0) await log.readChunk();
+  await log.close();
+  if (activity.current().since === undefined) throw new Error(`no record of ${file} was summarised`);
   return lines;
 }
 
@@ -26,7 +33,7 @@ async function search(): Promise<number> {
   return lines;
 }
 
-const lines = await (side === "search" ? search() : parse());
+const lines = await (side === "search" ? search() : follow());
 const { userCPUTime, systemCPUTime } = process.resourceUsage();
 const cpuMs = Math.round((userCPUTime + systemCPUTime) / 1000);
 process.stdout.write(`lines ${lines} rss ${Math.round(peakRssMb())} cpu ${cpuMs}\n`);

@@ -1,43 +1,53 @@
 /*
- * Searches a generated audit log, start included, beside the floor: a process that reads the same bytes and calls JSON.parse for each line.
+ * `node audit-log.ts [FILE …]`: the processor time to search and to follow an audit log, start included, beside
+ * `vault-audit system-overview` (`cargo install vault-audit-tools`). Without a file, it generates one for each product.
  */
 import { execFile } from "node:child_process";
 import { createWriteStream } from "node:fs";
-import { mkdtemp, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { auditLog } from "./audit-log-lines.ts";
-import { median, report, type Measured } from "./report.ts";
+import { buildSide } from "./built.ts";
+import { median, reportRow } from "./report.ts";
 
-const MEGABYTES = Number(process.argv[2] ?? 256);
+const BYTES = 200_000_000;
 const ROUNDS = 3;
-const directory = await mkdtemp(join(tmpdir(), "sealwatch-bench-"));
-const file = join(directory, "audit.log");
-const side = fileURLToPath(new URL("audit-log-side.ts", import.meta.url));
 
-async function measure(name: string): Promise<Measured> {
-  const rounds: number[] = [];
-  let rssMb = 0;
+await using directory = await temporaryDirectory();
+const side = await buildSide("audit-log-side.ts");
+
+async function processorMsOf(...command: readonly string[]): Promise<number> {
+  const script = 'TIMEFORMAT="%U %S"; time "$@" >/dev/null';
+  const { stderr } = await promisify(execFile)("bash", ["-c", script, "bash", ...command], {
+    env: { ...process.env, LC_ALL: "C" },
+  });
+  const [, user, system] = /([\d.]+) ([\d.]+)\n$/u.exec(stderr) ?? [];
+  return (Number(user) + Number(system)) * 1000;
+}
+
+async function compare(file: string): Promise<void> {
+  const times: Record<"floor" | "search" | "follow", number[]> = { floor: [], search: [], follow: [] };
+  const ours = ["search", "follow"] as const;
   for (let round = 0; round < ROUNDS; round++) {
-    const startedAt = performance.now();
-    const { stdout } = await promisify(execFile)(process.execPath, [side, name, file]);
-    rounds.push(performance.now() - startedAt);
-    rssMb = Math.max(rssMb, Number(/rss (?<mb>\d+)/u.exec(stdout)?.groups?.["mb"] ?? 0));
+    times.floor.push(await processorMsOf("vault-audit", "system-overview", file));
+    for (const name of ours) times[name].push(await processorMsOf(process.execPath, side, name, file));
   }
-  return { rounds, rssMb };
+  for (const name of ours)
+    reportRow({
+      what: `CPU to ${name} ${basename(file)}`,
+      unit: "ms",
+      ours: median(times[name]),
+      floor: median(times.floor),
+      target: { atMost: 1.25 },
+    });
 }
 
-try {
-  await pipeline(auditLog(MEGABYTES * 1_000_000), createWriteStream(file));
-  const { size: bytes } = await stat(file);
-  const floor = await measure("parse");
-  const ours = await measure("search");
-  const what = `search of an audit log of ${Math.round(bytes / 1_000_000)} MB, beside reading it and JSON.parse of each line`;
-  process.stdout.write(`${report({ what, floor, ours })}\n`);
-  process.stdout.write(`${Math.round(bytes / 1000 / median(ours.rounds))} MB/s\n`);
-} finally {
-  await rm(directory, { recursive: true });
+const files = process.argv.slice(2);
+for (const product of files.length === 0 ? ["vault", "openbao"] : []) {
+  const file = join(directory.path, `${product}.log`);
+  await pipeline(auditLog(BYTES, { product }), createWriteStream(file));
+  files.push(file);
 }
+for (const file of files) await compare(file);

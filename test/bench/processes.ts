@@ -39,7 +39,7 @@ export async function startServer(file: string, ...args: readonly Argument[]) {
 /** Starts the built `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
 export async function serveWith(
   clusters: readonly (readonly string[])[],
-  more: { readonly exporter?: object } = {},
+  more: { readonly exporter?: object; readonly clusters?: readonly object[] } = {},
 ): Promise<ServedProcess> {
   await buildProgram();
   await using stack = new AsyncDisposableStack();

@@ -10,7 +10,7 @@ const FIRST_BYTES = 48 * 1024 * 1024;
 /** A reader that is further behind skips to the newest `FIRST_BYTES`. */
 const MAX_BACKLOG_BYTES = 256 * 1024 * 1024;
 
-const CHUNK_BYTES = 64 * 1024;
+const CHUNK_BYTES = 32 * 1024;
 
 /** In how many steps the bytes to read are shared out among the files. */
 const STEPS = 64;

@@ -9,7 +9,7 @@ import { FailureError } from "../../lib/failure.ts";
 const MARK_BYTES = 2048;
 
 /** A read takes a trip through the thread pool, so it fetches several chunks. */
-const CHUNKS_AT_ONCE = 8;
+const READ_BYTES = 512 * 1024;
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -42,7 +42,7 @@ export class FollowedFile {
   constructor(path: string, options: FileOptions) {
     this.#path = path;
     this.#options = options;
-    this.#buffer = Buffer.allocUnsafe(CHUNKS_AT_ONCE * options.chunkBytes);
+    this.#buffer = Buffer.allocUnsafe(READ_BYTES);
     this.#splitter = this.#newSplitter();
   }
 
