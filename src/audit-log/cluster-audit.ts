@@ -6,6 +6,8 @@ export type AuditSource = {
   readonly source: "file" | "pod" | "push";
   /** Why it cannot be read now, and what to do. */
   readonly error?: string | undefined;
+  /** The error is that its file does not exist. */
+  readonly isMissing?: boolean | undefined;
   /** The time of its newest record; undefined until one has arrived. Vault's standbys write none. */
   readonly lastRecordAt: Timestamp | undefined;
   /** How far the reader is behind the server; 0 for a log that is idle. */

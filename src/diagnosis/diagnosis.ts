@@ -137,11 +137,16 @@ function createLogReader(): (
   observation: FactReads["observation"],
 ) => Promise<Pick<ClusterState, "logs" | "audit">> {
   const readEvidence = createEvidenceReader();
-  return async (reads, { at, leaderStatus }) => {
+  return async (reads, { at, leaderStatus, nodes }) => {
+    const leader = leaderOf(leaderStatus);
+    // Only OpenBao's standbys serve requests.
+    const idle = nodes
+      .filter(({ name, status }) => name !== leader && (status?.state !== "standby" || status.health?.hasVaultOnlyKeys))
+      .map(({ name }) => name);
     const logs = await reads.logs?.(reads.signal);
     return {
       logs,
-      audit: logs?.audit && (await readEvidence(reads, logs.audit, { at, leader: leaderOf(leaderStatus) })),
+      audit: logs?.audit && (await readEvidence(reads, logs.audit, { at, leader, idle })),
     };
   };
 }

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { BoundedMap } from "./bounded-map.ts";
-import { Change, pathInMount } from "./change.ts";
-import { isPortable, type FieldDigests } from "./digest.ts";
+import { Change, isKvSetting, pathInMount } from "./change.ts";
+import { isPortable, NO_FIELDS, type FieldDigests } from "./digest.ts";
 import { holdsSecrets } from "./outcome.ts";
 import type { ParsedRequest } from "./parse-request.ts";
 
@@ -37,8 +37,9 @@ export class ChangeLog {
   readonly #writes = new BoundedMap<string, Write>(MAX_WRITES, ({ at }) => at);
 
   add(request: ParsedRequest): void {
-    const { at, caller, address, operation, namespace, path, mount, mountType, fields } = request;
+    const { at, caller, address, operation, namespace, path, mount, mountType } = request;
     if (!isAdministrative(request)) return;
+    const fields = holdsSecrets(mountType) && !isKvSetting(pathInMount(request)) ? NO_FIELDS : request.fields;
     const before = this.#writes.get(namespace + path);
     const isNewer = at > (before?.at ?? 0);
     if (isNewer && (fields.size > 0 || before) && !ROUTINE.test(path))

@@ -23,3 +23,8 @@ export type Change = z.infer<typeof Change>;
 export function pathInMount({ namespace, path, mount }: Pick<Change, "namespace" | "path" | "mount">): string {
   return (namespace + path).slice(mount.length);
 }
+
+/** Whether a path within a KV mount takes settings, and not a secret. */
+export function isKvSetting(path: string): boolean {
+  return path === "config" || path.startsWith("metadata/");
+}

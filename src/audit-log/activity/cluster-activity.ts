@@ -18,8 +18,6 @@ export type Activity = {
   readonly changes: readonly Change[];
   /** The oldest record that counts; undefined if there was none. */
   readonly since: Timestamp | undefined;
-  /** Each node's newest record that any process has read. */
-  readonly lastRecords: ReadonlyMap<string, Timestamp>;
 };
 
 /** A terminal only reads. */
@@ -32,7 +30,6 @@ export type ActivityOptions = UsageOptions;
 
 const Stored = StoredChanges.extend({
   since: z.number(),
-  lastRecords: z.array(z.tuple([z.string(), z.number()])),
   flows: z.array(Flow),
   credentials: StoredCredentials,
   forwarded: z.array(z.string()),
@@ -41,7 +38,6 @@ type Stored = z.infer<typeof Stored>;
 
 const NOTHING: Stored = {
   since: Infinity,
-  lastRecords: [],
   flows: [],
   credentials: [],
   forwarded: [],
@@ -62,7 +58,6 @@ export class ClusterActivity {
   readonly #flows = new Flows();
   readonly #changes = new ChangeLog();
   readonly #forwards = new ForwardFilter((request) => this.#count(request));
-  readonly #lastRecords = new Map<string, Timestamp>();
   readonly #usage: UsageTracker;
   #since = Infinity;
   #syncedAt = -Infinity;
@@ -77,7 +72,6 @@ export class ClusterActivity {
     const request = parseRequest(entry, node, this.#credentials);
     if (request === undefined || request.at > this.#options.clock.now() + MAX_AHEAD_MS) return;
     this.#since = Math.min(this.#since, request.at);
-    this.#noteRecord(node, request.at);
     this.#forwards.add(request);
   }
 
@@ -104,7 +98,6 @@ export class ClusterActivity {
       usage: this.#usage.current(),
       changes: this.#changes.since(now - KEEP_MS),
       since: this.#since === Infinity ? undefined : Math.max(this.#since, now - KEEP_MS),
-      lastRecords: new Map(this.#lastRecords),
     };
   }
 
@@ -114,17 +107,11 @@ export class ClusterActivity {
     this.#usage.add(request);
   }
 
-  #noteRecord(node: string, at: Timestamp): void {
-    if (at > (this.#lastRecords.get(node) ?? 0)) this.#lastRecords.set(node, at);
-  }
-
   #merge(stored: Stored): Stored {
     const keptFrom = this.#options.clock.now() - KEEP_MS;
     this.#since = Math.min(this.#since, stored.since);
-    for (const [node, at] of stored.lastRecords) this.#noteRecord(node, at);
     return {
       since: this.#since,
-      lastRecords: [...this.#lastRecords].filter(([, at]) => at >= keptFrom),
       flows: this.#flows.merge(stored.flows, keptFrom),
       credentials: this.#credentials.merge(stored.credentials).filter(([, { usedAt }]) => usedAt >= keptFrom),
       forwarded: this.#forwards.merge(stored.forwarded),

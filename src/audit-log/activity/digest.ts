@@ -12,7 +12,7 @@ export type FieldDigests = ReadonlyMap<string, Digest>;
 /** V8 copies a slice this short. A longer one would keep the whole text alive. */
 const LENGTH = 12;
 const MAX_FIELDS = 40;
-const NO_FIELDS: FieldDigests = new Map();
+export const NO_FIELDS: FieldDigests = new Map();
 
 const LOCAL = "~";
 const SALT = randomBytes(16).toString("hex");

@@ -131,7 +131,10 @@ function addSuccess(flow: OwnFlow, { at, fields, policies, address, isLeased }: 
   addOutcome(flow.series, at);
   flow.isLeased ||= isLeased;
   const usual = (flow.usual ??= { fields, policies, varying: [], addresses: [address] });
-  const varying = usual.fields === fields ? [] : differingFields(usual.fields, fields);
+  const varying =
+    usual.fields === fields
+      ? []
+      : differingFields(usual.fields, fields).map((name) => variationOf(name, usual.fields, fields));
   if (varying.some((name) => !usual.varying.includes(name)))
     usual.varying = [...new Set([...usual.varying, ...varying])].slice(0, 40);
   if (usual.addresses.length < MAX_ADDRESSES && !usual.addresses.includes(address)) usual.addresses.push(address);
@@ -139,9 +142,16 @@ function addSuccess(flow: OwnFlow, { at, fields, policies, address, isLeased }: 
   usual.policies = policies;
 }
 
+/** A field whose value always varies may still be one that was never missing. */
+function variationOf(name: string, left: FieldDigests, right: FieldDigests): string {
+  return left.has(name) && right.has(name) ? name : `${name}\n`;
+}
+
 function differenceOf(usual: Usual, { fields, policies, address }: ParsedRequest): Difference {
   return {
-    fields: differingFields(usual.fields, fields).filter((name) => !usual.varying.includes(name)),
+    fields: differingFields(usual.fields, fields).filter(
+      (name) => !usual.varying.includes(variationOf(name, usual.fields, fields)),
+    ),
     lostPolicies: usual.policies.filter((policy) => !policies.includes(policy)),
     gainedPolicies: policies.filter((policy) => !usual.policies.includes(policy)),
     address: usual.addresses.length >= MAX_ADDRESSES || usual.addresses.includes(address) ? "" : address,

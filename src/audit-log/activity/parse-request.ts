@@ -1,7 +1,9 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
+import { isRecord } from "../../lib/json.ts";
 import type { AuditEntry } from "../audit-entry.ts";
 import type { AuditedRequest } from "./audited-request.ts";
+import { isKvSetting, pathInMount } from "./change.ts";
 import { Expiry, expiryOf, type Credential, type Credentials } from "./credentials.ts";
 import { digestFields, type FieldDigests } from "./digest.ts";
 import { callerOf, roleOf, takesPassword, toName } from "./names.ts";
@@ -58,7 +60,8 @@ function readFields(
   at: Timestamp,
 ): ParsedRequest {
   const { auth, response } = entry;
-  const [namespace, path, mount] = [toName(logged.namespace?.path), toName(logged.path), toName(logged.mount_point)];
+  const [namespace, path, point] = [toName(logged.namespace?.path), toName(logged.path), toName(logged.mount_point)];
+  const mount = point === "" || point.startsWith(namespace) ? point : namespace + point;
   const mountType = toName(logged.mount_type);
   return {
     at,
@@ -70,20 +73,23 @@ function readFields(
     operation: toName(logged.operation),
     namespace,
     path,
-    mount: mount === "" || mount.startsWith(namespace) ? mount : namespace + mount,
+    mount,
     mountType,
     outcome: outcomeOf(entry),
     isLeased: createsLease(path, response),
     isLogin: path.startsWith("auth/") && /\/(?:login(?:\/[^/]+)?|oidc\/callback)$/u.test(path),
-    fields: digestFields(holdsSecrets(mountType) && isSecretWrite(logged) ? undefined : logged.data),
+    fields: digestFields(
+      holdsSecrets(mountType) ? parametersOf(logged, pathInMount({ namespace, path, mount })) : logged.data,
+    ),
     policies: NO_POLICIES,
     failure: undefined,
   };
 }
 
-/** Even the keys of a secret are its content. */
-function isSecretWrite({ operation, path, mount_point: mount }: NonNullable<AuditEntry["request"]>): boolean {
-  return operation !== "read" && !/^(?:config$|metadata\/)/u.test(toName(path).slice(toName(mount).length));
+/** Leaves out a secret's content, of which its keys are a part. */
+function parametersOf({ operation, data }: NonNullable<AuditEntry["request"]>, path: string): unknown {
+  if (operation === "read" || isKvSetting(path)) return data;
+  return isRecord(data) && isRecord(data["options"]) ? { options: data["options"] } : undefined;
 }
 
 function toAddress(value: unknown): string {

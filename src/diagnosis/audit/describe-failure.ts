@@ -45,11 +45,14 @@ function describeError(group: FailureGroup, { now, errors }: Context): Words {
   const paths = codeList([...new Set(group.map((each) => displayPath(each.flow)))], 1);
   const verb =
     flow.operation === "update" && !holdsSecrets(flow.mountType) ? "call" : (VERBS[flow.operation] ?? flow.operation);
+  const isHidden = first.stage === "mount" && first.hashedError !== "" && !errors.has(first.hashedError);
   const isPartial = group.every((each) => each.ok > each.failed.count / 10);
   return {
     caption: `${who} ${isPartial ? "often " : ""}cannot ${verb} ${paths} since ${formatTime(failed.from, now)}`,
     text: errors.get(first.hashedError) ?? first.error,
-    hint: `${describeRate(group)} ${describeAddresses(group)}`.trim(),
+    hint: [describeRate(group), describeAddresses(group), isHidden && "The client's own log has the full error."]
+      .filter(Boolean)
+      .join(" "),
   };
 }
 

@@ -10,6 +10,8 @@ import { findFailingFlows, type FailingFlow } from "./failing-flows.ts";
 export type EvidenceContext = {
   readonly at: Timestamp;
   readonly leader: string | undefined;
+  /** The nodes that write no records now. */
+  readonly idle?: readonly string[];
   /** The hashed errors that were recovered, by their digest. */
   readonly errors?: ReadonlyMap<string, string>;
 };
@@ -25,9 +27,10 @@ const MAX_SILENCE_MS = 150_000;
 /** Says who fails, with which error, and what went before. */
 export function findAuditEvidence(
   audit: ClusterAudit,
-  { at, leader, errors = new Map() }: EvidenceContext,
+  { at, leader, idle = [], errors = new Map() }: EvidenceContext,
 ): AuditEvidence {
-  const { sources, activity } = audit;
+  const { activity } = audit;
+  const sources = withoutUnusedFiles(audit.sources, idle);
   const { failing, recovered } = findFailingFlows(activity.flows, at);
   const successes = lastSuccesses(failing.length > 0 ? activity.flows : []);
   const othersSucceed = ({ flow, failed }: FailingFlow): boolean =>
@@ -46,16 +49,29 @@ export function findAuditEvidence(
       quotes: words.map((each) => ({ ...each, node: "", at: since, relevance: "client", mount, problem })),
     };
   });
-  const gap = [...sources].map(([node, source]) => describeGap(node, source, at)).find(Boolean);
-  const isArriving = at - (activity.lastRecords.get(leader ?? "") ?? 0) < MAX_SILENCE_MS;
+  const gap = [...sources]
+    .map(([node, source]) => (idle.includes(node) ? undefined : describeGap(node, source, at)))
+    .find(Boolean);
+  const isArriving = at - (sources.get(leader ?? "")?.lastRecordAt ?? 0) < MAX_SILENCE_MS;
   const isPage = ({ problem }: ClientFailure): number => Number(problem === "mount-failing");
   return {
-    ...audit,
+    sources,
+    activity,
     isCurrent: isArriving && gap === undefined,
     gap,
     failures: failures.toSorted((left, right) => isPage(right) - isPage(left)).slice(0, MAX_FAILURES),
     recovered: recovered.map(idOf),
   };
+}
+
+/** A node of HashiCorp Vault creates its file when it first leads. */
+function withoutUnusedFiles(sources: ClusterAudit["sources"], idle: readonly string[]): ClusterAudit["sources"] {
+  return new Map(
+    [...sources].map(([node, source]) => [
+      node,
+      source.isMissing && idle.includes(node) ? { ...source, error: undefined } : source,
+    ]),
+  );
 }
 
 function describeGap(

@@ -19,7 +19,10 @@ const UNMOUNT_MS = 20_000;
 const DELAYED_MS = 3_600_000;
 
 const COSMETIC = /^(?:description|custom_metadata|listing_visibility|audit_non_hmac_\w+)$/u;
-const MOUNT_SETTINGS = /^(?:config|rotate-root|reset|reload|root|intermediate|issuers?|crls?|tidy)(?:\/|$)/u;
+
+/** They configure a whole mount, or change a password in its backend, which may be the one that Vault uses. */
+const MOUNT_SETTINGS =
+  /^(?:config|rotate-\w+|static-roles?|library|reset|reload|root|intermediate|issuers?|crls?|tidy)(?:\/|$)/u;
 
 /** The write that bears most closely on a failure. `changes` has the newest first. */
 export function findRelatedChange(
@@ -32,9 +35,12 @@ export function findRelatedChange(
   // What was there before the first success is the set-up.
   const from = Math.min(lastGoodAt - SLACK_MS, Math.max(failed.from - DELAYED_MS, past.ok?.from ?? Infinity));
   const hasLostPolicy = (first.difference?.lostPolicies.length ?? 0) > 0;
-  const ranked = changes.flatMap((change) => {
+  const suspects = changes.filter(
+    (change) => change.at >= from && !isHarmless(change) && !isOwnRequest(change, failing),
+  );
+  const ranked = suspects.flatMap((change) => {
     const { at } = change;
-    if (at < from || at > failed.from + (isUnmount(change) ? UNMOUNT_MS : SLACK_MS) || isHarmless(change)) return [];
+    if (at > failed.from + (isUnmount(change) ? UNMOUNT_MS : SLACK_MS)) return [];
     const relation = relationOf(change, failing);
     // In a partial failure, other instances succeed in between.
     const isImmediate = at >= lastGoodAt - (ok > 0 ? 10_000 : SLACK_MS);
@@ -68,6 +74,11 @@ function grantsPolicies({ path, fields, omitted = [], operation }: Change): bool
   const isGrant =
     operation === "delete" || [...fields, ...omitted].some((field) => /policies|member|group/u.test(field));
   return isGrant && /^(?:auth|identity)\//u.test(path);
+}
+
+function isOwnRequest({ caller, operation, path }: Change, { flow }: FailingFlow): boolean {
+  const isSameOperation = flow.operation === (operation === "delete" ? "delete" : "update");
+  return isSameOperation && caller === flow.caller && pathPattern(path) === flow.path;
 }
 
 /** Only a write to what has refused the request can be its cause. */
@@ -143,8 +154,8 @@ function relationInMount(change: Change, failing: FailingFlow): number {
   if (holdsSecrets(change.mountType)) {
     const secretOf = (of: string): string =>
       pathPattern(of).replace(/^(?:data|metadata|delete|destroy|subkeys)\//u, "");
-    if (path === "config") return flow.operation === "update" ? SHARED : NONE;
-    return secretOf(path) === secretOf(pathInMount(flow)) ? OWN : NONE;
+    if (secretOf(path) === secretOf(pathInMount(flow))) return OWN;
+    return path === "config" && flow.operation === "update" ? SHARED : NONE;
   }
   const [name = ""] = segmentsOf(change);
   if (flow.path.startsWith("auth/") && namesCaller(change, failing)) return OWN;

@@ -23,6 +23,7 @@ export type AuditFile = {
   /** What was written until then has been read or skipped. Undefined before the first read. */
   readUpTo?: Timestamp | undefined;
   error?: string | undefined;
+  isMissing?: boolean;
 };
 
 export type ReadOptions = {
@@ -65,10 +66,12 @@ async function readNew(
 }
 
 async function update(source: AuditFile): Promise<void> {
-  source.error = await source.file.update().then(
+  const error = await source.file.update().then(
     () => undefined,
-    (error: unknown) => toFailure(error).message,
+    (thrown: unknown) => thrown,
   );
+  source.error = error === undefined ? undefined : toFailure(error).message;
+  source.isMissing = error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ENOENT";
 }
 
 function isAtEnd({ file, error }: AuditFile): boolean {

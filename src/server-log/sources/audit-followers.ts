@@ -124,7 +124,10 @@ export class AuditFollowers {
     const { dropped } = this.#isReadOnly ? merged : own;
     const { lastRecordAt, lagMs, isPushed } = target.source === "file" ? own : merged;
     const state = { lastRecordAt, lagMs, dropped, droppedAt: merged.droppedAt };
-    if (target.source === "file") return { ...state, source: "file", error: this.#files.get(target.name)?.error };
+    if (target.source === "file") {
+      const { error, isMissing } = this.#files.get(target.name) ?? {};
+      return { ...state, source: "file", error, ...(isMissing && { isMissing }) };
+    }
     return target.source === "push" || isPushed
       ? { ...state, source: "push" }
       : { ...state, source: "pod", error: podError };

@@ -73,11 +73,13 @@ export function createTraffic() {
       activity.add(record, node);
     }
   };
-  const audit = () => ({ sources: new Map(), activity: activity.current() });
+  const source = () => ({ source: "file" as const, lastRecordAt: now, lagMs: 0, dropped: 0, droppedAt: undefined });
+  const audit = () => ({ sources: new Map([["vault-0", source()]]), activity: activity.current() });
   const evidence = () => findAuditEvidence(audit(), { at: now, leader: "vault-0" });
   return {
     add,
     audit,
+    source,
     evidence,
     stored,
     now: () => now,

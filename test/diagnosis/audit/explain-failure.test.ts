@@ -48,6 +48,7 @@ describe("the cause of a failure", () => {
     ["secret-deleted", shop, call("operator", "delete", "secret/data/shop/db"), missing(shop)],
     ["changed", shop, call("operator", "delete", "secret/metadata/shop/db"), missing(shop)],
     ["policy-changed", shop, write("sys/policies/acl/shop", { policy: hashed("") }), denied(shop)],
+    ["changed", creds, write("database/static-roles/owner", { username: hashed("vault") }), failed(creds)],
     ["changed", creds, write("database/rotate-root/main"), failed(creds)],
     ["changed", creds, call("operator", "delete", "database/roles/shop"), failed(creds)],
     ["changed", creds, call("operator", "delete", "sys/mounts/database"), missing(creds)],
@@ -99,6 +100,14 @@ describe("the cause of a failure", () => {
     const failure = failureOf({ good: login("shop"), bad: failed(login("shop", "typo")) });
     expect(failure).toMatchObject({ cause: "request-differs", callers: ["shop"] });
     expect(failure?.quotes[1]?.caption).toContain("`secret_id`");
+  });
+
+  it("is a parameter that is now missing, and not the caller's own last write", () => {
+    const put = (more: object) => call("shop", "update", "secret/data/shop/db", { data: {}, ...more });
+    const traffic = createTraffic();
+    traffic.repeat(60, (cas) => [put({ options: { cas } })]);
+    traffic.repeat(40, [failed(put({}))]);
+    expect(traffic.failures()).toMatchObject([{ cause: "request-differs", change: undefined }]);
   });
 
   const tokenFor = (seconds: number) => ({

@@ -14,9 +14,7 @@ import { createTraffic, denied, failed, hashed, login, read } from "./audit-traf
 
 function evaluate(traffic: ReturnType<typeof createTraffic>, source = {}) {
   const at = traffic.now();
-  const sources = new Map([
-    ["vault-0", { source: "file" as const, lastRecordAt: at, lagMs: 0, dropped: 0, droppedAt: undefined, ...source }],
-  ]);
+  const sources = new Map([["vault-0", { ...traffic.source(), ...source }]]);
   const audit = findAuditEvidence({ ...traffic.audit(), sources }, { at, leader: "vault-0" });
   return evaluateCluster(
     PROBLEMS,
@@ -61,6 +59,21 @@ describe("the client problems with an audit log", () => {
       expect(unknown(gap)?.why).toContain("vault-0");
     },
   );
+
+  it("misses a node's file only if that node writes records", () => {
+    const sources = new Map([
+      ["vault-0", quiet.source()],
+      ["vault-1", { ...quiet.source(), error: "no file", isMissing: true }],
+    ]);
+    const stateWith = (idle: string[]) => {
+      const evidence = findAuditEvidence({ ...quiet.audit(), sources }, { at: quiet.now(), leader: "vault-0", idle });
+      return [evidence.isCurrent, evidence.sources.get("vault-1")?.error];
+    };
+    expect([stateWith(["vault-1"]), stateWith([])]).toEqual([
+      [true, undefined],
+      [false, "no file"],
+    ]);
+  });
 
   it("drops the metrics' guesses only while the log is current, and can show them", () => {
     const [guess, quota] = [{ mount: "secret/" }, { isUnaudited: true as const }];
