@@ -30,7 +30,7 @@ const INCIDENTS: readonly Incident[] = [
   {
     title: "A dead node is removed from raft, and none takes its place",
     problem: "too-few-voters",
-    beside: ["stopped-node"],
+    beside: ["non-member"],
     harmful: ["restart"],
     rules: "shipped",
     alertCases: { "too-few-voters": "vault" },
