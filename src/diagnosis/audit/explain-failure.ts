@@ -35,9 +35,9 @@ function causeOf(change: Change): FailureCause {
 }
 
 const ADVICE: Readonly<Record<Exclude<FailureCause, "unknown">, string>> = {
-  "secret-deleted": "Ask its author why it was deleted. Unless it has leaked, undelete that version.",
-  "policy-changed": "Ask its author whether the client was meant to lose access. If not, restore the previous policy.",
-  changed: "Ask its author about that change. Undo it, or adapt the client.",
+  "secret-deleted": "Undelete the secret's newest version, unless it was deleted because it has leaked.",
+  "policy-changed": "Restore the client's previous policy, unless it was meant to lose access.",
+  changed: "It began with a write to Vault. Ask its author to undo it, or adapt the client.",
   "secret-id-expired": "Issue a new secret ID, and give it to the client.",
   "token-expired": "Have the client log in again, or give it a new token.",
   "lease-ended": "Restart the client, so that it fetches new credentials. Make its token outlive its leases.",
