@@ -18,7 +18,8 @@ import { wait } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
-import { nextActionLines } from "../next-action.ts";
+import { clientQuotes, type LogQuote } from "../../diagnosis/logs/log-quote.ts";
+import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 
 /** With `watchUntil`, it polls until that signal, and the exit code is that of the last poll. */
@@ -243,7 +244,7 @@ export function renderStatus(view: ClusterStatusView): readonly string[] {
     ...(upgrade === undefined ? [] : [`  ${upgrade}`]),
     ...(lead === undefined ? [] : problemLines(lead)),
     ...nextActionLines(next),
-    ...problems.filter((problem) => problem !== lead).flatMap(problemLines),
+    ...problems.filter((problem) => problem !== lead).flatMap((problem) => problemLines(problem, view.logQuotes)),
     ...firing.map(
       ({ says, runbook, isOver }) =>
         `  FIRING   ${says}${runbook === undefined || isOver ? "" : ` (runbook ${runbook})`}`,
@@ -253,7 +254,11 @@ export function renderStatus(view: ClusterStatusView): readonly string[] {
   ];
 }
 
-function problemLines(problem: ProblemView): readonly string[] {
+function problemLines(problem: ProblemView, quotes: readonly LogQuote[] = []): readonly string[] {
   const advice = problem.isCovered ? [] : [`           → ${problem.advice}`];
-  return [`  ${MARKS[problem.severity]}  ${problemSentence(problem)} · ${problem.age}`, ...advice];
+  return [
+    `  ${MARKS[problem.severity]}  ${problemSentence(problem)} · ${problem.age}`,
+    ...quoteLines(clientQuotes(quotes, problem.name, problem.mount)),
+    ...advice,
+  ];
 }

@@ -68,6 +68,11 @@ export function clientQuotes(quotes: readonly LogQuote[], problem: string | null
   return quotes.filter((quote) => quote.problem === problem && quote.mount === mount).slice(0, FIRST);
 }
 
+/** For a screen that has room for one finding. */
+export function briefQuotes(shown: readonly LogQuote[] = []): readonly LogQuote[] {
+  return shown.filter(({ relevance }, index) => index === 0 || relevance === "client");
+}
+
 /** What is one click away. */
 export function moreQuotes(quotes: readonly LogQuote[] = [], shown: readonly LogQuote[] = []): readonly LogQuote[] {
   return quotes.filter((quote) => !shown.includes(quote)).slice(0, MORE);

@@ -1,3 +1,4 @@
+import { briefQuotes } from "../../diagnosis/logs/log-quote.ts";
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -184,7 +185,7 @@ function clusterBlocks({ state: { clusters }, actor, catalog, externalUrl }: Hom
     const [text, fix] = [nextActionText(view.next, externalUrl), nextFix({ catalog }, view)];
     return [
       summary,
-      ...quoteBlocks(view.next.logQuotes?.slice(0, 1)),
+      ...quoteBlocks(briefQuotes(view.next.logQuotes)),
       fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text),
     ];
   });

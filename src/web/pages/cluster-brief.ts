@@ -1,3 +1,4 @@
+import { briefQuotes } from "../../diagnosis/logs/log-quote.ts";
 import { RECOVERY_RUNBOOKS, type NextAction } from "../../diagnosis/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -27,7 +28,7 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }:
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}
-    ${next && html`${logQuotes(next.logQuotes?.slice(0, 1))}${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
+    ${next && html`${logQuotes(briefQuotes(next.logQuotes))}${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
   return { state, next, forbidden: all.flatMap(forbiddenRemedies) };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { renderStatus } from "../../../src/cli/subcommands/status.ts";
 import { createEvidenceReader } from "../../../src/diagnosis/audit/error-recovery.ts";
 import { findAuditEvidence } from "../../../src/diagnosis/audit/find-evidence.ts";
 import { withAuditFindings } from "../../../src/diagnosis/audit/findings.ts";
@@ -42,6 +43,14 @@ describe("the client problems with an audit log", () => {
       "checkout",
       "ledger",
     ]);
+  });
+
+  it("names every caller in the terminal", () => {
+    expect(
+      renderStatus(buildStatusView(evaluate(failing)))
+        .join("")
+        .match(/`(?:checkout|ledger)`/gu),
+    ).toEqual(["`checkout`", "`ledger`"]);
   });
 
   it("keeps names out of problems, and from readers without a role", () => {
