@@ -29,7 +29,7 @@ inputs:
     label: mount
     default: ""
     description: The mount that fails, like auth/kubernetes; without it, sealwatch finds it
-  alert: { type: string, label: alertname, default: "", description: "The name of the alert that fires, if one does" }
+  alert: { type: string, label: alertname, default: "", description: "The alert or problem, if the mount has several" }
 names:
   found: steps.clients
   is_seen: found.state == "there"
@@ -225,6 +225,7 @@ steps:
       - when: found.has_audit_log
         say: "`sealwatch changes ${inputs.cluster}` lists what was changed, and by whom."
       - *connect
+      - { when: unlocks, say: "ALIAS is the user's name or the role ID, as `sys/locked-users` lists it. Unlock each." }
       - { when: is_audited, say: "The run waits for a success of this caller. If it has stopped retrying, restart it." }
       - "Watch the log while a client tries: `${program} monitor -log-level=debug`."
       - when: standbys_lock

@@ -21,7 +21,7 @@ export function buildAuditView({ audit, at }: Pick<Evaluation, "audit" | "at">):
         caption: `The caller behind the ${of}`,
         text,
         hint: "",
-        relevance: "known",
+        relevance: "client",
       };
       return { ids: [loadTopic(of, load)], quotes: [quote] };
     }),

@@ -104,9 +104,10 @@ function requestKey({ at, caller, operation, path, count }: Omit<AuditEvent, "ki
   return JSON.stringify([at, caller, operation, path, count]);
 }
 
-function describeEvent({ caller, operation, path, isDenied, count }: AuditEvent): string {
+function describeEvent({ kind, caller, operation, path, isDenied, count }: AuditEvent): string {
   const who = caller === "" ? "An unknown caller" : code(caller);
-  if (count !== undefined) return `${who} made ${count} requests in 5 minutes, mostly to ${code(path)}`;
+  if (count !== undefined)
+    return `${who} ${kind === "denials" ? "was denied" : "read"} ${count} times in 5 minutes, mostly at ${code(path)}`;
   return `${who} ${isDenied ? "was denied" : "requested"} ${code(`${operation} ${path}`)}`;
 }
 

@@ -8,6 +8,7 @@ import type { Prefill } from "./render/start-button.ts";
 export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };
 
 type FixableProblem = {
+  readonly name?: string;
   readonly runbook?: string | undefined;
   readonly node?: string | undefined;
   readonly mount?: string | undefined;
@@ -17,8 +18,9 @@ type FixableProblem = {
 export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, problem: FixableProblem): Fix | undefined {
   const { runbook } = catalog().get(problem.runbook ?? "") ?? catalog().get("diagnose") ?? {};
   if (runbook === undefined) return undefined;
-  const { node, mount } = problem;
-  const atMount = mount !== undefined && runbook.inputs["mount"]?.label === "mount" && { mount };
+  const { name, node, mount } = problem;
+  const atMount = mount !== undefined &&
+    runbook.inputs["mount"]?.label === "mount" && { mount, ...(name && "alert" in runbook.inputs && { alert: name }) };
   return {
     id: runbook.id,
     title: runbook.title,

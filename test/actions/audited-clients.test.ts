@@ -30,6 +30,7 @@ it.each([
   [{ mount: "secret" }, ["denied"]],
   [{ mount: "secret/shop/db" }, ["deleted"]],
   [{ mount: "secret/", alert: "VaultClientErrors" }, ["deleted"]],
+  [{ mount: "secret/", alert: "client-errors" }, ["deleted"]],
   [{ mount: "pki" }, []],
 ])("follows and quotes only the failure that %j asks for", async (input, ids) => {
   const { log_topics: topics } = await read(clusterClientProblems, input);

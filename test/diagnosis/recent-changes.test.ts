@@ -43,7 +43,8 @@ it.each([
 
 it("keeps the newest event of each kind in a shortened list, and searches all of it", () => {
   const writes = Array.from({ length: 200 }, (_, index) => changeOf({ at: NOW - index, caller: `job${index}` }));
-  const view = viewOf(auditOf(writes, [eventOf("seal", POLICY)]));
+  const denials = Array.from({ length: 30 }, (_, count) => eventOf("denials", { ...changeOf(), at: NOW + 1, count }));
+  const view = viewOf(auditOf(writes, [...denials, eventOf("seal", POLICY)]));
 
   expect(inSlack(view)).toMatch(/job0.*Terraform/u);
   expect(inSlack(view)).not.toContain("job199");

@@ -24,7 +24,7 @@ export const clusterClientProblems = defineCheck({
   summary: "Say which clients fail, and at which mount",
   input: z.strictObject({
     mount: OptionalMount,
-    alert: z.string().default("").describe("Of several failures in the audit log, take that of this alert."),
+    alert: z.string().default("").describe("Of several failures in the audit log, take that of this alert or problem."),
   }),
   output: z.object({
     state: z.enum(["there", "not-there", "unknown"]).describe("Whether clients fail."),
@@ -64,7 +64,9 @@ export const clusterClientProblems = defineCheck({
         (each) => each.name === name && (isOfUnknownMount(each) || concerns(locationOf(each, evaluation), wanted)),
       ),
     );
-    const alerted = PROBLEMS.filter((problem) => isAlertOfProblem(alert, problem)).map(({ name }) => name);
+    const alerted = PROBLEMS.filter((problem) => problem.name === alert || isAlertOfProblem(alert, problem)).map(
+      ({ name }) => name,
+    );
     const asked = found.find(({ name }) => alerted.includes(name));
     const failure = chooseFailure(evaluation, wanted, asked);
     const common = { has_audit_log: evaluation.audit?.isCurrent === true, others: Math.max(0, found.length - 1) };

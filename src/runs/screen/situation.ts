@@ -40,7 +40,7 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const logQuotes = quotesFor(view, logTopicsOf(run));
   const quoted = logQuotes.length > 0 && { logQuotes };
   if (condition === "Healthy") return { condition, sentences: [], ...quoted };
-  const worst = primaryProblem(run, problems);
+  const worst = primaryProblem(run, problems, logQuotes[0]);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =
@@ -58,15 +58,13 @@ function hasOwnWarning(run: AnyRun): boolean {
 }
 
 /** The most severe problem, and among those the run's own. An overdue backup must not read as the cause of an incident. */
-function primaryProblem(run: AnyRun, problems: readonly ProblemView[]): ProblemView | undefined {
+function primaryProblem(run: AnyRun, problems: readonly ProblemView[], quote?: LogQuote): ProblemView | undefined {
   const isOwn = ({ runbook }: ProblemView): boolean => runbook === run.runbook.id;
   const relevant = problems.filter(
     (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),
   );
-  const atMount = relevant.find(
-    (each) => isOwn(each) && each.mount !== undefined && each.mount === run.inputs["mount"],
-  );
-  if (atMount !== undefined && relevant[0]?.runbook === atMount.runbook) return atMount;
+  const quoted = relevant.find(({ name, mount = "" }) => name === quote?.problem && mount === quote.mount);
+  if (quoted !== undefined && relevant[0]?.runbook === quoted.runbook) return quoted;
   const gravest = relevant.filter(({ severity }) => severity === relevant[0]?.severity);
   const own = gravest.filter(isOwn);
   return own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];

@@ -137,7 +137,10 @@ function clusterLines(
       .filter(({ isCovered }) => !isCovered)
       .map((problem) => ({
         fix: fixFor(bot, name, problem),
-        lines: [datedLine(problem), ...(hasAdvice(problem) ? [`→ ${line(problem.advice, LONGEST)}`] : [])],
+        lines: [
+          datedLine(problem),
+          ...(hasAdvice(problem) ? [...callerLines(view, problem), `→ ${line(problem.advice, LONGEST)}`] : []),
+        ],
       })),
     ...problems.filter((each) => each.isCovered && each !== lead).map((each) => problemLine(each, true)),
     ...(inFull && firing.length <= MAX_ALERTS
@@ -149,6 +152,11 @@ function clusterLines(
     ...shown.map(nodeLine),
     ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),
   ];
+}
+
+/** A failing client's advice refers to the change that these lines name. */
+function callerLines({ logQuotes }: ClusterStatusView, { name, mount = "" }: ProblemView): readonly string[] {
+  return quoteLines(logQuotes?.filter((quote) => quote.problem === name && quote.mount === mount).slice(0, 2));
 }
 
 function offerChanges(view: ClusterStatusView, inFull: boolean): readonly Block[] {

@@ -27,7 +27,7 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
   const blocks: readonly Block[] = [
     header(`${formatModePrefix(run)}${run.runbook.title} (${run.cluster})`),
     ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
-    ...situationBlocks(screen),
+    ...situationBlocks(screen, run),
     ...blockerBlocks(run, runContext),
     ...remarks,
     section(now),
@@ -44,13 +44,15 @@ export function outcomeLine(run: FinishedRun): string {
   return describeRunStatus({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
 }
 
-function situationBlocks({ situation }: Screen): readonly Block[] {
+function situationBlocks({ situation }: Screen, run: AnyRun): readonly Block[] {
   if (situation === undefined) return [];
   const { condition, sentences, logQuotes } = situation;
+  // The task below the card names the client.
+  const hasTask = run.status === "open" && run.phase.name === "manual";
   const state = clusterState({ condition, state: condition, serves: false });
   return [
     section(sentences.length === 0 ? state : `${state}: ${sentences.map((each) => line(each, 500)).join(" ")}`),
-    ...quoteBlocks(logQuotes),
+    ...quoteBlocks(logQuotes?.filter(({ relevance }) => !hasTask || relevance !== "client")),
   ];
 }
 

@@ -86,8 +86,9 @@ export function actionButton({ run, runbook }: NextAction): Html | false {
   );
 }
 
-function runbookLink({ node, runbook }: ProblemView, cluster: string): Html | false {
-  const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
+function runbookLink({ name, node, mount, runbook }: ProblemView, cluster: string): Html | false {
+  const failure = mount !== undefined && runbook === "clients-failing" && { mount, alert: name };
+  const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }), ...failure }).toString();
   return runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
 }
 

@@ -1,7 +1,5 @@
 /* Public reports of outages that follow a change. Three nodes, because each of OpenBao's refuses its own share. */
-import { execFile } from "node:child_process";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
@@ -11,6 +9,7 @@ import { startClients } from "../../incidents/clients.ts";
 import { write } from "../../incidents/operator.ts";
 import { runDrill, doneBy } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
+import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(400_000);
@@ -21,7 +20,7 @@ const OUTAGES = [
     fault: "signingKeyRotated",
     request: "jwtLogin",
     problem: /"mount-failing".*"auth\/jwt\/"/u,
-    shows: /failed to verify id token signature/u,
+    shows: /× auth\/jwt\/login/u,
   },
   {
     fault: "roleLockedOut",
@@ -33,7 +32,7 @@ const OUTAGES = [
     fault: "policyOverwritten",
     request: "readAsShop",
     problem: /"clients-refused".*"billing\/"/u,
-    shows: /its policy denies the path[^]*billing\/app\ttoken-shop/u,
+    shows: /its policy denies the path[^]*token-shop[^]*× billing\/app/u,
   },
   {
     fault: "quotaTooLow",
@@ -47,13 +46,13 @@ const OUTAGES = [
     problem: /"clients-refused".*"billing\/"/u,
     shows: /Nothing is mounted at billing\//u,
   },
-  { fault: "keyVersionRetired", request: "decrypt", problem: /"client-errors"/u, shows: /\d transit\/decrypt\/cards/u },
-  { fault: "versioningEnabled", request: "readSettings", problem: /"client-errors"/u, shows: /\d settings\/app/u },
+  { fault: "keyVersionRetired", request: "decrypt", problem: /"client-errors"/u, shows: /× transit\/decrypt\/cards/u },
+  { fault: "versioningEnabled", request: "readSettings", problem: /"client-errors"/u, shows: /× settings\/app/u },
 ];
 
 describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a change", (product) => {
   const stack = new AsyncDisposableStack();
-  let fixture, clients, withDatabase, leader;
+  let fixture, clients, withDatabase, leader, shell;
 
   const problems = async () => (await fixture.scrape()).match(/^sealwatch_problem\{.*/gmu) ?? [];
   const notice = async (problem) =>
@@ -68,10 +67,8 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
   async function readAndType({ phase: { text, commands } }) {
     const file = join(leader.directory, "audit-file-a.log");
     const searches = commands.filter((command) => command.includes("AUDIT_LOG"));
-    const printed = await Promise.all(
-      searches.map(async (command) => await promisify(execFile)("sh", ["-c", command.replace("AUDIT_LOG", file)])),
-    );
-    return [text, ...commands, ...printed.map(({ stdout }) => stdout)].join("\n");
+    const results = await Promise.all(searches.map(async (command) => await shell(command.replace("AUDIT_LOG", file))));
+    return [text, ...commands, ...results.map(({ printed }) => printed)].join("\n");
   }
 
   async function drill(fault, cure) {
@@ -106,8 +103,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
     leader = await cluster.activeNode();
     withDatabase = stack.use(await startClients(cluster));
     clients = stack.use(await startChangedClients(cluster));
-    // As the step's help says: otherwise the audit log hashes the error.
-    await write(cluster, "sys/mounts/auth/jwt/tune", { audit_non_hmac_response_keys: "error" });
+    shell = await openShell(fixture);
     const { read, credentials } = withDatabase.requests;
     for (const [name, request] of Object.entries({ read, credentials, ...clients.requests })) {
       const pauseMs = /Login|credentials/u.test(name) ? 1000 : 400;

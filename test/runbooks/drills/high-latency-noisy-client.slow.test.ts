@@ -6,6 +6,7 @@ import { startRequestLoop } from "../../support/request-loop.ts";
 import { approvedBy, runDrill, type StepHandler } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { confirmWork } from "../../support/slack-actions.ts";
+import { commandsOf, openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { inFlight, saidBy } from "./slowness.ts";
 
@@ -42,6 +43,11 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       expect(body).toMatchObject({ data: { path: "team/", interval: 1 } });
       expect(client.statuses()).toContain(429);
       await client.stop();
+      const [search = ""] = commandsOf({ fixture, loaded });
+      const { printed } = await (
+        await openShell(fixture)
+      )(search.replace("AUDIT_LOG", `${active.directory}/audit-file-a.log`));
+      expect(printed).toMatch(/operations\s+hmac-sha256:.* team\/ \d+/u);
       await confirmWork(at, loaded, "alice");
     };
 
