@@ -97,6 +97,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "an audit device with log_raw
       card: await readCard(fixture),
       changesCard: await readCard(fixture, "changes prod"),
       page: await readPage(fixture),
+      changesPage: await readPage(fixture, "/changes?cluster=prod"),
       status: await fixture.terminal("status", "--json"),
       changes: await fixture.terminal("changes", "prod"),
     };
