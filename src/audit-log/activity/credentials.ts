@@ -29,7 +29,7 @@ const Credential = z.object({
 /** It ends with its `parent` token. */
 export type Credential = z.infer<typeof Credential> & { parent?: Credential | undefined };
 
-export const StoredCredentials = z.array(z.tuple([z.string(), Credential]));
+export const StoredCredentials = z.array(z.tuple([z.string(), Credential.extend({ parent: Credential.optional() })]));
 
 /** How a credential ended. `isInherited`: it was the token that had created it which did. */
 export const Expiry = z.object({
@@ -109,12 +109,13 @@ export class Credentials {
     for (const [digest, credential] of stored) {
       const own = this.get(digest);
       if (own === undefined) this.#known.set(digest, credential);
-      else own.expiresAt = Math.max(own.expiresAt, credential.expiresAt);
+      else {
+        own.expiresAt = Math.max(own.expiresAt, credential.expiresAt);
+        own.origin ||= credential.origin;
+        own.parent ??= credential.parent;
+      }
     }
-    return this.#known
-      .mostValuable(MAX_STORED)
-      .filter(([digest]) => isPortable(digest))
-      .map(([digest, { parent: _parent, ...credential }]) => [digest, credential]);
+    return StoredCredentials.parse(this.#known.mostValuable(MAX_STORED).filter(([digest]) => isPortable(digest)));
   }
 
   #addToken(auth: EntryAuth, { at, path }: AuditedRequest, by: Credential | undefined): void {
@@ -126,8 +127,13 @@ export class Credentials {
 
   /** A response has the lease's id in clear, and a request has it hashed. A renewal has both. */
   #addLease(id: unknown, { at, path, caller }: AuditedRequest, fields: FieldDigests, token?: Credential): void {
-    const lease = this.#open(digestOf(id), "lease", caller, at);
     const hashed = fields.get("lease_id");
+    const lease = this.#open(
+      hashed !== undefined && this.get(hashed)?.parent ? hashed : digestOf(id),
+      "lease",
+      caller,
+      at,
+    );
     if (hashed !== undefined) this.#known.set(hashed, lease);
     else if (!path.startsWith("sys/")) [lease.origin, lease.parent] = [path, token];
   }

@@ -164,8 +164,17 @@ function combine(own: Flow | undefined, stored: Flow): Flow {
   const [best, other] = lastOf(stored.series, "ok") > lastOf(own.series, "ok") ? [stored, own] : [own, stored];
   return {
     ...best,
-    series: extend(best.series, other.series),
+    series: extend(
+      best.series.map((bucket) => withKnownExpiry(bucket, other.series)),
+      other.series,
+    ),
     addresses: [...new Map([...stored.addresses, ...own.addresses])].slice(-MAX_ADDRESSES),
     lockedOutAt: Math.max(own.lockedOutAt, stored.lockedOutAt),
   };
+}
+
+/** Only a process that has read a credential's issue knows why it ended. */
+function withKnownExpiry(bucket: Bucket, other: readonly Bucket[]): Bucket {
+  const same = bucket.failed && other.find(({ failed }) => failed?.from === bucket.failed?.from);
+  return same?.first?.expiry === undefined ? bucket : { ...bucket, first: same.first };
 }

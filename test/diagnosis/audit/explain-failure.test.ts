@@ -131,6 +131,17 @@ describe("the cause of a failure", () => {
     expect(failureOf({ good: shop, fault, bad: invalidToken(shop) })?.quotes[1]?.caption).toContain("`operator`");
   });
 
+  it("is a lease's token also for a process that has not read the lease's issue", async () => {
+    const response = { data: {}, secret: { lease_id: "database/creds/shop/1" } };
+    const good = { ...call("shop", "update", "sys/leases/renew", { lease_id: hashed("lease") }), response };
+    const traffic = createTraffic();
+    traffic.add(tokenFor(60), { ...creds, response });
+    traffic.repeat(60, [good]);
+    await traffic.restart(10);
+    traffic.repeat(40, [failed(good)]);
+    expect(traffic.failures()).toMatchObject([{ cause: "lease-ended" }]);
+  });
+
   it.each([failed, invalidToken])("is the end of the token that fetched a lease: %p", (fail) => {
     const response = { data: {}, secret: { lease_id: "database/creds/shop/1" } };
     const good = { ...call("shop", "update", "sys/leases/renew", { lease_id: hashed("lease") }), response };
