@@ -226,7 +226,7 @@ steps:
         say: "`sealwatch changes ${inputs.cluster}` lists what was changed, and by whom."
       - *connect
       - { when: unlocks, say: "ALIAS is the user's name or the role ID, as `sys/locked-users` lists it. Unlock each." }
-      - { when: is_audited, say: "The run waits for a success of this caller. If it has stopped retrying, restart it." }
+      - { when: is_audited, say: "The run waits for a success of this caller. If it has given up, have it try again." }
       - "Watch the log while a client tries: `${program} monitor -log-level=debug`."
       - when: standbys_lock
         say: >-

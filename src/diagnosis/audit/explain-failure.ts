@@ -62,7 +62,7 @@ export function adviceFor({ cause, first, flow }: ExplainedFlow, isLockedOut: bo
   return [
     isRevoked && "First ask why it was revoked: the client may be compromised.",
     cause === "unknown" ? unexplained : ADVICE[cause],
-    isLockedOut && "Then unlock it: the failures have locked it out.",
+    isLockedOut && "Then lift the lockout that the failures have caused.",
   ]
     .filter(Boolean)
     .join(" ");

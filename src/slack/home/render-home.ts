@@ -1,4 +1,3 @@
-import { briefQuotes } from "../../diagnosis/logs/log-quote.ts";
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -185,7 +184,7 @@ function clusterBlocks({ state: { clusters }, actor, catalog, externalUrl }: Hom
     const [text, fix] = [nextActionText(view.next, externalUrl), nextFix({ catalog }, view)];
     return [
       summary,
-      ...quoteBlocks(briefQuotes(view.next.logQuotes)),
+      ...quoteBlocks(view.next.logQuotes?.filter(({ relevance }, index) => index === 0 || relevance === "client")),
       fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text),
     ];
   });
