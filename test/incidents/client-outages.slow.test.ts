@@ -26,7 +26,9 @@ describeOnBoth(["vault", "openbao", "postgresql", "slapd"], "outages of clients"
 
     expect(replays.flatMap((replay) => mistakesIn(quotesOf(replay), replay))).toEqual([]);
     expect(
-      replays.filter(({ times, retryMs }) => Number(times.shown) - Number(times.failed) > 60_000 + retryMs),
+      replays.filter(
+        ({ times, retryMs }) => Number(times.shown) - Number(times.failed) > (retryMs > 1000 ? 100_000 : 60_000),
+      ),
     ).toEqual([]);
     const open = new Set(replays);
     while (open.size > 0) {
@@ -34,7 +36,10 @@ describeOnBoth(["vault", "openbao", "postgresql", "slapd"], "outages of clients"
         "an outage on every first screen",
         async () => {
           await observe();
-          const screens = [await readCard(fixture), await fixture.terminal("status")];
+          // Other failures are quoted below the next action.
+          const screens = [await readCard(fixture), await fixture.terminal("status")].map((screen) =>
+            screen.replace(/(?:Next:|NEXT ).*/su, ""),
+          );
           const shown = [...open].find((replay) => screens.every((screen) => mistakesIn(screen, replay).length === 0));
           if (shown === undefined) throw new Error(screens.join("\n\n"));
           expect(await readPage(fixture)).toContain(shown.name);

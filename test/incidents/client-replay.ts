@@ -106,8 +106,8 @@ async function start(environment: Environment, plan: Plan): Promise<Replay> {
   return replay;
 }
 
-/** Two retries of the slowest client, and a scrape. */
-const SHOWN_WITHIN_MS = 75_000;
+/** A client that retries every 30 s may have to fail three times. */
+const SHOWN_WITHIN_MS = 100_000;
 
 /** Returns when each outage is shown, or is overdue. Nothing is repaired yet. */
 export async function replayOutages(resources: AsyncDisposableStack, product: ServerProduct, plans: readonly Plan[]) {
