@@ -178,9 +178,9 @@ function keyOf(
   return `${name} ${node ?? mount ?? ""}`;
 }
 
-/** The worst first, then the oldest. */
+/** The worst first, then the oldest. A failing client comes before other warnings, some of which it causes. */
 function bySeverityThenAge(left: FoundProblem, right: FoundProblem): number {
-  const rank = ({ severity }: FoundProblem): number => (severity === "critical" ? 0 : 1);
+  const rank = ({ severity, isConfirmed }: FoundProblem): number => (severity === "critical" ? 0 : isConfirmed ? 1 : 2);
   return rank(left) - rank(right) || left.since - right.since;
 }
 

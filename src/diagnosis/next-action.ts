@@ -108,11 +108,7 @@ function findAdvisedProblem(
   const { problems, nodes } = evaluation;
   const isUrgent = ({ severity, traits }: FoundProblem): boolean =>
     severity === "critical" || (traits?.impact !== "maintenance" && traits?.impact !== "advisory");
-  // Among warnings, a failing client comes before what it causes, such as errors in the log.
-  const worst =
-    problems.find(({ severity, isConfirmed }) => severity === "critical" || isConfirmed) ??
-    problems.find(isUrgent) ??
-    problems[0];
+  const worst = problems.find(isUrgent) ?? problems[0];
   if (kind === "done") return worst;
   if (kind !== "wait" || run !== undefined) return undefined;
   const own = problemOf({ ...evaluation, consequences: [] }, node);

@@ -33,7 +33,8 @@ export function withAuditFindings(
           ...(mount && { mount }),
           ...detail,
           since: first.since,
-          says: SENTENCES[first.problem],
+          says:
+            first.cause === "lease-ended" ? "A client's lease has ended early ({cluster})." : SENTENCES[first.problem],
           helps: first.advice,
           isConfirmed: true,
         },

@@ -13,10 +13,17 @@ export const requestsFail = defineProblem({
   alert: "VaultRequestsFail",
   settlesMs: 120_000,
   needs: ["answers"],
-  find: ({ answers: { leader, now, from } }) => {
+  find: ({ answers: { leader, now, from }, audit }) => {
     const failed = now.failed - from.failed;
     const share = failed / (now.all - from.all);
     if (failed < MIN_ERRORS || share < MIN_SHARE) return [];
-    return [{ node: leader, detail: `${Math.round(share * 100)} % of the last ${now.all - from.all}` }];
+    const isNamed = audit?.failures.some(({ problem }) => problem === "mount-failing" || problem === "mount-degraded");
+    return [
+      {
+        ...(isNamed && { helps: "Begin with the clients that fail at a mount." }),
+        node: leader,
+        detail: `${Math.round(share * 100)} % of the last ${now.all - from.all}`,
+      },
+    ];
   },
 });
