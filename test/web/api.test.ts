@@ -63,6 +63,14 @@ describe("the API, as a terminal calls it", () => {
     await expect(withoutRole.get("clusters/prod/next")).rejects.toMatchObject({ reason: "denied" });
   });
 
+  it("gives quotes of the logs only to a person with a role", async () => {
+    await using api = await startApi();
+    await using withoutRole = await startApi({ role: undefined });
+
+    expect(await api.get("clusters/prod/quotes")).toEqual([]);
+    await expect(withoutRole.get("clusters/prod/quotes")).rejects.toMatchObject({ reason: "denied" });
+  });
+
   it("distinguishes an unknown run from an unknown path", async () => {
     await using api = await startApi();
 

@@ -143,7 +143,7 @@ export class Credentials {
     const { secret_id: id, secret_id_accessor: accessor, secret_id_ttl: ttl, secret_id_num_uses: uses } = data;
     const secretId = this.#open(digestOf(id), "secret-id", path.split("/").at(-2) ?? "", at);
     secretId.expiresAt = after(at, ttl);
-    if (typeof uses === "number" && uses > 0) secretId.usesLeft ??= uses;
+    if (typeof uses === "number" && Number.isFinite(uses) && uses > 0) secretId.usesLeft ??= uses;
     this.#known.set(digestOf(accessor), secretId);
   }
 

@@ -21,7 +21,16 @@ const SALT = randomBytes(16).toString("hex");
 export function digestOf(value: unknown): Digest {
   if (value === undefined) return "";
   if (isHashed(value)) return value.slice(-LENGTH);
-  return LOCAL + hash("sha256", SALT + JSON.stringify(value)).slice(1 - LENGTH);
+  return LOCAL + hash("sha256", SALT + toText(value)).slice(1 - LENGTH);
+}
+
+function toText(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    // Any client can send data that is nested too deeply.
+    return "";
+  }
 }
 
 export function isHashed(value: unknown): value is `${typeof HASH_PREFIX}${string}` {
