@@ -307,7 +307,7 @@ tests:
   - name: the follower that is fast has not caught up
     cluster: { faults: [{ slow: disk }, { lag: [vault-1, vault-2] }] }
     changes:
-      - { when: catch_up, after: 20s, do: [{ catchUp: [vault-1, vault-2] }, { slow: none }] }
+      - { when: after, do: [{ catchUp: [vault-1, vault-2] }, { slow: none }] }
     people:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: hand_over, answer: true }
