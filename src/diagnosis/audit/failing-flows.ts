@@ -17,6 +17,9 @@ const RECOVERED_MS = 3_600_000;
 /** A deployment may take this long between the old version's last request and the new one's first. */
 const HANDOVER_MS = 120_000;
 
+/** A caller that goes on with more paths than this chooses them by its data, not by its configuration. */
+const MAX_UNAFFECTED = 5;
+
 /** Each of these is compared with every other flow. */
 const MAX_COMPARED = 100;
 
@@ -95,16 +98,21 @@ function succeedsDuring({ series }: Flow, episode: Episode): boolean {
   return series.some(({ ok }) => ok !== undefined && ok.to > middleOf(episode) && ok.from < episode.failed.to - 5000);
 }
 
-/** It was steady, and fell silent when the failures began. */
+/** It was steady, and fell silent when the failures began. Among many flows, one always does that by chance. */
 function findReplaced(episode: FailingFlow, relatives: readonly Flow[]): Flow | undefined {
   const { failed } = episode;
+  const going = relatives.filter((flow) => succeedsDuring(flow, episode));
+  if (going.length > MAX_UNAFFECTED) return undefined;
+  const retryMs = intervalOf(failed) ?? 0;
   const stopped = relatives.flatMap((flow) => {
     const { ok } = pastOf(flow, episode);
-    if (ok === undefined || ok.count < 3 || failed.from - ok.from < MIN_OUTAGE_MS || ok.to - ok.from < MIN_OUTAGE_MS)
+    if (ok === undefined || ok.count < 3 || going.includes(flow) || lastOf(flow.series, "failed") >= failed.from)
       return [];
     const [interval, gap] = [intervalOf(ok) ?? 0, Math.abs(failed.from - ok.to)];
-    const isSilent = !succeedsDuring(flow, episode) && lastOf(flow.series, "failed") < failed.from;
-    return isSilent && failed.to - ok.to > 2.5 * interval && gap < HANDOVER_MS + interval ? { flow, gap } : [];
+    // A rare request that always fails is not new merely because the log is short.
+    const wasSteady = Math.min(ok.to, failed.from) - ok.from >= Math.max(MIN_OUTAGE_MS, 4 * retryMs);
+    const isSilent = failed.to - ok.to > 2.5 * (1 + going.length) * interval;
+    return wasSteady && isSilent && retryMs < 10 * interval + 5000 && gap < HANDOVER_MS + interval ? { flow, gap } : [];
   });
   return stopped.toSorted((left, right) => left.gap - right.gap)[0]?.flow;
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
+import { createDice } from "../../support/dice.ts";
 import { createTraffic, denied, failed, invalidToken, login, missing, read, userLogin } from "./audit-traffic.ts";
 
 const shop = read("shop");
@@ -123,6 +124,18 @@ describe("ordinary failures", () => {
     const traffic = healthy([shop, login("shop"), userLogin("alice")]);
     for (let index = 0; index < 100; index++) {
       traffic.repeat(1, calls(index));
+      expect(traffic.failures()).toEqual([]);
+    }
+  });
+
+  it.each([4, 10, 30, 100])("raise nothing if a caller picks among %i secrets, half of which do not exist", (count) => {
+    const dice = createDice(count);
+    const calls = Array.from({ length: count }, (_, n) => read("web", `secret/data/cart-${n}`)).map((each, n) =>
+      n % 2 ? missing(each) : each,
+    );
+    const traffic = createTraffic();
+    for (let poll = 0; poll < 120; poll++) {
+      traffic.repeat(10, () => [dice.pick(calls)]);
       expect(traffic.failures()).toEqual([]);
     }
   });
