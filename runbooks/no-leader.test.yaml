@@ -226,7 +226,7 @@ tests:
       says: ["*Disk: full on vault-1.", "*CPU and memory: short on vault-2"]
 
   - name: no number explains it, and the token may not read the machines
-    cluster: { electionTakes: 2m, faults: [{ stop: vault-0 }, { deny: reading }] }
+    cluster: { electionTakes: 4m, faults: [{ stop: vault-0 }, { deny: reading }] }
     changes:
       - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
     expect:
