@@ -31,6 +31,8 @@ const INCIDENTS: readonly Incident[] = [
     title: "A dead node is removed from raft, and none takes its place",
     problem: "too-few-voters",
     beside: ["non-member"],
+    finding: "outside raft",
+    advice: "can only join with an empty data directory",
     harmful: ["restart"],
     rules: "shipped",
     alertCases: { "too-few-voters": "vault" },
