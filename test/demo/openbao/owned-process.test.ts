@@ -52,13 +52,19 @@ describe("startOwnedProcess", () => {
 
   it("exits with its parent, when the parent exits and when it is killed", async () => {
     await using directory = await temporaryDirectory();
-    const options = JSON.stringify(program(directory.path, FOREVER));
+    const child = program(directory.path, `console.log(process.pid); ${FOREVER}`);
+    const options = JSON.stringify(child);
     const start = `const { startOwnedProcess } = await import(${JSON.stringify(SOURCE)});
       console.log((await startOwnedProcess(${options})).pid); process.stdin.once("data", () => process.exit(0));`;
     for (const end of ["exit", "SIGKILL"]) {
       const parent = spawn(process.execPath, ["--input-type=module", "-e", start]);
       const [text] = (await once(parent.stdout, "data")) as [Buffer];
       const pid = Number(text.toString("utf8"));
+      // The kernel ties it to its parent only just before the program starts.
+      await waitFor(
+        "the child's start",
+        async () => (await readFile(child.logFile, "utf8")).includes(`${pid}`) || undefined,
+      );
       expect(isRunning(pid)).toBe(true);
       if (end === "exit") parent.stdin.write("go\n");
       else parent.kill("SIGKILL");
