@@ -28,8 +28,15 @@ const UNPROVABLE = "rotate-database-root";
 /** After a crash during the rotation, `reopen-after-seal` rightly adds a task that the play without a crash lacks. */
 const ADDED_TASK = /ManualBegun .* The rotation got no answer/u;
 
-/** The old leader returns 12 s into a wait that is rightly shorter after a crash: the new one has led for longer. */
-const TIMED = "people know that the leader's machine is sick, and the old leader comes back after ten seconds";
+/** What the half minute of a takeover rightly changes in these tests. Their calls must stay the same. */
+const TIMED: Readonly<Record<string, readonly string[]>> = {
+  // The new leader has led long enough before the old one returns.
+  "people know that the leader's machine is sick, and the old leader comes back after ten seconds": ["path", "outcome"],
+  // It has caught up meanwhile.
+  "a replacement with the same name joins, is unsealed, and is followed until it has caught up": ["path"],
+  // A process without a stored memory needs two polls to see the stall, which takes another round.
+  "a node stays behind, and none is touched until it has caught up": ["path"],
+};
 
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
 const SAMPLER = "every-action";
@@ -58,7 +65,7 @@ export function describeRunbookTests(
 
         const failed = tests.flatMap(({ name, flops: failures }) =>
           failures
-            .filter((failure) => !waitsAtAddedTask(failure) && !(name === TIMED && endsEarlier(failure)))
+            .filter((failure) => !waitsAtAddedTask(failure) && !differsOnlyIn(failure, TIMED[name]))
             .map((failure) => `${name}: ${formatFailure(failure)}`),
         );
         expect(failed).toEqual([]);
@@ -75,8 +82,8 @@ export function describeRunbookTests(
   });
 }
 
-function endsEarlier({ crash, differences }: TestFailure): boolean {
-  return crash !== undefined && differences.every(({ what }) => what === "path" || what === "outcome");
+function differsOnlyIn({ crash, differences }: TestFailure, allowed?: readonly string[]): boolean {
+  return crash !== undefined && allowed !== undefined && differences.every(({ what }) => allowed.includes(what));
 }
 
 function waitsAtAddedTask({ crash, differences, timeline }: TestFailure): boolean {
