@@ -234,6 +234,8 @@ const INPUTS: readonly Values[] = [
   { to: "auto-unseal" },
   { kind: "stop", nodes: ["vault-0"] },
   { accessor: SUSPECT.accessor },
+  { of: "requests" },
+  { ids: ["0123456789ab"] },
 ];
 
 /** The services that the runbooks in use read besides the cluster. */
