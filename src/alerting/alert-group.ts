@@ -64,8 +64,8 @@ function toAlertFact({ startsAt, endsAt, ...alert }: z.infer<typeof Alert>): Ale
 const LATE_WITHIN_MS = 60_000;
 /** The servers of a Prometheus pair start an alert up to one evaluation interval apart, which is 1 m by default. */
 const STARTS_APART_MS = 60_000;
-/** Earlier incidents are kept so that their cards can still be edited. */
-const MAX_EARLIER_INCIDENTS = 5;
+/** Earlier occurrences are kept so that their cards can still be edited. */
+const MAX_EARLIER_OCCURRENCES = 5;
 
 /** The state of a group after a notification. `truncated` is the number of alerts that `max_alerts` cut off. */
 export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, truncated: number): AlertGroup {
@@ -75,13 +75,13 @@ export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, t
   if (isDuplicateResolution(known, incoming))
     return known.lateFiringAt === undefined ? known : { ...known, lateFiringAt: undefined };
   const { earlier, ...last } = known;
-  const isNext = isNextIncident(known, incoming);
-  if (isNext || isNewIncident(known, incoming, truncated))
+  const isNext = isNextOccurrence(known, incoming);
+  if (isNext || isNewOccurrence(known, incoming, truncated))
     return {
       ...withTruncated(incoming, [], truncated),
       // An alert can come back with its old start time, which must not claim the runs of the earlier card.
       incidentAt: Math.max(Math.min(incoming.startsAt, incoming.receivedAt), isNext ? known.receivedAt : 0),
-      earlier: [...(earlier ?? []), last].slice(-MAX_EARLIER_INCIDENTS),
+      earlier: [...(earlier ?? []), last].slice(-MAX_EARLIER_OCCURRENCES),
     };
   return {
     ...withTruncated(incoming, known.alerts, truncated),
@@ -129,7 +129,7 @@ function isStaleResolution(known: AlertGroup, incoming: AlertGroup): boolean {
 const QUIET_MS = 30 * 60_000;
 
 /** True if a resolved group fires again after a quiet time, or for another node or cluster. */
-function isNextIncident(known: AlertGroup, incoming: AlertGroup): boolean {
+function isNextOccurrence(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "resolved" || incoming.status !== "firing") return false;
   const targetOf = ({ labels }: AlertFact): string => `${labels["vault_cluster"]} ${labels["vault_node"]}`;
   const targets = new Set(known.alerts.map(targetOf));
@@ -145,7 +145,7 @@ function isNextIncident(known: AlertGroup, incoming: AlertGroup): boolean {
  * or it is unknown and started after the last notification. Restarting Prometheus and Alertmanager together looks the
  * same, but an extra card is better than an outage that wakes no one.
  */
-function isNewIncident(known: AlertGroup, incoming: AlertGroup, truncated: number): boolean {
+function isNewOccurrence(known: AlertGroup, incoming: AlertGroup, truncated: number): boolean {
   if (known.status !== "firing" || incoming.status !== "firing") return false;
   const starts = startsOf(known);
   const isNew = ({ fingerprint, startsAt }: AlertFact): boolean => {

@@ -54,7 +54,7 @@ function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
       .filter(({ status }) => status === "firing")
       .some((each) =>
         each.own === undefined
-          ? receivedAt >= alert.startsAt && isSameIncident(each, alert)
+          ? receivedAt >= alert.startsAt && isSameOccurrence(each, alert)
           : each.fingerprint === alert.fingerprint,
       ),
   );
@@ -119,7 +119,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
     const group = await store.get(key);
     if (group === undefined) continue;
     const recent = group.alerts.filter(({ endsAt = Infinity }) => incoming.receivedAt - endsAt < ALERTMANAGER_LAG_MS);
-    for (const alert of alerts) if (recent.some((own) => isSameIncident(own, alert))) joined.add(alert);
+    for (const alert of alerts) if (recent.some((own) => isSameOccurrence(own, alert))) joined.add(alert);
     await store.put(group, (known = group) => withJoined(known, alerts));
   }
   if (joined.size === 0) return incoming;
@@ -131,7 +131,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
 function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGroup {
   const alerts = group.alerts.map((alert) => {
     const { own, status, labels, annotations } = alert;
-    const same = incoming.find((each) => each.status === "firing" && isSameIncident(alert, each));
+    const same = incoming.find((each) => each.status === "firing" && isSameOccurrence(alert, each));
     if (same === undefined || own === undefined || own.isJoined === true || status === "resolved") return alert;
     const { vault_node: _node, ...further } = same.labels;
     return {
@@ -144,7 +144,7 @@ function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGro
   return alerts.every((alert, index) => alert === group.alerts[index]) ? group : { ...group, alerts };
 }
 
-function isSameIncident(left: AlertFact, right: AlertFact): boolean {
+function isSameOccurrence(left: AlertFact, right: AlertFact): boolean {
   // A rule may have dropped either label.
   const agrees = (label: string): boolean =>
     new Set([left.labels[label], right.labels[label]].filter(Boolean)).size < 2;

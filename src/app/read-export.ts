@@ -1,4 +1,4 @@
-import { findIncident } from "../alerting/records/read-alerts.ts";
+import { findOccurrence } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
@@ -44,6 +44,6 @@ export async function readExport(
 
 async function alertStart(alerts: AlertStore, { origin, startedAt }: LoadedRun["run"]): Promise<Timestamp | undefined> {
   const group = origin.alertGroup === undefined ? undefined : await alerts.get(origin.alertGroup);
-  const startsAt = group && findIncident(group, startedAt)?.startsAt;
+  const startsAt = group && findOccurrence(group, startedAt)?.startsAt;
   return startsAt !== undefined && startsAt <= startedAt ? startsAt : undefined;
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { alertId, findIncident } from "../alerting/records/read-alerts.ts";
+import { alertId, findOccurrence } from "../alerting/records/read-alerts.ts";
 import { toFailure } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import type { Actor } from "../people/access/person.ts";
@@ -182,8 +182,8 @@ async function isRunThread(
   const keys = [KEYS.runCard(id)];
   if (origin.alertGroup !== undefined) {
     const group = await alerts.get(origin.alertGroup);
-    const incident = group === undefined ? undefined : (findIncident(group, startedAt) ?? group);
-    keys.push(KEYS.alertCard(await alertId(origin.alertGroup), incident?.incidentAt));
+    const occurrence = group === undefined ? undefined : (findOccurrence(group, startedAt) ?? group);
+    keys.push(KEYS.alertCard(await alertId(origin.alertGroup), occurrence?.incidentAt));
   }
   const roots = await Promise.all(keys.map(async (key) => await messages.get(key)));
   return roots.some((root) => root?.channel === thread.channel && root.ts === thread.threadTs);

@@ -3,7 +3,7 @@
  * view of the store.
  */
 import type { Timestamp } from "../../lib/clock.ts";
-import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
+import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "../alertmanager.ts";
 import type { Silence } from "../silence.ts";
 
@@ -73,7 +73,7 @@ const IN_FLIGHT_MS = 60_000;
 
 /** A notification outranks the copy of a silence: an alert that Alertmanager has just reported is not silenced. */
 export function silenceStatusOf(
-  group: Incident,
+  group: AlertOccurrence,
   { active, ended, isUnconfirmed }: GroupSilences = { active: [] },
 ): SilenceStatus {
   const listed = new Map(group.alerts.map((alert) => [alert.fingerprint, alert]));

@@ -73,20 +73,20 @@ export type InstanceRegistry = {
 };
 
 /** An alert group as Alertmanager, or sealwatch itself, last reported it. */
-export type AlertGroup = Incident & {
-  /** The previous incidents whose end Alertmanager never sent, oldest first. */
-  readonly earlier?: readonly Incident[] | undefined;
+export type AlertGroup = AlertOccurrence & {
+  /** The previous occurrences whose end Alertmanager never sent, oldest first. */
+  readonly earlier?: readonly AlertOccurrence[] | undefined;
 };
 
 /** The part of an alert group that one card shows. */
-export type Incident = {
+export type AlertOccurrence = {
   /** Alertmanager's group key. */
   readonly key: string;
   readonly status: "firing" | "resolved";
   readonly receivedAt: Timestamp;
   readonly startsAt: Timestamp;
   readonly alerts: readonly AlertFact[];
-  /** When it began, if it follows an earlier incident. Unlike `startsAt`, this never changes. */
+  /** When it began, if it follows an earlier occurrence. Unlike `startsAt`, this never changes. */
   readonly incidentAt?: Timestamp | undefined;
   /** How many alerts `max_alerts` cut off. They may or may not be firing. */
   readonly notShown?: number | undefined;

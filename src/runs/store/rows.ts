@@ -86,7 +86,7 @@ const Fact = z
   })
   .transform((alert) => ({ ...alert, endsAt: alert.endsAt }));
 
-const Incident = z.object({
+const AlertOccurrence = z.object({
   key: z.string(),
   status: Status,
   receivedAt: z.number(),
@@ -97,7 +97,7 @@ const Incident = z.object({
   lateFiringAt: z.number().optional(),
 });
 
-const Group = Incident.extend({ earlier: z.array(Incident).optional() });
+const Group = AlertOccurrence.extend({ earlier: z.array(AlertOccurrence).optional() });
 
 const BodyRow = z.object({ body: z.string() });
 

@@ -1,4 +1,4 @@
-import { alertId, findIncident, INFO_SEVERITIES, valuesOf } from "../../alerting/records/read-alerts.ts";
+import { alertId, findOccurrence, INFO_SEVERITIES, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { readGroupSilences, silencesKey, type GroupSilences, type Silencer } from "../../alerting/records/silences.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
@@ -45,7 +45,7 @@ export type AlertPlan = Plan & { readonly root: SentMessage | "missing" | undefi
 
 /**
  * Plans an alert group's cards. A group that was resolved before its card was posted gets none, unless it has a run.
- * `root` is the card of the incident at the time `at`, so that a run stays in the thread in which it began.
+ * `root` is the card of the occurrence at the time `at`, so that a run stays in the thread in which it began.
  */
 export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Timestamp): Promise<AlertPlan> {
   const group = await planner.alerts.get(groupKey);
@@ -67,7 +67,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
     order: severity,
     rankOf: () => rankOfAlert(severity),
   });
-  const own = records.get(KEYS.alertCard(id, (findIncident(group, at ?? Infinity) ?? group).incidentAt));
+  const own = records.get(KEYS.alertCard(id, (findOccurrence(group, at ?? Infinity) ?? group).incidentAt));
   const posted = [own, card].find((record) => record?.ts !== undefined);
   return { calls, againAt, root: posted ?? (current.length === 0 ? undefined : "missing") };
 }
@@ -94,7 +94,7 @@ type AlertRenderInput = {
   readonly runs: readonly LoadedRun["run"][];
 };
 
-/** The current card also lists open runs of earlier incidents, to show that someone is working on it. */
+/** The current card also lists open runs of earlier occurrences, to show that someone is working on it. */
 function currentMessages(
   { offered, externalUrl }: AlertPlanner,
   input: AlertRenderInput,
@@ -104,7 +104,7 @@ function currentMessages(
   // "Resolved" from before the alert came back must not stand beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
   const runs = input.runs.filter(
-    (run) => run.status === "open" || (findIncident(group, run.startedAt) === group && run.finishedAt >= since),
+    (run) => run.status === "open" || (findOccurrence(group, run.startedAt) === group && run.finishedAt >= since),
   );
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
   if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
@@ -120,12 +120,12 @@ function earlierCards(
   { externalUrl }: AlertPlanner,
   { group, id, records, runs }: AlertRenderInput,
 ): readonly DesiredMessage[] {
-  return (group.earlier ?? []).flatMap((incident) => {
-    const key = KEYS.alertCard(id, incident.incidentAt);
+  return (group.earlier ?? []).flatMap((occurrence) => {
+    const key = KEYS.alertCard(id, occurrence.incidentAt);
     const record = records.get(key);
     if (record === undefined || isInsteadOf(record)) return [];
-    const own = runs.filter(({ startedAt }) => findIncident(group, startedAt) === incident);
-    return [{ ...earlierCard({ group: incident, runs: own, externalUrl }), key, mode: "live" }];
+    const own = runs.filter(({ startedAt }) => findOccurrence(group, startedAt) === occurrence);
+    return [{ ...earlierCard({ group: occurrence, runs: own, externalUrl }), key, mode: "live" }];
   });
 }
 

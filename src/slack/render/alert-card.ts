@@ -3,7 +3,7 @@ import { silenceStatusOf, type GroupSilences, type SilenceStatus } from "../../a
 import type { NextAction } from "../../diagnosis/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
-import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
+import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
 import { changesButton } from "./changes.ts";
 import { nextActionText } from "./cluster-status.ts";
@@ -43,7 +43,7 @@ type OfferedRunbook = {
 };
 
 export type AlertCard = {
-  readonly group: Incident;
+  readonly group: AlertOccurrence;
   /** The group's short id, which the buttons carry. */
   readonly id: string;
   /** The runbook for this alert, if any. */
@@ -111,7 +111,7 @@ export function alertCard(card: AlertCard): Content {
   return { text: alertCardText(group, state), blocks };
 }
 
-function describeSource({ alerts }: Incident): string | undefined {
+function describeSource({ alerts }: AlertOccurrence): string | undefined {
   if (alerts.every(({ own }) => own === undefined)) return undefined;
   return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
@@ -130,7 +130,7 @@ function silenceButton({ group, id, silences }: AlertCard, state: State): readon
 type State = "Firing" | "Silenced" | "May still fire" | "Resolved";
 
 /** Alertmanager leaves silenced alerts out of its notifications, so it calls a group resolved while one of them fires. */
-function stateOf(group: Incident, { silenced, unknown }: SilenceStatus): State {
+function stateOf(group: AlertOccurrence, { silenced, unknown }: SilenceStatus): State {
   const firing = group.alerts.filter(({ status }) => status === "firing").map(({ fingerprint }) => fingerprint);
   if (firing.some((fingerprint) => !unknown.has(fingerprint))) return "Firing";
   if (firing.length > 0 && firing.every((fingerprint) => silenced.has(fingerprint))) return "Silenced";
@@ -139,21 +139,21 @@ function stateOf(group: Incident, { silenced, unknown }: SilenceStatus): State {
   return isUnknown(group) ? "May still fire" : "Firing";
 }
 
-export function firingSign(group: Incident): string {
+export function firingSign(group: AlertOccurrence): string {
   return isInfo(group) ? ":information_source:" : ":rotating_light:";
 }
 
 /** The group in one line of mrkdwn. */
-export function alertCardText(group: Incident, state = stateOf(group, silenceStatusOf(group))): string {
+export function alertCardText(group: AlertOccurrence, state = stateOf(group, silenceStatusOf(group))): string {
   return `${state}: ${line(alertNames(group))} ${describeLocation(group)}`;
 }
 
 /** True if all listed alerts are resolved but Alertmanager cut off others, which may still be firing. */
-function isUnknown({ alerts, notShown = 0 }: Incident): boolean {
+function isUnknown({ alerts, notShown = 0 }: AlertOccurrence): boolean {
   return notShown > 0 && firingOf(alerts) === 0;
 }
 
-function doubts({ notShown = 0, lateFiringAt }: Incident): readonly string[] {
+function doubts({ notShown = 0, lateFiringAt }: AlertOccurrence): readonly string[] {
   const more = notShown === 1 ? "1 more alert is" : `${notShown} more alerts are`;
   const cutOff = `:scissors: ${more} not shown and may be firing: Alertmanager's \`max_alerts\` truncated the group.`;
   const late =
@@ -162,12 +162,12 @@ function doubts({ notShown = 0, lateFiringAt }: Incident): readonly string[] {
   return said.map((text) => `${text} \`/vault status\` shows the cluster's current state.`);
 }
 
-export function alertNames({ alerts }: Incident): string {
+export function alertNames({ alerts }: AlertOccurrence): string {
   const found = [...new Set(alerts.map(({ labels }) => alertText(labels, "alertname") ?? "Alert without a name"))];
   return found.length === 0 ? "Alert" : found.join(", ");
 }
 
-function describeState(group: Incident, state: State, { unknown }: SilenceStatus): string {
+function describeState(group: AlertOccurrence, state: State, { unknown }: SilenceStatus): string {
   const { alerts, startsAt, receivedAt } = group;
   const firing = firingOf(alerts);
   if (state === "Silenced" || state === "May still fire") {
@@ -213,7 +213,7 @@ const LOCATION_LABELS: readonly (readonly [label: string, word: string])[] = [
   ["mount", "mount"],
 ];
 
-export function describeLocation(group: Incident): string {
+export function describeLocation(group: AlertOccurrence): string {
   const parts = LOCATION_LABELS.map(([label, noun]) => [noun, valuesOf(group, label)] as const).filter(
     ([, values]) => values.length > 0,
   );
@@ -229,7 +229,7 @@ export function describeLocation(group: Incident): string {
 }
 
 /** Groups the alerts by node; nodes with more firing alerts come first. */
-function nodeBlocks(group: Incident, muting: SilenceStatus): readonly Block[] {
+function nodeBlocks(group: AlertOccurrence, muting: SilenceStatus): readonly Block[] {
   const alerts = group.alerts.map((alert) => ({ ...alert, sign: signOf(alert, group, muting) }));
   const nodes = [...Map.groupBy(alerts, ({ labels }) => alertText(labels, "vault_node"))].toSorted(
     ([, left], [, right]) => firingOf(right) - firingOf(left),
@@ -244,7 +244,11 @@ function nodeBlocks(group: Incident, muting: SilenceStatus): readonly Block[] {
 
 type SignedAlert = AlertFact & { readonly sign: string };
 
-function signOf({ status, fingerprint }: AlertFact, group: Incident, { silenced, unknown }: SilenceStatus): string {
+function signOf(
+  { status, fingerprint }: AlertFact,
+  group: AlertOccurrence,
+  { silenced, unknown }: SilenceStatus,
+): string {
   if (status === "resolved") return ":white_check_mark:";
   if (unknown.has(fingerprint)) return silenced.has(fingerprint) ? ":no_bell:" : ":grey_question:";
   return isInfo(group) ? ":large_blue_circle:" : ":red_circle:";

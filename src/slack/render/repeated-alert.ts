@@ -26,7 +26,7 @@ export function firingAgain(card: AlertCard): Content {
 
 const NEVER_RESOLVED = "Alertmanager never reported it as resolved, as happens under a silence or an inhibition. ";
 
-/** The card of an incident that a newer one has replaced. It says "Resolved" only if Alertmanager has reported that. */
+/** The card of an occurrence that a newer one has replaced. It says "Resolved" only if Alertmanager has reported that. */
 export function earlierCard({ group, runs, externalUrl }: Pick<AlertCard, "group" | "runs" | "externalUrl">): Content {
   const isResolved = group.status === "resolved";
   const state = isResolved
