@@ -22,6 +22,7 @@ export const rooms = [
   "actions",
   "runs",
   "alerting",
+  "incidents",
   "slack",
   "web",
   "assistant",
@@ -105,6 +106,8 @@ export const parts = {
     ["express", "re2js", "yaml", "zod"],
   ),
   "alerting/records": pure([]),
+  incidents: pure(["runbook", "runs/engine", "runs/screen", "alerting/records"], ["zod"]),
+  "incidents/recording": pure(["diagnosis", "alerting/records", "incidents"]),
   slack: pure(
     [
       "lib/wire",
@@ -115,6 +118,7 @@ export const parts = {
       "runs/screen",
       "runs/charts",
       "alerting/records",
+      "incidents",
     ],
     ["@slack/bolt", "zod"],
   ),
@@ -131,6 +135,7 @@ export const parts = {
       "runs/engine",
       "runs/screen",
       "runs/charts",
+      "incidents",
       "web/server",
     ],
     ["express", "zod"],

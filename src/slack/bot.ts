@@ -1,4 +1,5 @@
 import type { Silencer } from "../alerting/records/silences.ts";
+import type { Incidents } from "../incidents/incident.ts";
 import type { Chart } from "../lib/chart.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
 import type { KeyedMutex } from "../lib/keyed-mutex.ts";
@@ -40,6 +41,8 @@ type Services = {
   readonly outbox: Outbox;
   readonly inbox: Inbox;
   readonly insight: Insight;
+  /** Never gives log text if `slack.quoteLogs` is off. */
+  readonly incidents?: Incidents | undefined;
   readonly catalog: Catalog;
   /** Which runbooks are broken; default: none. */
   readonly files?: RunbookFiles;

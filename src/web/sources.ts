@@ -2,6 +2,7 @@ import type { FiringAlert } from "../alerting/firing-alerts.ts";
 import type { BackupFacts } from "../diagnosis/backup-view.ts";
 import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Vital } from "../exporter/vitals.ts";
+import type { Incidents } from "../incidents/incident.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
@@ -26,6 +27,7 @@ export type Sources = {
   readonly vitals?: (cluster: string) => readonly Vital[];
   /** Missing if Alertmanager does not notify sealwatch. */
   readonly alerts?: (() => Promise<readonly FiringAlert[]>) | undefined;
+  readonly incidents?: Incidents | undefined;
   readonly clock: Clock;
 };
 

@@ -1,0 +1,86 @@
+import type { Condition } from "../diagnosis/condition.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import type { ListedRun } from "../runs/runner/ports.ts";
+
+/** One cluster's problems, alerts and runs, from the first sign until it has been Healthy for a while. Never stored. */
+export type Incident = {
+  /** The cluster and the first sign, such as `prod-20270101T184005Z`. It still finds the incident if that grows. */
+  readonly id: string;
+  readonly cluster: string;
+  readonly startedAt: Timestamp;
+  /** When its last problem, alert or run ended. Undefined while it is `open`. */
+  readonly endedAt: Timestamp | undefined;
+  /**
+   * - `monitoring`: all has ended, but a new sign would still belong to it.
+   * - `unconfirmed`: it is over, but the cluster was not seen Healthy afterwards.
+   */
+  readonly state: "open" | "monitoring" | "resolved" | "unconfirmed";
+  /** What went wrong, in one sentence without log text or a person's name. */
+  readonly title: string;
+  /** The worst condition that was seen; Unknown if the cluster was not watched. */
+  readonly worst: Condition;
+  /** The best evidence from Vault's logs. */
+  readonly cause: LogText | undefined;
+  /** Oldest first, as are the other lists. They cover the incident without a gap: unwatched time is Unknown. */
+  readonly conditions: readonly ConditionPeriod[];
+  readonly problems: readonly ProblemPeriod[];
+  readonly alerts: readonly AlertPeriod[];
+  readonly runs: readonly ListedRun[];
+};
+
+/** `to` is undefined while it lasts. */
+export type Period = { readonly from: Timestamp; readonly to?: Timestamp | undefined };
+
+export type ConditionPeriod = Period & { readonly condition: Condition };
+
+export type ProblemPeriod = Period & {
+  readonly name: string;
+  readonly node?: string | undefined;
+  readonly mount?: string | undefined;
+  readonly isCritical: boolean;
+  readonly says: string;
+};
+
+/** Its texts are untrusted. */
+export type AlertPeriod = Period & {
+  readonly name: string;
+  readonly node?: string | undefined;
+  /** Alertmanager's group key. */
+  readonly group: string;
+};
+
+/** UNTRUSTED (P18): one line, in which names and quotes from a log are in backticks. Show those as code. */
+export type LogText = string;
+
+/** Something that sealwatch saw happen to a cluster. The texts of `log` and `write` are `LogText`. */
+export type ClusterEvent = {
+  readonly at: Timestamp;
+  readonly kind: "restart" | "leader" | "version" | "log" | "write";
+  readonly text: string;
+};
+
+export type TimelineEntry = {
+  readonly at: Timestamp;
+  readonly kind: ClusterEvent["kind"] | "condition" | "problem" | "alert" | "run" | "decision" | "note";
+  /** One sentence. Untrusted: render only its backticks, as code. */
+  readonly text: string;
+  readonly runId?: string;
+};
+
+export type IncidentDetails = Incident & {
+  /** Oldest first. It begins with what happened shortly before the first sign. */
+  readonly timeline: readonly TimelineEntry[];
+};
+
+/** Without `withLogs`, an incident has no `cause`, and no `log` or `write` entry. */
+export type Audience = { readonly withLogs: boolean };
+
+/** Reads incidents from the store. It makes no request to Vault, and throws if the store fails. */
+export type Incidents = {
+  /** Newest first. */
+  readonly list: (filter: Audience & { readonly cluster?: string | undefined }) => Promise<readonly Incident[]>;
+  /** By its own id, or by the id of one of its runs. */
+  readonly get: (id: string, audience: Audience) => Promise<IncidentDetails | undefined>;
+  /** The recorded conditions since that time, without a gap. */
+  readonly conditions: (cluster: string, since: Timestamp) => Promise<readonly ConditionPeriod[]>;
+};
