@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
-import { isShownByAuditLog, withAuditFindings } from "./audit/findings.ts";
+import { canRuleOut, isShownByAuditLog, withAuditFindings } from "./audit/findings.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { sealAndVersion } from "./facts/layout.ts";
@@ -110,11 +110,16 @@ type Verdict = {
 function evaluateProblem(problem: Problem, state: ClusterState): Verdict {
   const verdict = evaluateFacts(problem, state);
   const { audit, leaderStatus } = state;
+  const leader = leaderOf(leaderStatus);
   // Without a leader every client fails, and for that reason.
-  if (audit === undefined || !isShownByAuditLog(problem.name) || leaderOf(leaderStatus) === undefined) return verdict;
+  if (audit === undefined || !isShownByAuditLog(problem.name) || leader === undefined) return verdict;
   const findings = withAuditFindings(problem.name, audit, verdict.findings);
-  if (findings.length > 0 || audit.isCurrent) return { findings };
-  return { findings, unknown: audit.gap === undefined ? verdict.unknown : explainUnknown(audit.gap) };
+  if (findings.length > 0 || canRuleOut(problem.name, audit, state.at)) return { findings };
+  if (audit.gap !== undefined) return { findings, unknown: explainUnknown(audit.gap) };
+  if (audit.isSilent !== true) return { findings, unknown: verdict.unknown };
+  // On an idle cluster, the next poll finds the requests of this one.
+  const why = `the audit log of ${leader} has no recent record; run sealwatch doctor`;
+  return { findings, unknown: { why, reason: "needs-second-poll" } };
 }
 
 function evaluateFacts(problem: Problem, state: ClusterState): Verdict {

@@ -70,6 +70,8 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly since?: Timestamp | undefined;
   /** The audit log shows that it has lasted, so it need not settle. */
   readonly isConfirmed?: true;
+  /** How many the metrics have counted since its start. The audit log can refute it only if it has them too. */
+  readonly failedRequests?: number | undefined;
   /** Its requests leave no audit record, so the log cannot refute it. */
   readonly isUnaudited?: true;
 };

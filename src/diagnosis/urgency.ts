@@ -10,7 +10,7 @@ import { PROBLEMS } from "./problems/index.ts";
 export const WATCH_EVERY_MS = 5000;
 
 /** Five polls in a row, which outlast an election or a quick restart. Less than their 20 s, because timers jitter. */
-const CONFIRMED_MS = 18_000;
+export const CONFIRMED_MS = 18_000;
 
 /** Three polls, of which the last two bypass the cache. The first may come 15 s after the fault: audited reads are shared. */
 const CONFIRMED_UNCACHED_MS = 8000;
@@ -96,7 +96,7 @@ function onsetOf({ name, traits }: FoundProblem, { outage, unavailable }: Onsets
 }
 
 /** An upgrade takes one node down at a time, which stops only a cluster with none to spare. A rollback stops all. */
-function isPartOfUpgrade(
+export function isPartOfUpgrade(
   { name, since, traits }: FoundProblem,
   { at, operations, nodes, topology }: Evaluation,
 ): boolean {

@@ -1,4 +1,5 @@
 import { expect, it } from "@jest/globals";
+import { SHARED_ID } from "../../src/diagnosis/audit/audit-evidence.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { leaseEndsWithToken, newestVersionDeleted, secretIdExpires, staleBindPassword } from "./client-outages.ts";
@@ -47,7 +48,7 @@ describeOnBoth(["vault", "openbao", "postgresql", "slapd"], "outages of clients"
         },
         { timeoutMs: 30_000, everyMs: 3000 },
       );
-      const ids = first.failure?.ids ?? [];
+      const ids = first.failure?.ids.filter((id) => !id.startsWith(SHARED_ID)) ?? [];
       await first.repair();
       open.delete(first);
       await waitFor(

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { SHARED_ID } from "../../diagnosis/audit/audit-evidence.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
@@ -32,12 +33,13 @@ export const clusterClientRecovery = defineCheck({
     const others = audit.failures.filter((failure) => !failure.ids.some((id) => ids.includes(id))).length;
     if (others < audit.failures.length)
       return { state: "failing" as const, says: "The caller has not recovered yet.", others };
-    const missing = ids.filter((id) => !audit.recovered.includes(id)).length;
+    const callers = ids.filter((id) => !id.startsWith(SHARED_ID));
+    const missing = callers.filter((id) => !audit.recovered.includes(id)).length;
     if (missing === 0) return { state: "recovered" as const, says: "The caller succeeds again.", others };
     const says =
-      missing === ids.length
+      missing === callers.length
         ? "The caller has not succeeded yet, and may have given up. Restart it."
-        : `${missing} of ${ids.length} callers or paths have had no success yet. Have them try again.`;
+        : `${missing} of ${callers.length} callers or paths have had no success yet. Have them try again.`;
     return { state: "unknown" as const, says, others };
   },
 });

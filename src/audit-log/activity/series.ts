@@ -39,6 +39,10 @@ export function lastOf(series: readonly Bucket[], outcome: "ok" | "failed"): Tim
   return series.findLast((bucket) => bucket[outcome] !== undefined)?.[outcome]?.to ?? 0;
 }
 
+export function countSince(series: readonly Bucket[], outcome: "ok" | "failed", since: Timestamp): number {
+  return series.reduce((sum, bucket) => sum + (clip(bucket[outcome], since, Infinity)?.count ?? 0), 0);
+}
+
 /** Counts a success, or a failure if it has a `sample`. Requests may come in any order. */
 export function addOutcome(series: Bucket[], at: Timestamp, sample?: () => Sample): void {
   if (sample !== undefined) splitAt(series, at);

@@ -18,9 +18,12 @@ export type FailureCause =
   | "request-differs"
   | "unknown";
 
+/** The prefix of an id that stands for all callers that fail in one way, also those that begin later. */
+export const SHARED_ID = "all:";
+
 /** Callers that fail in the same way at one mount. Names and paths are UNTRUSTED, and are log text under P18. */
 export type ClientFailure = {
-  /** Digests of the failing callers and paths. They name nobody, so a run may record them. */
+  /** Digests of the failing callers and paths, and of what they share. They name nobody, so a run may record them. */
   readonly ids: readonly string[];
   readonly problem: "mount-failing" | "mount-degraded" | "clients-refused" | "client-errors";
   readonly callers: readonly string[];
@@ -51,6 +54,10 @@ export type AuditEvidence = ClusterAudit & {
   readonly isCurrent: boolean;
   /** Why a log is incomplete now. */
   readonly gap?: string | undefined;
+  /** The leader's log has a source, but no recent record. */
+  readonly isSilent?: boolean;
+  /** How many failed requests since then could be compared with a past: at that mount, or else at all. */
+  readonly countCompared?: (since: Timestamp, mount: string | undefined) => number;
   /** The worst first. */
   readonly failures: readonly ClientFailure[];
   /** The `ids` that have failed, and have succeeded since. A caller that only gave up is not among them. */

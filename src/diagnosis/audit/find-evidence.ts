@@ -1,9 +1,11 @@
+import { hash } from "node:crypto";
 import { idOf, type Flow } from "../../audit-log/activity/flows.ts";
-import { lastOf } from "../../audit-log/activity/series.ts";
+import { countSince, lastOf, startOf, total } from "../../audit-log/activity/series.ts";
 import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { AuditEvidence, ClientFailure } from "./audit-evidence.ts";
+import { SHARED_ID, type AuditEvidence, type ClientFailure } from "./audit-evidence.ts";
 import { callersOf, quoteFailure, type FailureGroup } from "./describe-failure.ts";
+import { MIN_OUTAGE_MS } from "./episode.ts";
 import { adviceFor, explainFailure, type ExplainedFlow } from "./explain-failure.ts";
 import { findFailingFlows, type FailingFlow } from "./failing-flows.ts";
 
@@ -18,11 +20,13 @@ export type EvidenceContext = {
 
 const MAX_FLOWS = 300;
 const MAX_FAILURES = 30;
-const MAX_IDS = 20;
 const MAX_LAG_MS = 30_000;
 
 /** sealwatch's own reads are in the leader's log more often than this. */
 const MAX_SILENCE_MS = 150_000;
+
+/** For a log that stops amid its clients' requests. It allows for a shipper's batch, and the exchange between replicas. */
+const MAX_SUDDEN_SILENCE_MS = 45_000;
 
 /** Says who fails, with which error, and what went before. */
 export function findAuditEvidence(
@@ -52,16 +56,37 @@ export function findAuditEvidence(
   const gap = [...sources]
     .map(([node, source]) => (idle.includes(node) ? undefined : describeGap(node, source, at)))
     .find(Boolean);
-  const isArriving = at - (sources.get(leader ?? "")?.lastRecordAt ?? 0) < MAX_SILENCE_MS;
+  const ofLeader = sources.get(leader ?? "");
+  const isSilent = ofLeader !== undefined && hasStopped(ofLeader, activity.flows, at);
   const isPage = ({ problem }: ClientFailure): number => Number(problem === "mount-failing");
   return {
     sources,
     activity,
-    isCurrent: isArriving && gap === undefined,
+    isCurrent: ofLeader !== undefined && !isSilent && gap === undefined,
     gap,
+    isSilent,
     failures: failures.toSorted((left, right) => isPage(right) - isPage(left)).slice(0, MAX_FAILURES),
     recovered: recovered.map(idOf),
+    countCompared: (since, mount) => {
+      const known = new Set([...failing.map(({ flow }) => flow), ...recovered]);
+      return activity.flows
+        .filter((flow) => (mount === undefined || flow.mount === mount) && (known.has(flow) || hasPast(flow, since)))
+        .reduce((sum, { series }) => sum + countSince(series, "failed", since), 0);
+    },
   };
+}
+
+function hasPast({ series }: Flow, since: Timestamp): boolean {
+  return startOf(total(series)) <= since - MIN_OUTAGE_MS;
+}
+
+function hasStopped({ lastRecordAt = 0 }: AuditSource, flows: readonly Flow[], at: Timestamp): boolean {
+  if (at - lastRecordAt < MAX_SUDDEN_SILENCE_MS) return false;
+  const requests = flows.reduce(
+    (sum, { series }) => sum + countSince(series, "ok", lastRecordAt - MAX_SUDDEN_SILENCE_MS),
+    0,
+  );
+  return requests >= 10 || at - lastRecordAt >= MAX_SILENCE_MS;
 }
 
 /** A node of HashiCorp Vault creates its file when it first leads. */
@@ -96,24 +121,31 @@ function lastSuccesses(flows: readonly Flow[]): ReadonlyMap<string, Timestamp> {
 }
 
 function groupFailures(flows: readonly ExplainedFlow[]): readonly FailureGroup[] {
-  const groups: [ExplainedFlow, ...ExplainedFlow[]][] = [];
+  const groups = new Map<string, [ExplainedFlow, ...ExplainedFlow[]]>();
   for (const flow of flows) {
-    const group = groups.find(([lead]) => isSameFailure(lead, flow));
-    if (group === undefined) groups.push([flow]);
-    else group.push(flow);
+    const ids = sharedIds(flow);
+    const group = ids.map((id) => groups.get(id)).find(Boolean);
+    if (group === undefined) {
+      const own: [ExplainedFlow] = [flow];
+      for (const id of ids) groups.set(id, own);
+    } else group.push(flow);
   }
-  return groups;
+  return [...new Set(groups.values())];
 }
 
-function isSameFailure(left: ExplainedFlow, right: ExplainedFlow): boolean {
-  const isSameCaller = left.flow.caller === right.flow.caller;
-  if (left.cause !== right.cause || left.change !== right.change) return false;
-  // An invalid token fails wherever it goes.
-  if (isSameCaller && left.first.stage === "token" && right.first.stage === "token") return true;
-  if (left.flow.mount !== right.flow.mount || left.flow.operation !== right.flow.operation) return false;
-  if (left.change !== undefined) return true;
-  const isSameError = left.first.error === right.first.error && left.first.hashedError === right.first.hashedError;
-  return isSameError && (isSameCaller || (left.cause === "unknown" && left.flow.path === right.flow.path));
+/** Flows that have one of these in common are the same failure. */
+function sharedIds({ flow, first, cause, change }: ExplainedFlow): readonly string[] {
+  const { caller, mount, operation, path } = flow;
+  const error = [first.error, first.hashedError];
+  const traits = [
+    // An invalid token fails wherever it goes.
+    first.stage === "token" && { caller },
+    change === undefined ? { mount, operation, error, caller } : { mount, operation },
+    change === undefined && cause === "unknown" && { mount, operation, error, path },
+  ];
+  return traits
+    .filter(Boolean)
+    .map((each) => SHARED_ID + hash("sha256", JSON.stringify([cause, change?.at, change?.path, each])).slice(0, 12));
 }
 
 function toFailure(group: FailureGroup, othersSucceed: boolean): Omit<ClientFailure, "quotes"> {
@@ -122,7 +154,7 @@ function toFailure(group: FailureGroup, othersSucceed: boolean): Omit<ClientFail
   const { operation, namespace, path, mount, mountType } = flow;
   const isLockedOut = group.some((each) => each.flow.lockedOutAt >= each.failed.from);
   return {
-    ids: group.slice(0, MAX_IDS).map((each) => idOf(each.flow)),
+    ids: [...group.map((each) => idOf(each.flow)), ...sharedIds(lead)],
     problem: problemOf(group, othersSucceed),
     callers: callersOf(group),
     operation,

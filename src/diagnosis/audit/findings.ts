@@ -1,3 +1,4 @@
+import type { Timestamp } from "../../lib/clock.ts";
 import { limitFindings } from "../outcomes/describe.ts";
 import type { Finding } from "../problem.ts";
 import type { AuditEvidence, ClientFailure } from "./audit-evidence.ts";
@@ -9,6 +10,9 @@ const SENTENCES: Readonly<Record<ClientFailure["problem"], string>> = {
   "clients-refused": "A client keeps being refused at {mount} ({cluster}).",
   "client-errors": "A client keeps getting 404 at {mount} ({cluster}).",
 };
+
+/** Long enough for an outage, and as long a time before it. */
+const MIN_PAST_MS = 50_000;
 
 export function isShownByAuditLog(problem: string): boolean {
   return Object.hasOwn(SENTENCES, problem);
@@ -41,13 +45,22 @@ export function withAuditFindings(
       ];
     },
   );
-  const stands = (finding: Finding): boolean => {
-    if (findings.some(({ mount }) => mount === finding.mount)) return false;
-    if (finding.isUnaudited === true) return true;
-    // The metrics' past may be longer than the log's, so their page stays.
-    return (
-      audit.failures.every(({ mount }) => mount !== finding.mount) && (!audit.isCurrent || problem === "mount-failing")
-    );
-  };
-  return limitFindings([...findings, ...ofMetrics.filter(stands)]);
+  const standing = ofMetrics.flatMap((finding): readonly Finding[] => {
+    if (findings.some(({ mount }) => mount === finding.mount)) return [];
+    const logged = audit.failures.find(({ mount }) => mount === finding.mount);
+    // The log may explain a page, but never takes it back.
+    if (problem === "mount-failing") return [{ ...finding, ...(logged && { helps: logged.advice }) }];
+    return finding.isUnaudited !== true && (logged !== undefined || isCovered(finding, audit)) ? [] : [finding];
+  });
+  return limitFindings([...findings, ...standing]);
+}
+
+/** The log has most of the failures that the metrics counted, and their past. A young or filtered log has not. */
+function isCovered({ since = 0, mount, failedRequests = Infinity }: Finding, audit: AuditEvidence): boolean {
+  return audit.isCurrent && (audit.countCompared?.(since, mount) ?? 0) > failedRequests / 2;
+}
+
+/** Whether the log alone can rule out a problem. It has no record of what a rate limit quota refuses. */
+export function canRuleOut(problem: string, { isCurrent, activity }: AuditEvidence, at: Timestamp): boolean {
+  return isCurrent && problem !== "clients-refused" && at - (activity.since ?? at) >= MIN_PAST_MS;
 }

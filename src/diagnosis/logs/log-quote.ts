@@ -65,7 +65,9 @@ export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly st
 
 /** The two quotes on the first failure behind a client problem; none if the audit log shows none. */
 export function clientQuotes(quotes: readonly LogQuote[], problem: string | null, mount = ""): readonly LogQuote[] {
-  return quotes.filter((quote) => quote.problem === problem && quote.mount === mount).slice(0, FIRST);
+  // The metrics may page for what the log alone takes as a warning.
+  const isAny = problem === "mount-failing";
+  return quotes.filter((quote) => (isAny || quote.problem === problem) && quote.mount === mount).slice(0, FIRST);
 }
 
 /** For a screen that has room for one finding. */

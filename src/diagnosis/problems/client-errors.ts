@@ -26,11 +26,23 @@ export const clientErrors = defineProblem({
     const [streak, loss] = [confirmed(invalid), confirmedLoss(answered)];
     if (streak !== undefined) {
       const where = suspects(outcomes, perSecond(streak.failed, streak.seconds));
-      return [{ since: streak.since, detail: `400 for ${describeFailureShare(streak, invalid, "requests")}${where}` }];
+      return [
+        {
+          since: streak.since,
+          failedRequests: streak.failed,
+          detail: `400 for ${describeFailureShare(streak, invalid, "requests")}${where}`,
+        },
+      ];
     }
     if (loss === undefined) return [];
     const rate = perSecond(loss.failed, loss.seconds);
-    return [{ since: loss.since, detail: `${formatRate(rate)} that used to succeed${suspects(outcomes, rate)}` }];
+    return [
+      {
+        since: loss.since,
+        failedRequests: loss.failed,
+        detail: `${formatRate(rate)} that used to succeed${suspects(outcomes, rate)}`,
+      },
+    ];
   },
 });
 

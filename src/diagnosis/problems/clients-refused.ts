@@ -33,7 +33,8 @@ export const clientsRefused = defineProblem({
     const streak = confirmed(refusals);
     const losses = lossesOf(outcomes);
     const [first] = losses;
-    if (streak === undefined && first === undefined) return [];
+    const counted = streak ?? first;
+    if (counted === undefined) return [];
     const details = [
       ...(quotas.length === 0 ? [] : [`it is ${shortList(quotas)}`]),
       ...(streak === undefined ? [] : [describeFailureShare(streak, refusals, "requests")]),
@@ -42,7 +43,9 @@ export const clientsRefused = defineProblem({
     ];
     const mount = first && losses.length === 1 && { mount: first.mount };
     const quotaTexts = quotas.length > 0 && BY_QUOTA;
-    return [{ since: streak?.since ?? first?.since, detail: details.join("; "), ...mount, ...quotaTexts }];
+    return [
+      { since: counted.since, failedRequests: counted.failed, detail: details.join("; "), ...mount, ...quotaTexts },
+    ];
   },
 });
 
@@ -52,14 +55,14 @@ function lacksRoutes({ missingMetrics }: ClusterState["last"]): boolean {
 }
 
 /** The largest first. A mount that fails by its own count is a problem of its own, and sealwatch itself uses `sys/`. */
-function lossesOf(outcomes: Outcomes): readonly { mount: string; since: number; fall: string }[] {
+function lossesOf(outcomes: Outcomes): readonly { mount: string; since: number; failed: number; fall: string }[] {
   return Object.entries(outcomes.flows)
     .flatMap(([key, flow]) => {
       const loss = confirmedLoss(flow);
       const own = Object.hasOwn(outcomes.mounts, key) ? outcomes.mounts[key] : undefined;
       if (loss === undefined || key === "sys" || (own && (confirmed(own.outage) ?? confirmed(own.errors)))) return [];
       const fall = `from ${formatRate(flow.rate)} to ${formatRate(rateDuring(flow, loss))}`;
-      return [{ mount: pathOf(outcomes, key), since: loss.since, missing: loss.missing, fall }];
+      return [{ ...loss, mount: pathOf(outcomes, key), fall }];
     })
     .toSorted((left, right) => right.missing - left.missing);
 }

@@ -25,6 +25,7 @@ export const mountDegraded = defineProblem({
           {
             mount: pathOf(outcomes, key),
             since: streak.since,
+            failedRequests: streak.failed,
             detail: describeFailureShare(streak, errors, "requests"),
           },
         ];

@@ -23,7 +23,7 @@ describe("a caller that fails", () => {
     const failures = traffic.failures();
     expect(failures).toMatchObject([{ callers: ["shop"], problem: "client-errors", mount: "secret/" }]);
     traffic.repeat(tries, [shop], everyMs);
-    expect(traffic.evidence()).toMatchObject({ failures: [], recovered: failures[0]?.ids });
+    expect(traffic.evidence()).toMatchObject({ failures: [], recovered: failures[0]?.ids.slice(0, 1) });
   });
 
   it("keeps its start and its first error for hours, and through restarts", async () => {
@@ -67,7 +67,7 @@ describe("a caller that fails", () => {
     const failures = traffic.failures();
     expect(failures).toMatchObject([{ callers: ["shop"], cause: "request-differs" }]);
     traffic.repeat(30, [shop]);
-    expect(traffic.evidence()).toMatchObject({ failures: [], recovered: failures[0]?.ids });
+    expect(traffic.evidence()).toMatchObject({ failures: [], recovered: failures[0]?.ids.slice(0, 1) });
   });
 
   it("is found if it never uses a path twice", () => {

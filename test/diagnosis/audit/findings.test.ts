@@ -2,7 +2,6 @@ import { describe, expect, it } from "@jest/globals";
 import { renderStatus } from "../../../src/cli/subcommands/status.ts";
 import { createEvidenceReader } from "../../../src/diagnosis/audit/error-recovery.ts";
 import { findAuditEvidence } from "../../../src/diagnosis/audit/find-evidence.ts";
-import { withAuditFindings } from "../../../src/diagnosis/audit/findings.ts";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { withoutLogs } from "../../../src/diagnosis/logs/without-logs.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
@@ -82,13 +81,6 @@ describe("the client problems with an audit log", () => {
       [true, undefined],
       [false, "no file"],
     ]);
-  });
-
-  it("drops the metrics' guesses only while the log is current, and can show them", () => {
-    const [guess, quota] = [{ mount: "secret/" }, { isUnaudited: true as const }];
-    const audit = quiet.evidence();
-    expect(withAuditFindings("clients-refused", audit, [guess, quota])).toEqual([quota]);
-    expect(withAuditFindings("clients-refused", { ...audit, isCurrent: false }, [guess])).toEqual([guess]);
   });
 });
 

@@ -1,0 +1,57 @@
+import { isAuditEventAlert } from "../lib/audit-events.ts";
+import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
+import type { Evaluation, FoundProblem } from "./evaluation.ts";
+import { isNodeUnsealed } from "./facts/operations.ts";
+import { isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
+import { ALERTS_OF_A_SEAL } from "./intentional-seal.ts";
+import { PROBLEMS } from "./problems/index.ts";
+import { isPartOfUpgrade } from "./urgency.ts";
+
+/*
+ * Acute: clients notice it, or the cluster has lost redundancy. Only that begins an incident. Most clusters have some
+ * warning for months, such as an irrevocable lease, which would join all their outages into one.
+ */
+
+const ACUTE_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
+  "audit-device-failure",
+  "clients-failing",
+  "high-latency",
+  "kms-unavailable",
+  "lost-member",
+  "lost-peer",
+  "no-leader",
+  "sealed-node",
+  RECOVERY_RUNBOOK,
+]);
+
+export function isAcuteRunbook(runbook: string | undefined): boolean {
+  return ACUTE_RUNBOOKS.has(runbook);
+}
+
+/** The one node that an upgrade has taken down is not acute. */
+export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boolean {
+  const { severity, runbook, node, traits = {} } = found;
+  if (traits.impact === "advisory" || traits.impact === "maintenance") return false;
+  if (evaluation.nodes.some((view) => view.name === node && !isNodeUnsealed(view)))
+    return !isPartOfUpgrade({ ...found, traits: { expectedDuring: "upgrade" } }, evaluation);
+  const isAcute =
+    severity === "critical" || isAcuteRunbook(runbook) || (traits.recovery ?? traits.clientRank) !== undefined;
+  return isAcute && !isPartOfUpgrade(found, evaluation);
+}
+
+/** A security event says that something was done, not that something is broken. */
+export function isAcuteAlert({
+  name,
+  severity,
+  runbook,
+}: Pick<FiringAlertSummary, "name" | "severity" | "runbook">): boolean {
+  if (isAuditEventAlert(name) || name.startsWith("Sealwatch")) return false;
+  return severity === "critical" || isAcuteRunbook(runbook) || ALERTS_OF_A_SEAL.has(name);
+}
+
+/** While a cluster is up, the diagnosis sees all that this alert stands for, and sees its end sooner. */
+export function isDiagnosedAlert(name: string): boolean {
+  return (
+    ALERTS_OF_A_SEAL.has(name) || PROBLEMS.some((each) => isAlertOfProblem(name, each) && each.hasOwnRule !== true)
+  );
+}
