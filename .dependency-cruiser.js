@@ -106,8 +106,8 @@ export const parts = {
     ["express", "re2js", "yaml", "zod"],
   ),
   "alerting/records": pure([]),
-  incidents: pure(["runbook", "runs/engine", "runs/screen", "alerting/records"], ["zod"]),
-  "incidents/recording": pure(["diagnosis", "alerting/records", "incidents"]),
+  incidents: pure(["diagnosis", "alerting", "runbook", "runs/engine", "runs/screen", "alerting/records"], ["zod"]),
+  "incidents/recording": pure(["server-log", "diagnosis", "alerting", "incidents"]),
   slack: pure(
     [
       "lib/wire",

@@ -18,7 +18,7 @@ export type FiringAlert = {
   readonly node: string | undefined;
   readonly summary: string | undefined;
   /** The alert's `runbook` label. */
-  readonly runbook?: string | undefined;
+  readonly runbook: string | undefined;
   readonly since: Timestamp;
   /** It is or was silenced, so it may have resolved without a notification. */
   readonly mayHaveEnded: boolean;

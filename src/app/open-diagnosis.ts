@@ -2,6 +2,7 @@ import type { KmsKeyReader } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
 import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import type { Evaluation } from "../diagnosis/evaluation.ts";
 import type { FiringAlerts } from "../diagnosis/firing.ts";
 import type { Reads, Sources } from "../diagnosis/reads.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
@@ -45,6 +46,8 @@ export type Diagnoses = {
   /** Queries the KMS at every poll, because a restart may follow. */
   readonly forRuns: Diagnosis;
   readonly memory: StoredMemory;
+  /** Reports the result of every poll. Returns the function that unsubscribes. */
+  readonly subscribe: (listener: (evaluation: Evaluation) => void) => () => void;
 };
 
 const SCRAPE_STORE_MS = 250;
@@ -59,7 +62,9 @@ const RECALL_EVERY_MS = 15_000;
 export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const { config, memories: store, logger, watches } = options;
   const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
-  const diagnosis = createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory);
+  const { subscribe, ...diagnosis } = withListeners(
+    createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory),
+  );
   const [runsOf, keysOf, logsOf] = [runSource(options), keySource(options), logSource(options)];
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
     withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
@@ -84,6 +89,23 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     forStatus: { ...shown, poll },
     forRuns: create(STORE_MS, () => true),
     memory,
+    subscribe,
+  };
+}
+
+function withListeners(diagnosis: Diagnosis): Diagnosis & Pick<Diagnoses, "subscribe"> {
+  const listeners = new Set<(evaluation: Evaluation) => void>();
+  return {
+    ...diagnosis,
+    poll: async (reads) => {
+      const evaluation = await diagnosis.poll(reads);
+      for (const listener of listeners) listener(evaluation);
+      return evaluation;
+    },
+    subscribe: (listener) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
   };
 }
 

@@ -6,6 +6,7 @@ import { channelOf, type Slack } from "../config/sections/slack.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { usedCollectors } from "../exporter/modules.ts";
+import { createIncidents } from "../incidents/read-incidents.ts";
 import type { Logger } from "../lib/logger.ts";
 import { readPersonalTokens } from "../people/identity/personal-tokens.ts";
 import { groupsToAskFirst } from "../people/lookup/on-call.ts";
@@ -54,6 +55,12 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
     config: secrets,
     ...storeParts(core),
     insight: openInsight(parts),
+    incidents: createIncidents({
+      store: core.store,
+      clusters: () => clusters.all.map(({ name }) => name),
+      clock: systemClock,
+      hidesLogs: slack.quoteLogs === false,
+    }),
     ...(metrics !== undefined && { observer: metrics.observer }),
     catalog: reloadable.runbooks.current,
     files: reloadable.runbooks,

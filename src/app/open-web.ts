@@ -5,6 +5,7 @@ import { channelOf } from "../config/sections/slack.ts";
 import { withoutLogs } from "../diagnosis/logs/without-logs.ts";
 import { buildStatusView } from "../diagnosis/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
+import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
@@ -87,6 +88,11 @@ function sourcesOf(context: WebContext): Sources {
       timers: systemTimers,
     }),
     vitals: vitals.of,
+    incidents: createIncidents({
+      store: store.store,
+      clusters: () => clusters.all.map(({ name }) => name),
+      clock: systemClock,
+    }),
     alerts: config.alertmanager && (async () => await readFiringAlerts(store.store, reloadable.runbooks.current())),
     clock: systemClock,
   };

@@ -12,6 +12,7 @@ import type { AlertStore } from "../runs/runner/ports.ts";
 import { createFileWatch } from "../runs/store/sqlite/check-file.ts";
 import type { SlackBotConfig } from "../slack/bot.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
+import { historySubsystem } from "./history-subsystem.ts";
 import { startLogs } from "./logs-subsystem.ts";
 import { openStore } from "./open-store.ts";
 import type { Subsystem } from "./subsystems.ts";
@@ -38,6 +39,7 @@ export function startSubsystems(options: SubsystemContext): void {
   parts.begin(runsSubsystem(options));
   if (config.slack !== undefined) parts.begin(slackSubsystem(options));
   parts.begin(watchSubsystem(options));
+  parts.begin(historySubsystem(options));
   const afterMs = config.store.pruneAfter;
   if (afterMs !== undefined)
     parts.begin(pruningSubsystem(store.store.pruning, { afterMs, clock: systemClock, logger }));

@@ -32,11 +32,13 @@ export function isAcuteRunbook(runbook: string | undefined): boolean {
 export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boolean {
   const { severity, runbook, node, traits = {} } = found;
   if (traits.impact === "advisory" || traits.impact === "maintenance") return false;
-  if (evaluation.nodes.some((view) => view.name === node && !isNodeUnsealed(view)))
-    return !isPartOfUpgrade({ ...found, traits: { expectedDuring: "upgrade" } }, evaluation);
+  const isOfStoppedNode = evaluation.nodes.some((view) => view.name === node && !isNodeUnsealed(view));
   const isAcute =
     severity === "critical" || isAcuteRunbook(runbook) || (traits.recovery ?? traits.clientRank) !== undefined;
-  return isAcute && !isPartOfUpgrade(found, evaluation);
+  return (
+    isAcute &&
+    !isPartOfUpgrade(isOfStoppedNode ? { ...found, traits: { expectedDuring: "upgrade" } } : found, evaluation)
+  );
 }
 
 /** A security event says that something was done, not that something is broken. */

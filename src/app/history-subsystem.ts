@@ -1,0 +1,54 @@
+import type { Evaluation } from "../diagnosis/evaluation.ts";
+import { finishesInTime } from "../lib/deadline.ts";
+import { toFailure } from "../lib/failure.ts";
+import { createPeriodicTask } from "../lib/periodic-task.ts";
+import type { MonitoringContext } from "./monitoring.ts";
+import type { Subsystem } from "./subsystems.ts";
+import { systemClock, systemTimers } from "./system.ts";
+
+const RECORD_EVERY_MS = 1000;
+const STOP_MS = 1000;
+
+/** Records what this process's polls find, for the incidents. It makes no poll of its own. */
+export function historySubsystem({ config, store, diagnosis, logger }: MonitoringContext): Subsystem {
+  const newest = new Map<string, Evaluation>();
+  const unsubscribe = diagnosis.subscribe((evaluation) => {
+    if (evaluation.at >= (newest.get(evaluation.cluster)?.at ?? 0)) newest.set(evaluation.cluster, evaluation);
+  });
+  let stop: (() => Promise<void>) | undefined;
+  // The store reports its own failures.
+  const log = (error: unknown): void =>
+    logger.debug("the clusters' history is not stored yet", { why: toFailure(error).message });
+  return {
+    name: "history",
+    start: async () => {
+      const { HistoryRecorder } = await import("../incidents/recording/recorder.ts");
+      const pruneAfterMs = config.store.pruneAfter;
+      const recorder = new HistoryRecorder({
+        store: store.store,
+        pruneAfterMs,
+        clock: systemClock,
+        timers: systemTimers,
+      });
+      const record = async (isFinal: boolean): Promise<void> => {
+        const evaluations = [...newest.values()];
+        newest.clear();
+        await recorder.record(evaluations, { isFinal }).catch(log);
+      };
+      const task = createPeriodicTask(async () => {
+        if (newest.size > 0) await record(false);
+        return RECORD_EVERY_MS;
+      }, systemTimers);
+      task.start();
+      stop = async () => {
+        const flushed = task.stop().then(async () => await record(true));
+        const released = flushed.then(async () => await recorder.release().catch(log));
+        await finishesInTime(released, { signal: AbortSignal.timeout(STOP_MS) });
+      };
+    },
+    stop: async () => {
+      unsubscribe();
+      await stop?.();
+    },
+  };
+}

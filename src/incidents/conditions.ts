@@ -1,0 +1,37 @@
+import type { Timestamp } from "../lib/clock.ts";
+import { endOf, MAX_POLL_GAP_MS, STORE_EVERY_MS, type History } from "./history.ts";
+import type { ConditionPeriod, Period } from "./incident.ts";
+
+/** The recorded conditions over all time. What was not watched is Unknown. */
+export function completeConditions({ conditions, seenAt }: History, now: Timestamp): readonly ConditionPeriod[] {
+  const watchedUntil = now - seenAt > MAX_POLL_GAP_MS + STORE_EVERY_MS ? seenAt : undefined;
+  const starts: ConditionPeriod[] = [{ from: 0, condition: "Unknown" }];
+  const begin = (period: ConditionPeriod): void => {
+    while ((starts.at(-1)?.from ?? -Infinity) >= period.from) starts.pop();
+    if (starts.at(-1)?.condition !== period.condition) starts.push(period);
+  };
+  for (const { from, to = watchedUntil, condition } of conditions) {
+    begin({ from, condition });
+    // A single poll counts too.
+    if (to !== undefined) begin({ from: Math.max(to, from + 1), condition: "Unknown" });
+  }
+  return starts.map((period, index) => ({ ...period, to: starts[index + 1]?.from }));
+}
+
+export function conditionsDuring(conditions: readonly ConditionPeriod[], period: Period): readonly ConditionPeriod[] {
+  return conditions
+    .filter((each) => endOf(each) > period.from && (each.from < endOf(period) || each.from === period.from))
+    .map((each) => ({
+      ...each,
+      from: Math.max(each.from, period.from),
+      to: endOf(each) < endOf(period) ? each.to : period.to,
+    }));
+}
+
+/** The first time from then on at which the cluster was diagnosed as up. */
+export function firstSeenUp(conditions: readonly ConditionPeriod[], since: Timestamp): Timestamp {
+  const up = conditions.find(
+    (each) => endOf(each) > since && (each.condition === "Healthy" || each.condition === "Degraded"),
+  );
+  return Math.max(since, up?.from ?? Infinity);
+}

@@ -1,0 +1,95 @@
+import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
+import type { ListedRun } from "../runs/runner/ports.ts";
+import { conditionsDuring, firstSeenUp } from "./conditions.ts";
+import { findSpans, QUIET_MS, spanAt, type ClusterRecord, type Span } from "./find-spans.ts";
+import { DAY_MS, endOf } from "./history.ts";
+import type { Incident, Period } from "./incident.ts";
+
+/** A cluster's incidents, oldest first, with their log text. Each problem, alert and run is in at most one. */
+export function deriveIncidents(cluster: string, record: ClusterRecord, now: Timestamp): readonly Incident[] {
+  const spans = findSpans(record, now);
+  // A warning just before, or the upgrade during which a node died.
+  const spanOf = (period: Period, leadMs: number): Span | undefined =>
+    spanAt(spans, period.from) ??
+    spans.find(({ from }) => from > period.from && from <= Math.min(endOf(period), period.from + leadMs));
+  const problems = Map.groupBy(record.problems, (each) => spanOf(each, QUIET_MS));
+  const alerts = Map.groupBy(record.alerts, (each) => spanOf(each, QUIET_MS));
+  const runs = Map.groupBy(record.runs, (run) => spanOf(periodOf(run), DAY_MS));
+  return spans.map((span) => {
+    const endedAt = span.to === Infinity ? undefined : span.to;
+    const own: ClusterRecord = {
+      conditions: conditionsDuring(record.conditions, { from: span.from, to: endedAt }),
+      problems: (problems.get(span) ?? []).toSorted((left, right) => left.from - right.from),
+      alerts: alerts.get(span) ?? [],
+      runs: runs.get(span) ?? [],
+    };
+    return {
+      id: `${cluster}-${formatIsoTime(span.from).replaceAll(/[-:]/gu, "")}`,
+      cluster,
+      startedAt: span.from,
+      endedAt,
+      state: stateOf(span, record, now),
+      title: titleOf(cluster, own),
+      worst: WORST_FIRST.find((worst) => own.conditions.some(({ condition }) => condition === worst)) ?? "Unknown",
+      cause: own.problems.find(({ cause, from }) => cause !== undefined && from <= span.to)?.cause,
+      conditions: own.conditions,
+      problems: own.problems.map(({ from, to, name, node, mount, isCritical, says }) => ({
+        from,
+        to,
+        name,
+        node,
+        mount,
+        isCritical,
+        says,
+      })),
+      alerts: own.alerts.map(({ from, to, name, node, group }) => ({ from, to, name, node, group })),
+      runs: own.runs,
+    };
+  });
+}
+
+const WORST_FIRST = ["Down", "Degraded", "Unknown", "Healthy"] as const;
+
+/** Undefined if it is not an incident's id. */
+export function parseIncidentId(id: string): { readonly cluster: string; readonly at: Timestamp } | undefined {
+  const [, cluster, time = ""] = /^(.+)-(\d{8}T\d{6}Z)$/iu.exec(id.trim()) ?? [];
+  const at = parseIsoTime(time.toUpperCase().replace(/^(....)(..)(.....)(..)/u, "$1-$2-$3:$4:"));
+  return cluster === undefined || at === undefined ? undefined : { cluster, at };
+}
+
+function periodOf({ summary }: ListedRun): Period {
+  return { from: summary.startedAt, to: summary.finishedAt };
+}
+
+function stateOf({ to }: Span, { conditions }: ClusterRecord, now: Timestamp): Incident["state"] {
+  if (to === Infinity) return "open";
+  if (firstSeenUp(conditions, to) > to + QUIET_MS) return "unconfirmed";
+  return now - to < QUIET_MS ? "monitoring" : "resolved";
+}
+
+/** The outage if there was one, otherwise what began it. */
+function titleOf(cluster: string, { problems, alerts, runs }: ClusterRecord): string {
+  const seal = problems.find(({ name }) => name === SEALED_ON_PURPOSE);
+  if (seal !== undefined)
+    return `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`;
+  const isRelevant = ({ isAcute, runbook }: ClusterRecord["alerts" | "problems"][number]): boolean =>
+    isAcute || runs.some(({ summary }) => summary.runbook === runbook);
+  const relevant = problems.filter(isRelevant);
+  const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
+  const problem =
+    confirmed.find(({ lead }) => lead === "down") ??
+    [...confirmed, ...relevant].find(({ lead }) => lead) ??
+    relevant[0];
+  if (problem !== undefined) return firstClause(problem.says);
+  const alert = alerts.find(isRelevant);
+  return alert === undefined
+    ? `The runbook ${runs[0]?.summary.runbook} was started on ${cluster}.`
+    : `${alert.name} fired for ${cluster}.`;
+}
+
+/** A problem's sentence without its explanation. */
+export function firstClause(says: string): string {
+  return says.replace(/[:.] .*$/su, ".");
+}

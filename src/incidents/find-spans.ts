@@ -1,0 +1,107 @@
+import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/acute.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import type { ListedRun } from "../runs/runner/ports.ts";
+import { conditionsDuring, firstSeenUp } from "./conditions.ts";
+import { DAY_MS, endOf, type History, type RecordedAlert, type RecordedProblem } from "./history.ts";
+
+/** A sign that comes sooner after the last one belongs to the same incident. */
+export const QUIET_MS = 5 * 60_000;
+
+/** A cluster's history with complete conditions, and its runs, oldest first, without drills and dry runs. */
+export type ClusterRecord = Omit<History, "seenAt"> & { readonly runs: readonly ListedRun[] };
+
+/** The time of a sign, or of several that belong together. */
+export type Span = {
+  readonly from: Timestamp;
+  /** Infinity while it lasts. */
+  readonly to: Timestamp;
+  /** Until when a new sign joins it. */
+  readonly joinsUntil: Timestamp;
+  /** It is an incident by itself. */
+  readonly isConfirmed: boolean;
+};
+
+/** People decide on these, whatever the diagnosis says. Clients may be locked out until the run ends. */
+const SEAL = "emergency-seal";
+const REOPENING = "reopen-after-seal";
+
+/** The times of a cluster's incidents, oldest first. */
+export function findSpans(record: ClusterRecord, now: Timestamp): readonly Span[] {
+  const signs = [
+    ...record.problems.filter(({ isAcute }) => isAcute).map(problemSpan),
+    ...record.alerts.filter(({ isAcute }) => isAcute).map((alert) => alertSpan(alert, record, now)),
+  ];
+  const observed = joinSpans(signs);
+  const ofRuns = record.runs.flatMap((run) => runSpan(run, record, spanAt(observed, run.summary.startedAt)) ?? []);
+  return joinSpans([...signs, ...ofRuns]).filter(({ isConfirmed }) => isConfirmed);
+}
+
+/** The newest span to which something that began then belongs. */
+export function spanAt(spans: readonly Span[], at: Timestamp): Span | undefined {
+  return spans.findLast(({ from, to }) => from <= at && at <= to + QUIET_MS);
+}
+
+/** What people have lived with for a day does not swallow the next outage. */
+function toSpan(from: Timestamp, to: Timestamp, joinsForMs = DAY_MS): Span {
+  return { from, to, joinsUntil: Math.min(to + QUIET_MS, from + joinsForMs), isConfirmed: true };
+}
+
+function problemSpan(problem: RecordedProblem): Span {
+  return {
+    ...toSpan(problem.from, endOf(problem), problem.lead === "down" ? Infinity : DAY_MS),
+    isConfirmed: problem.isConfirmed,
+  };
+}
+
+/** Alertmanager sends no end for an alert that it has silenced or inhibited, but it repeats one that still fires. */
+function alertSpan({ name, from, to, reportedAt }: RecordedAlert, { conditions }: ClusterRecord, now: Timestamp): Span {
+  const end = to ?? (now - reportedAt > 2 * DAY_MS ? reportedAt : Infinity);
+  return toSpan(from, isDiagnosedAlert(name) ? Math.min(end, firstSeenUp(conditions, from)) : end);
+}
+
+/** A run that nobody ends does not keep an observed incident open. Where nothing acute was observed, it may be the only sign. */
+function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
+  const { runbook, startedAt, finishedAt = Infinity } = run.summary;
+  if (runbook === SEAL) return toSpan(startedAt, finishedAt);
+  if (runbook === REOPENING) {
+    const from = sealBefore(startedAt, record) ?? startedAt;
+    return toSpan(from, finishedAt, startedAt - from + DAY_MS);
+  }
+  if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.from) : undefined;
+  const warning = [...record.problems, ...record.alerts].find(
+    (each) => each.runbook === runbook && each.from <= startedAt && startedAt <= endOf(each),
+  );
+  if (warning !== undefined && startedAt - warning.from < DAY_MS)
+    return toSpan(warning.from, Math.min(finishedAt, endOf(warning)));
+  const [first] = conditionsDuring(record.conditions, { from: startedAt, to: startedAt });
+  return isAcuteRunbook(runbook) && first?.condition !== "Healthy" ? toSpan(startedAt, finishedAt) : undefined;
+}
+
+/** When the seal that is being reopened began. No server may have watched meanwhile. */
+function sealBefore(at: Timestamp, { runs, conditions }: ClusterRecord): Timestamp | undefined {
+  const last = runs
+    .map(({ summary }) => summary)
+    .findLast(
+      ({ runbook, state, startedAt }) =>
+        startedAt < at && (runbook === SEAL || (runbook === REOPENING && state === "resolved")),
+    );
+  return last?.runbook === SEAL && firstSeenUp(conditions, (last.finishedAt ?? at) + QUIET_MS) >= at
+    ? last.startedAt
+    : undefined;
+}
+
+function joinSpans(spans: readonly Span[]): readonly Span[] {
+  const joined: Span[] = [];
+  for (const span of spans.toSorted((left, right) => left.from - right.from)) {
+    const last = joined.at(-1);
+    if (last === undefined || span.from > last.joinsUntil) joined.push(span);
+    else
+      joined[joined.length - 1] = {
+        from: last.from,
+        to: Math.max(last.to, span.to),
+        joinsUntil: Math.max(last.joinsUntil, span.joinsUntil),
+        isConfirmed: last.isConfirmed || span.isConfirmed,
+      };
+  }
+  return joined;
+}

@@ -1,0 +1,127 @@
+import { z } from "zod";
+import type { Timestamp } from "../lib/clock.ts";
+import type { RecordStore } from "../runs/runner/ports.ts";
+import type { Period } from "./incident.ts";
+
+/* These shapes are stored, so a new field needs a default. */
+
+const period = { from: z.number(), to: z.number().optional() };
+const sign = {
+  ...period,
+  name: z.string(),
+  node: z.string().optional(),
+  runbook: z.string().optional(),
+  isAcute: z.boolean(),
+};
+
+const RecordedCondition = z.object({
+  ...period,
+  condition: z.enum(["Healthy", "Degraded", "Down", "Unknown"]),
+});
+
+const RecordedProblem = z.object({
+  ...sign,
+  mount: z.string().optional(),
+  says: z.string(),
+  isCritical: z.boolean(),
+  /** It has outlasted an election or a quick restart. */
+  isConfirmed: z.boolean(),
+  /** At some time `status` led with it, while the cluster was up or while it was Down. */
+  lead: z.enum(["up", "down"]).optional(),
+  /** Log text. */
+  cause: z.string().optional(),
+});
+
+const RecordedAlert = z.object({
+  ...sign,
+  group: z.string(),
+  /** When it was last reported as firing. */
+  reportedAt: z.number(),
+});
+
+const Periods = z.object({
+  conditions: z.array(RecordedCondition).readonly().default([]),
+  problems: z.array(RecordedProblem).readonly().default([]),
+  alerts: z.array(RecordedAlert).readonly().default([]),
+});
+
+const RecordedEvent = z.object({
+  at: z.number(),
+  kind: z.enum(["restart", "leader", "version", "log", "write"]),
+  text: z.string(),
+  /** The same for an event that is seen again in other words. */
+  key: z.string().optional(),
+});
+
+const RecordedNode = z.object({
+  name: z.string(),
+  version: z.string(),
+  isStopped: z.boolean(),
+  /** 0 if unknown. */
+  startedAt: z.number(),
+});
+
+/** With the leader and the nodes as they were last seen, to find the next change. */
+const EventLog = z.object({
+  events: z.array(RecordedEvent).readonly().default([]),
+  leader: z.string().optional(),
+  nodes: z.array(RecordedNode).readonly().default([]),
+});
+
+export type RecordedProblem = Readonly<z.infer<typeof RecordedProblem>>;
+export type RecordedAlert = Readonly<z.infer<typeof RecordedAlert>>;
+export type RecordedEvent = Readonly<z.infer<typeof RecordedEvent>>;
+export type RecordedNode = Readonly<z.infer<typeof RecordedNode>>;
+export type EventLog = Readonly<z.infer<typeof EventLog>>;
+
+/** What the diagnosis and Alertmanager have said of one cluster, oldest first. `seenAt` is its last poll, or 0. */
+export type History = Readonly<z.infer<typeof Periods>> & { readonly seenAt: Timestamp };
+
+/** After a longer time between two polls, the cluster was not watched. sealwatch polls by itself after 85 s. */
+export const MAX_POLL_GAP_MS = 100_000;
+
+/** While nothing changes, `seenAt` is stored this often. */
+export const STORE_EVERY_MS = 30_000;
+
+/** A timeline begins this long before its incident. */
+export const LEAD_TIME_MS = 30 * 60_000;
+
+export const DAY_MS = 86_400_000;
+
+export function endOf({ to }: Period): Timestamp {
+  return to ?? Infinity;
+}
+
+/** Three records, because `seenAt` changes all the time and a list of incidents needs no events. */
+export function toRecords(
+  cluster: string,
+  { seenAt, ...periods }: History,
+  log: EventLog,
+): ReadonlyMap<string, string> {
+  return new Map([
+    [`history:${cluster}`, JSON.stringify(periods)],
+    [`history-events:${cluster}`, JSON.stringify(log)],
+    [`history-seen:${cluster}`, JSON.stringify(seenAt)],
+  ]);
+}
+
+export async function readHistory(records: Pick<RecordStore, "get">, cluster: string): Promise<History> {
+  const [periods, seenAt] = await Promise.all([
+    records.get(`history:${cluster}`),
+    records.get(`history-seen:${cluster}`),
+  ]);
+  return { ...parseOrEmpty(Periods, periods), seenAt: Number(seenAt) || 0 };
+}
+
+export async function readEventLog(records: Pick<RecordStore, "get">, cluster: string): Promise<EventLog> {
+  return parseOrEmpty(EventLog, await records.get(`history-events:${cluster}`));
+}
+
+/** The time of a corrupt record counts as not watched. */
+function parseOrEmpty<T>(schema: z.ZodType<T>, text = "{}"): T {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return schema.parse({});
+  }
+}

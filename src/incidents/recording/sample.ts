@@ -1,0 +1,107 @@
+import { isAcuteProblem } from "../../diagnosis/acute.ts";
+import type { Condition } from "../../diagnosis/condition.ts";
+import type { Evaluation, FoundProblem } from "../../diagnosis/evaluation.ts";
+import { hasConfirmedLeader } from "../../diagnosis/leader-status.ts";
+import { briefQuotes, formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
+import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { CONFIRMED_MS } from "../../diagnosis/urgency.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { fingerprintOf } from "../../server-log/message.ts";
+import { LEAD_TIME_MS, type RecordedEvent, type RecordedNode, type RecordedProblem } from "../history.ts";
+
+/** What the history takes from one poll. */
+export type Sample = {
+  readonly at: Timestamp;
+  readonly condition: Condition;
+  readonly problems: readonly RecordedProblem[];
+  /** The problems that could not be ruled out. */
+  readonly unknown: readonly string[];
+  readonly leader: string | undefined;
+  /** Those that respond, or are known to be stopped. */
+  readonly nodes: readonly RecordedNode[];
+  /** Log lines and recent writes. */
+  readonly evidence: readonly RecordedEvent[];
+};
+
+/** Any other line is an observation, and only in the timeline. */
+const CAUSAL: ReadonlySet<Relevance> = new Set(["client", "exit", "shared", "known"]);
+
+const MAX_WRITES = 15;
+
+export function toSample(evaluation: Evaluation): Sample {
+  const { at, problems, consequences, unknown, leaderStatus } = evaluation;
+  const view = buildStatusView(evaluation);
+  const lead = problems[view.problems.findIndex((each) => each === leadProblem(view))] ?? problems[0];
+  return {
+    at,
+    condition: view.condition,
+    problems: [...problems, ...consequences]
+      .filter(({ traits }) => traits?.impact !== "advisory")
+      .map((found) => ({ ...toProblem(found, evaluation), ...(found === lead && asLead(view)) })),
+    unknown: unknown.filter(({ reason }) => reason !== "not-reported").map(({ name }) => name),
+    leader: hasConfirmedLeader(leaderStatus) ? leaderStatus.node : undefined,
+    nodes: nodesOf(evaluation),
+    evidence: [...logEvents(view), ...writeEvents(view)],
+  };
+}
+
+function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem {
+  const { name, node, mount, runbook, since, severity, isSettled, traits } = found;
+  const isPlain = severity === "critical" || evaluation.nodes.some((each) => each.name === node && !each.status);
+  return {
+    from: since,
+    name,
+    node,
+    mount,
+    runbook,
+    // Its own sentence may name a person, except where the audit log has reworded it.
+    says: (found.isConfirmed ? found : (found.general ?? found)).says,
+    isAcute: isAcuteProblem(found, evaluation),
+    isCritical: severity === "critical",
+    isConfirmed: isSettled || (isPlain && traits?.urgency !== "when-settled" && evaluation.at - since >= CONFIRMED_MS),
+  };
+}
+
+function asLead({ condition, next }: ClusterStatusView): Pick<RecordedProblem, "lead" | "cause"> {
+  const quotes = briefQuotes(next?.logQuotes).filter(({ relevance }) => CAUSAL.has(relevance));
+  return { lead: condition === "Down" ? "down" : "up", cause: quotes.map(withoutHint).join(" ") || undefined };
+}
+
+function withoutHint(quote: LogQuote): string {
+  return formatQuote({ ...quote, hint: "" });
+}
+
+function nodesOf({ nodes, logs, processes, topology: { entry } }: Evaluation): readonly RecordedNode[] {
+  const led = new Map(processes && "value" in processes ? Object.entries(processes.value.byNode) : []);
+  return nodes
+    .filter(({ name }) => entry?.kind !== "balancer" || entry.name !== name)
+    .filter(({ contact }) => contact === "answers" || contact === "closed")
+    .map(({ name, status }) => ({
+      name,
+      version: status?.version ?? "",
+      isStopped: status === undefined,
+      startedAt: Math.max(logs?.sources.get(name)?.summary?.startedAt ?? 0, led.get(name)?.startedAt ?? 0),
+    }));
+}
+
+/** The lines that people were shown first, and the first one on each failing client. Its write is an event anyway. */
+function logEvents({ next, audit }: ClusterStatusView): readonly RecordedEvent[] {
+  const ofNodes = (next?.logQuotes ?? [])
+    .filter(({ relevance }) => relevance !== "client")
+    .map((quote) => ({ quote, key: `${quote.node} ${fingerprintOf(quote.text)}` }));
+  const ofClients = (audit?.topics ?? []).flatMap(({ quotes: [quote] }) =>
+    quote?.problem === undefined ? [] : [{ quote, key: `${quote.mount} ${quote.at}` }],
+  );
+  return [...ofNodes, ...ofClients].map(({ quote, key }) => ({
+    at: quote.at,
+    kind: "log",
+    text: withoutHint(quote),
+    key,
+  }));
+}
+
+function writeEvents({ audit, at: now }: ClusterStatusView): readonly RecordedEvent[] {
+  return (audit?.changes ?? [])
+    .filter(({ at, isPinned }, index) => now - at < LEAD_TIME_MS && (index < MAX_WRITES || isPinned))
+    .map(({ at, says, operation, path }) => ({ at, kind: "write", text: says, key: `${at} ${operation} ${path}` }));
+}

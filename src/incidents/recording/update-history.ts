@@ -1,0 +1,86 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { endOf, MAX_POLL_GAP_MS, type History, type RecordedProblem } from "../history.ts";
+import type { ConditionPeriod, Period } from "../incident.ts";
+import type { Sample } from "./sample.ts";
+
+/** A problem that is gone after a longer time without a poll ends where it was last seen. */
+const MAX_UNSEEN_MS = 15 * 60_000;
+
+/** At first the evidence still improves, as when a hashed error is recovered. Later lines are about the repair. */
+const CAUSE_SETTLES_MS = 120_000;
+
+const MAX_CONDITIONS = 1000;
+
+/** For the acute ones and the others each, so that a flapping warning pushes out no outage. */
+const MAX_SIGNS = 400;
+
+/** Adds a sample that is newer than the history. */
+export function updateHistory(history: History, sample: Sample): History {
+  return {
+    ...history,
+    seenAt: sample.at,
+    conditions: updateConditions(history, sample),
+    problems: updateProblems(history, sample),
+  };
+}
+
+function updateConditions({ conditions, seenAt }: History, { at, condition }: Sample): readonly ConditionPeriod[] {
+  const last = conditions.at(-1);
+  const isWatched = at - seenAt <= MAX_POLL_GAP_MS;
+  if (isWatched && last?.condition === condition) return conditions;
+  const ended = last === undefined ? [] : [{ ...last, to: Math.max(last.from, isWatched ? at : seenAt) }];
+  return [...conditions.slice(0, -1), ...ended, { from: at, condition }];
+}
+
+function updateProblems({ problems, seenAt }: History, sample: Sample): readonly RecordedProblem[] {
+  const { at } = sample;
+  const added = new Map(sample.problems.map((found) => [keyOf(found), found]));
+  const known = problems.map((problem) => {
+    if (problem.to !== undefined) return problem;
+    const found = added.get(keyOf(problem));
+    added.delete(keyOf(problem));
+    if (found !== undefined) return merge(problem, found, at);
+    if (problem.isConfirmed && sample.unknown.includes(problem.name)) return problem;
+    return { ...problem, to: Math.max(problem.from, at - seenAt > MAX_UNSEEN_MS ? seenAt : at) };
+  });
+  // The diagnosis dates some problems from long before they matter, such as a backup from when it was taken.
+  const earliest = (found: RecordedProblem): Timestamp =>
+    Math.max(at - MAX_UNSEEN_MS, known.findLast((each) => keyOf(each) === keyOf(found))?.to ?? 0);
+  return [...known, ...[...added.values()].map((found) => ({ ...found, from: Math.max(found.from, earliest(found)) }))];
+}
+
+function keyOf({ name, node = "", mount = "" }: RecordedProblem): string {
+  return `${name} ${node} ${mount}`;
+}
+
+function merge(known: RecordedProblem, found: RecordedProblem, at: Timestamp): RecordedProblem {
+  return {
+    ...known,
+    isAcute: known.isAcute || found.isAcute,
+    isConfirmed: known.isConfirmed || found.isConfirmed,
+    lead: known.lead === "down" ? "down" : (found.lead ?? known.lead),
+    cause: at - known.from < CAUSE_SETTLES_MS ? (found.cause ?? known.cause) : (known.cause ?? found.cause),
+  };
+}
+
+/** Drops what ended before that time, and the oldest of a list that is full. */
+export function pruneHistory({ conditions, problems, alerts, seenAt }: History, before: Timestamp): History {
+  return {
+    conditions: conditions.filter((each) => endOf(each) >= before).slice(-MAX_CONDITIONS),
+    problems: pruneSigns(problems, before, ({ isAcute, isConfirmed }) => isAcute && isConfirmed),
+    alerts: pruneSigns(alerts, before, ({ isAcute }) => isAcute),
+    seenAt,
+  };
+}
+
+function pruneSigns<T extends Period>(
+  signs: readonly T[],
+  before: Timestamp,
+  isAcute: (sign: T) => boolean,
+): readonly T[] {
+  const recent = signs.filter((each) => endOf(each) >= before);
+  if (recent.length <= MAX_SIGNS) return recent;
+  const byEnd = recent.toSorted((left, right) => endOf(left) - endOf(right) || 0);
+  const kept = new Set([...Map.groupBy(byEnd, isAcute).values()].flatMap((group) => group.slice(-MAX_SIGNS)));
+  return recent.filter((each) => kept.has(each));
+}
