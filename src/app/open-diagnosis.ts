@@ -99,7 +99,7 @@ function withListeners(diagnosis: Diagnosis): Diagnosis & Pick<Diagnoses, "subsc
     ...diagnosis,
     poll: async (reads) => {
       const evaluation = await diagnosis.poll(reads);
-      for (const listener of listeners) listener(evaluation);
+      if (!isCancelled(reads.signal)) for (const listener of listeners) listener(evaluation);
       return evaluation;
     },
     subscribe: (listener) => {
@@ -107,6 +107,11 @@ function withListeners(diagnosis: Diagnosis): Diagnosis & Pick<Diagnoses, "subsc
       return () => void listeners.delete(listener);
     },
   };
+}
+
+/** A poll that its caller gave up finds no node. One that ran out of time has found a node that hangs. */
+function isCancelled({ aborted, reason }: AbortSignal): boolean {
+  return aborted && !(reason instanceof DOMException && reason.name === "TimeoutError");
 }
 
 export function withSources(diagnosis: Diagnosis, of: (reads: Reads) => Sources): Diagnosis {

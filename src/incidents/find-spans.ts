@@ -1,7 +1,7 @@
 import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/acute.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
-import { conditionsDuring, firstSeenUp } from "./conditions.ts";
+import { firstSeenUp } from "./conditions.ts";
 import { DAY_MS, endOf, type History, type RecordedAlert, type RecordedProblem } from "./history.ts";
 
 /** A sign that comes sooner after the last one belongs to the same incident. */
@@ -62,19 +62,24 @@ function alertSpan({ name, from, to, reportedAt }: RecordedAlert, { conditions }
 /** A run that nobody ends does not keep an observed incident open. Where nothing acute was observed, it may be the only sign. */
 function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
   const { runbook, startedAt, finishedAt = Infinity } = run.summary;
-  if (runbook === SEAL) return toSpan(startedAt, finishedAt);
-  if (runbook === REOPENING) {
-    const from = sealBefore(startedAt, record) ?? startedAt;
-    return toSpan(from, finishedAt, startedAt - from + DAY_MS);
-  }
+  if (runbook === SEAL || runbook === REOPENING) return sealSpan(run, record);
   if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.from) : undefined;
-  const warning = [...record.problems, ...record.alerts].find(
-    (each) => each.runbook === runbook && each.from <= startedAt && startedAt <= endOf(each),
+  const healthy = record.conditions.find((each) => each.condition === "Healthy" && endOf(each) > startedAt);
+  const to = Math.min(finishedAt, healthy?.from ?? Infinity);
+  if (healthy !== undefined && healthy.from <= startedAt) return undefined;
+  const warning = [...record.problems.filter(({ isConfirmed }) => isConfirmed), ...record.alerts].find(
+    (each) =>
+      each.runbook === runbook && each.from <= startedAt && startedAt <= Math.min(endOf(each), each.from + DAY_MS),
   );
-  if (warning !== undefined && startedAt - warning.from < DAY_MS)
-    return toSpan(warning.from, Math.min(finishedAt, endOf(warning)));
-  const [first] = conditionsDuring(record.conditions, { from: startedAt, to: startedAt });
-  return isAcuteRunbook(runbook) && first?.condition !== "Healthy" ? toSpan(startedAt, finishedAt) : undefined;
+  if (warning !== undefined) return toSpan(warning.from, endOf(warning));
+  return isAcuteRunbook(runbook) ? toSpan(startedAt, to) : undefined;
+}
+
+/** A later reopening replaces a run that was left open. */
+function sealSpan({ summary: { runbook, startedAt, finishedAt = Infinity } }: ListedRun, record: ClusterRecord): Span {
+  const from = (runbook === REOPENING ? sealBefore(startedAt, record) : undefined) ?? startedAt;
+  const next = record.runs.find(({ summary }) => summary.runbook === REOPENING && summary.startedAt > startedAt);
+  return toSpan(from, Math.min(finishedAt, next?.summary.startedAt ?? Infinity), startedAt - from + DAY_MS);
 }
 
 /** When the seal that is being reopened began. No server may have watched meanwhile. */

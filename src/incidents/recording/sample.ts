@@ -2,7 +2,8 @@ import { isAcuteProblem } from "../../diagnosis/acute.ts";
 import type { Condition } from "../../diagnosis/condition.ts";
 import type { Evaluation, FoundProblem } from "../../diagnosis/evaluation.ts";
 import { hasConfirmedLeader } from "../../diagnosis/leader-status.ts";
-import { briefQuotes, formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
+import { formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
+import { briefQuotes } from "../../lib/select-quotes.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import { CONFIRMED_MS } from "../../diagnosis/urgency.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -41,7 +42,7 @@ export function toSample(evaluation: Evaluation): Sample {
     unknown: unknown.filter(({ reason }) => reason !== "not-reported").map(({ name }) => name),
     leader: hasConfirmedLeader(leaderStatus) ? leaderStatus.node : undefined,
     nodes: nodesOf(evaluation),
-    evidence: [...logEvents(view), ...writeEvents(view)],
+    evidence: [...logEvents(view, lead?.since), ...writeEvents(view)],
   };
 }
 
@@ -85,10 +86,10 @@ function nodesOf({ nodes, logs, processes, topology: { entry } }: Evaluation): r
 }
 
 /** The lines that people were shown first, and the first one on each failing client. Its write is an event anyway. */
-function logEvents({ next, audit }: ClusterStatusView): readonly RecordedEvent[] {
+function logEvents({ next, audit }: ClusterStatusView, problemSince: Timestamp | undefined): readonly RecordedEvent[] {
   const ofNodes = (next?.logQuotes ?? [])
     .filter(({ relevance }) => relevance !== "client")
-    .map((quote) => ({ quote, key: `${quote.node} ${fingerprintOf(quote.text)}` }));
+    .map((quote) => ({ quote, key: `${problemSince} ${quote.node} ${fingerprintOf(quote.text)}` }));
   const ofClients = (audit?.topics ?? []).flatMap(({ quotes: [quote] }) =>
     quote?.problem === undefined ? [] : [{ quote, key: `${quote.mount} ${quote.at}` }],
   );

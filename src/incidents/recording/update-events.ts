@@ -47,7 +47,7 @@ function nodeEvents(before: RecordedNode, { name, version, startedAt }: Recorded
 
 function withEvent(events: readonly RecordedEvent[], event: RecordedEvent): readonly RecordedEvent[] {
   const near = events.filter(({ kind, at }) => kind === event.kind && Math.abs(at - event.at) < LEAD_TIME_MS);
-  const isKnown = event.key !== undefined && near.some(({ key }) => key === event.key);
+  const isKnown = event.key !== undefined && near.some(({ key, text }) => key === event.key || text === event.text);
   return isKnown || near.length >= MAX_PER_LEAD_TIME ? events : [...events, event];
 }
 

@@ -24,12 +24,24 @@ export function updateHistory(history: History, sample: Sample): History {
   };
 }
 
-function updateConditions({ conditions, seenAt }: History, { at, condition }: Sample): readonly ConditionPeriod[] {
+function updateConditions(
+  { conditions, seenAt }: History,
+  { at, condition, problems }: Sample,
+): readonly ConditionPeriod[] {
   const last = conditions.at(-1);
   const isWatched = at - seenAt <= MAX_POLL_GAP_MS;
   if (isWatched && last?.condition === condition) return conditions;
-  const ended = last === undefined ? [] : [{ ...last, to: Math.max(last.from, isWatched ? at : seenAt) }];
-  return [...conditions.slice(0, -1), ...ended, { from: at, condition }];
+  if (last === undefined) return [{ from: at, condition }];
+  // Clients have failed for a while before that is certain.
+  const onsets = problems
+    .filter(({ isAcute }) => isAcute)
+    .map(({ from }) => Math.max(from, last.from, at - MAX_UNSEEN_MS));
+  const from = isWatched && last.condition === "Healthy" && condition === "Degraded" ? Math.min(at, ...onsets) : at;
+  return [
+    ...conditions.slice(0, -1),
+    { ...last, to: Math.max(last.from, isWatched ? from : seenAt) },
+    { from, condition },
+  ];
 }
 
 function updateProblems({ problems, seenAt }: History, sample: Sample): readonly RecordedProblem[] {
