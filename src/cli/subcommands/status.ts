@@ -16,9 +16,10 @@ import {
 } from "../../diagnosis/status-view.ts";
 import { wait } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
+import { clientQuotes } from "../../lib/select-quotes.ts";
 import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
-import { clientQuotes, type LogQuote } from "../../diagnosis/logs/log-quote.ts";
+import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 

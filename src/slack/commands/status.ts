@@ -1,6 +1,7 @@
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { clientQuotes } from "../../lib/select-quotes.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
 import { changesButton, CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
@@ -155,8 +156,8 @@ function clusterLines(
 }
 
 /** A failing client's advice refers to the change that these lines name. */
-function callerLines({ logQuotes }: ClusterStatusView, { name, mount = "" }: ProblemView): readonly string[] {
-  return quoteLines(logQuotes?.filter((quote) => quote.problem === name && quote.mount === mount).slice(0, 2));
+function callerLines({ logQuotes }: ClusterStatusView, { name, mount }: ProblemView): readonly string[] {
+  return quoteLines(clientQuotes(logQuotes ?? [], name, mount));
 }
 
 function offerChanges(view: ClusterStatusView, inFull: boolean): readonly Block[] {
