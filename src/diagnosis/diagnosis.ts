@@ -7,7 +7,7 @@ import { compareVersions, parseVersion } from "../lib/version.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
-import { createEvidenceReader } from "./audit/error-recovery.ts";
+import type { EvidenceReader } from "./audit/error-recovery.ts";
 import { callBudget } from "./call-budget.ts";
 import type { Dated, Fact, FactReads, SlowRead, Reading } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
@@ -136,7 +136,7 @@ function createLogReader(): (
   reads: Reads,
   observation: FactReads["observation"],
 ) => Promise<Pick<ClusterState, "logs" | "audit">> {
-  const readEvidence = createEvidenceReader();
+  let reader: Promise<EvidenceReader> | undefined;
   return async (reads, { at, leaderStatus, nodes }) => {
     const leader = leaderOf(leaderStatus);
     // Only OpenBao's standbys serve requests.
@@ -144,10 +144,10 @@ function createLogReader(): (
       .filter(({ name, status }) => name !== leader && (status?.state !== "standby" || status.health?.hasVaultOnlyKeys))
       .map(({ name }) => name);
     const logs = await reads.logs?.(reads.signal);
-    return {
-      logs,
-      audit: logs?.audit && (await readEvidence(reads, logs.audit, { at, leader, idle })),
-    };
+    if (logs?.audit === undefined) return { logs };
+    reader ??= import("./audit/error-recovery.ts").then(({ createEvidenceReader }) => createEvidenceReader());
+    const readEvidence = await reader;
+    return { logs, audit: await readEvidence(reads, logs.audit, { at, leader, idle }) };
   };
 }
 

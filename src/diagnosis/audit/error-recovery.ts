@@ -23,7 +23,7 @@ type Hashes = {
   isRefused: boolean;
 };
 
-type EvidenceReader = (reads: Reads, audit: ClusterAudit, context: EvidenceContext) => Promise<AuditEvidence>;
+export type EvidenceReader = (reads: Reads, audit: ClusterAudit, context: EvidenceContext) => Promise<AuditEvidence>;
 
 /** Evaluates the audit log, and has Vault hash well-known errors to recover those of its failures. Never throws. */
 export function createEvidenceReader(): EvidenceReader {
