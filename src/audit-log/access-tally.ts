@@ -13,6 +13,8 @@ export type Actor = NamedToken & {
   readonly operations: Readonly<Record<string, number>>;
   /** Empty unless paths were requested. */
   readonly paths: Readonly<Record<string, number>>;
+  /** Only in a search for failures: requests by address, and by error or status code. */
+  readonly failures?: Readonly<Record<"addresses" | "errors", Readonly<Record<string, number>>>>;
   /** Where and when it was created, if the log shows that. */
   readonly issued: { readonly at: Timestamp; readonly path: string; readonly by: string } | undefined;
   /** The accessor of the token that made it at `auth/token/create`: its parent, unless it is an orphan. */
@@ -64,25 +66,31 @@ type TrackedActor = {
   readonly mounts: Map<string, number>;
   readonly operations: Map<string, number>;
   readonly paths: Map<string, number>;
+  failures?: Readonly<Record<"addresses" | "errors", Map<string, number>>>;
   issued: Actor["issued"];
   madeBy?: string;
   wanted: boolean;
 };
 
-export function createAccessTally(options: { readonly paths: boolean; readonly limits: TallyLimits }): AccessTally {
-  const { paths, limits } = options;
+type TallyOptions = { readonly paths: boolean; readonly failures: boolean; readonly limits: TallyLimits };
+
+export function createAccessTally({ paths, failures, limits }: TallyOptions): AccessTally {
   const actors = createActors(limits.actors);
   const names = createNameCounter(limits.names);
   const seen = createRecentRequests(limits.underWay);
   const totals = { requests: 0, errors: 0, more: 0, unlisted: 0 };
 
   const countRequest = (held: TrackedActor | undefined, record: AuditRecord): void => {
-    const { mount, operation } = record;
+    const { mount, operation, failure } = record;
     const path = record.namespace + record.path;
     totals.requests++;
     if (held === undefined) return void totals.more++;
     held.requests++;
     const listed = [names(held.mounts, mount), names(held.operations, operation), !paths || names(held.paths, path)];
+    if (failures && failure !== undefined) {
+      const { addresses, errors } = (held.failures ??= { addresses: new Map(), errors: new Map() });
+      listed.push(failure.address === "" || names(addresses, failure.address), names(errors, failure.quoteError()));
+    }
     if (listed.includes(false)) totals.unlisted++;
   };
   const countError = (held: TrackedActor | undefined): void => {
@@ -161,8 +169,14 @@ function newActor(token: NamedToken, at: Timestamp, namespace: string): TrackedA
   return { ...token, ...counts, namespace, first: at, last: at, issued: undefined, wanted: false };
 }
 
-function shown({ mounts, operations, paths, ...held }: TrackedActor): Actor {
-  return { ...held, mounts: byCount(mounts), operations: byCount(operations), paths: byCount(paths) };
+function shown({ mounts, operations, paths, failures, ...held }: TrackedActor): Actor {
+  return {
+    ...held,
+    mounts: byCount(mounts),
+    operations: byCount(operations),
+    paths: byCount(paths),
+    ...(failures && { failures: { addresses: byCount(failures.addresses), errors: byCount(failures.errors) } }),
+  };
 }
 
 function byCount(counts: ReadonlyMap<string, number>): Readonly<Record<string, number>> {

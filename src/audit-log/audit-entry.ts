@@ -1,6 +1,12 @@
 /** The prefix of a value that an audit device has hashed. */
 export const HASH_PREFIX = "hmac-sha256:";
 
+/** NaN if it has none. */
+export function timeOf(entry: AuditEntry): number {
+  const time = entry.time ?? entry["@timestamp"];
+  return typeof time === "string" ? Date.parse(time) : Number.NaN;
+}
+
 type Fields<K extends string> = { readonly [key in K]?: unknown };
 
 /** A token as an audit device writes it. */

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { Outcome } from "./activity/audited-request.ts";
-import { outcomeOf } from "./activity/outcome.ts";
+import { toAddress } from "./activity/names.ts";
+import { errorOf, outcomeOf } from "./activity/outcome.ts";
 import type { AuditEntry, EntryAuth } from "./audit-entry.ts";
 import type { TimedEntry } from "./parse-entry.ts";
 
@@ -37,8 +38,8 @@ export type AuditRecord = {
   readonly mountType: string;
   /** It was refused, or it failed. */
   readonly failed: boolean;
-  /** It failed, its response holds an error, or it found nothing. */
-  readonly unsuccessful: boolean;
+  /** It failed, its response holds an error, or it found nothing. Quoting redacts the error, which is slow. */
+  readonly failure: { readonly address: string; readonly quoteError: () => string } | undefined;
   /** The token that the response issued, by a login or as a child. */
   readonly issued: NamedToken | undefined;
   /** That token's value, for comparing only; empty if there is none. */
@@ -63,14 +64,20 @@ export function recordOf({ entry: line, at }: TimedEntry): AuditRecord {
     mount: mountOf(line, namespace, path),
     mountType: truncate(mountType),
     failed: typeof line.error === "string" && line.error !== "",
-    // sealwatch probes mounts with `help`, and expects an error.
-    unsuccessful: operation !== "help" && UNSUCCESSFUL.has(outcomeOf(line)),
+    failure: failureOf(line),
     issued: issuedBy(line),
     issuedToken: truncate(line.response?.auth?.client_token),
   };
 }
 
 const UNSUCCESSFUL: ReadonlySet<Outcome> = new Set(["denied", "not-found", "error"]);
+
+function failureOf(entry: TimedEntry["entry"]): AuditRecord["failure"] {
+  const outcome = outcomeOf(entry);
+  // sealwatch probes mounts with `help`, and expects an error.
+  if (!UNSUCCESSFUL.has(outcome) || entry.request.operation === "help") return undefined;
+  return { address: toAddress(entry.request.remote_address), quoteError: () => errorOf(entry, outcome).error };
+}
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */
 function actorOf({ type, auth, request, response }: AuditEntry): NamedToken {

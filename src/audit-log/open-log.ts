@@ -20,7 +20,12 @@ export type OpenLog = {
   readonly source: () => { readonly name: string; readonly bytes: number; readonly sha256: string };
 };
 
-type OpenOptions = { readonly stdin: AsyncIterable<Buffer>; readonly signal: AbortSignal };
+type OpenOptions = {
+  readonly stdin: AsyncIterable<Buffer>;
+  readonly signal: AbortSignal;
+  /** Leaves `sha256` empty, which saves a quarter of a search's time. */
+  readonly skipsDigest?: boolean;
+};
 
 const CHUNK_BYTES = 1024 * 1024;
 /** How many bytes are read to detect the format. */
@@ -46,23 +51,23 @@ const UNSUPPORTED_FORMATS = [
 ];
 
 /** Opens a file, or standard input for `-`, and detects gzip and UTF-16. Throws `not-found` or `denied`. */
-export async function openLog(file: string, { stdin, signal }: OpenOptions): Promise<OpenLog> {
+export async function openLog(file: string, { stdin, signal, skipsDigest = false }: OpenOptions): Promise<OpenLog> {
   const of = file === STDIN ? 0 : await sizeOf(file);
   const raw = file === STDIN ? stdin : createReadStream(file, { highWaterMark: CHUNK_BYTES, signal });
-  const hash = createHash("sha256");
+  const hash = skipsDigest ? undefined : createHash("sha256");
   let read = 0;
   const counted = async function* (): AsyncGenerator<Buffer> {
     for await (const chunk of raw as AsyncIterable<Buffer>) {
       signal.throwIfAborted();
       read += chunk.length;
-      hash.update(chunk);
+      hash?.update(chunk);
       yield chunk;
     }
   };
   return {
     content: readable(counted(), file),
     progress: () => ({ read, of }),
-    source: () => ({ name: file, bytes: read, sha256: `sha256:${hash.copy().digest("hex")}` }),
+    source: () => ({ name: file, bytes: read, sha256: hash ? `sha256:${hash.copy().digest("hex")}` : "" }),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { parseJson } from "../lib/json.ts";
-import type { AuditEntry } from "./audit-entry.ts";
+import { timeOf, type AuditEntry } from "./audit-entry.ts";
 import { TAIL_BYTES } from "./split-lines.ts";
 
 /** JSON that has the type, the path and the time of an audit record. */
@@ -40,8 +40,7 @@ export function parseLine(text: string, isCut: boolean): ParsedLine {
 /** Undefined if the JSON is not an audit record. */
 export function toEntry(json: AuditEntry): TimedEntry | undefined {
   if ((json.type !== "request" && json.type !== "response") || typeof json.request?.path !== "string") return undefined;
-  const time = json.time ?? json["@timestamp"];
-  const at = typeof time === "string" ? Date.parse(time) : Number.NaN;
+  const at = timeOf(json);
   return Number.isNaN(at) ? undefined : { entry: json as TimedEntry["entry"], at };
 }
 

@@ -75,7 +75,7 @@ function recordConditions({ from, to, path, operations, failed, values }: Record
   if (path !== undefined) conditions.push({ name: "path", holds: createPathMatcher(path) });
   if (operations !== undefined)
     conditions.push({ name: "operation", holds: ({ operation }) => operations.includes(operation) });
-  if (failed === true) conditions.push({ name: "failed", holds: ({ unsuccessful }) => unsuccessful });
+  if (failed === true) conditions.push({ name: "failed", holds: ({ failure }) => failure !== undefined });
   if (values !== undefined) {
     const findValues = createValueFinder(values);
     conditions.push({ name: "hash-of", holds: (record, text) => findValues(record, text).length > 0 });

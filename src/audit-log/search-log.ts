@@ -41,7 +41,7 @@ export type LogSearchResult = AccessSummary &
 /** Streams the logs of one audit device in order. Memory use does not grow with their size. */
 export async function searchLogs(options: SearchOptions): Promise<LogSearchResult> {
   const { logs, filter, paths, onProgress, onRecord, limits = TALLY_LIMITS } = options;
-  const tally = createAccessTally({ paths, limits });
+  const tally = createAccessTally({ paths, failures: filter.failed === true, limits });
   const leftOut = createExclusionTally(filter);
   const matchRecord = createRecordMatcher(filter);
   const sources: ReturnType<OpenLog["source"]>[] = [];

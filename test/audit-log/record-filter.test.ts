@@ -22,7 +22,7 @@ function recordOf(given: Partial<AuditRecord>): AuditRecord {
     clientTokens: [],
     issuedToken: "",
     failed: false,
-    unsuccessful: false,
+    failure: undefined,
     issued: undefined,
     ...given,
   };

@@ -5,6 +5,7 @@ import { describe, expect, it } from "@jest/globals";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import type { RecordFilter } from "../../src/audit-log/record-filter.ts";
 import { searchLogs, type LogSearchResult, type SearchOptions } from "../../src/audit-log/search-log.ts";
+import { renderResultText } from "../../src/cli/audit-log/render-result.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
@@ -63,6 +64,25 @@ async function search(
 }
 
 describe("what is counted in an audit log", () => {
+  it("includes addresses and errors, without what was sent, only in a search for failures", async () => {
+    const lines = [
+      ...pair({ error: "permission denied" }),
+      ...pair(),
+      ...pair({ error: "bad hunter22", data: { key: "hunter22" } }),
+    ];
+    const filter = { failed: true };
+    const found = await search(lines, { filter });
+    const text = renderResultText({ found, filter, values: undefined }).join("\n");
+
+    expect(found.actors[0]?.failures).toMatchObject({
+      addresses: { "10.1.2.3": 3 },
+      errors: { "permission denied": 1, 404: 1 },
+    });
+    expect(text).toMatch(/permission denied.*10\.1\.2\.3/su);
+    expect(text + JSON.stringify(found)).not.toContain("hunter22");
+    expect((await search(lines)).actors[0]).not.toHaveProperty("failures");
+  });
+
   it("is a request and its response as one, whichever of them is there", async () => {
     const found = await search([...pair(), record(), record({ type: "response" })]);
     expect(found).toMatchObject({ requests: 3, errors: 0, lines: 4 });

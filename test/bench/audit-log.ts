@@ -28,8 +28,13 @@ async function processorMsOf(...command: readonly string[]): Promise<number> {
 }
 
 async function compare(file: string): Promise<void> {
-  const times: Record<"floor" | "search" | "follow", number[]> = { floor: [], search: [], follow: [] };
-  const ours = ["search", "follow"] as const;
+  const ours = ["search", "search-and-hash", "follow"] as const;
+  const times: Record<"floor" | (typeof ours)[number], number[]> = {
+    floor: [],
+    search: [],
+    "search-and-hash": [],
+    follow: [],
+  };
   for (let round = 0; round < ROUNDS; round++) {
     times.floor.push(await processorMsOf("vault-audit", "system-overview", file));
     for (const name of ours) times[name].push(await processorMsOf(process.execPath, side, name, file));

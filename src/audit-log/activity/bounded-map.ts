@@ -20,11 +20,13 @@ export class BoundedMap<K, V> extends Map<K, V> {
 
   #evict(): void {
     const count = Math.ceil(this.size / 3);
-    const worths = Float64Array.from(this.values(), this.#worth).sort();
-    const threshold = worths[count - 1] ?? 0;
-    let ties = count - worths.indexOf(threshold);
-    for (const [key, value] of this) {
-      const worth = this.#worth(value);
+    const worths = [...this.values()].map(this.#worth);
+    const sorted = new Float64Array(worths).sort();
+    const threshold = sorted[count - 1] ?? 0;
+    let ties = count - sorted.indexOf(threshold);
+    let index = 0;
+    for (const key of this.keys()) {
+      const worth = worths[index++] ?? 0;
       if (worth < threshold || (worth === threshold && ties-- > 0)) this.delete(key);
     }
   }

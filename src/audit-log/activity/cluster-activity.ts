@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
-import type { AuditEntry } from "../audit-entry.ts";
+import { timeOf, type AuditEntry } from "../audit-entry.ts";
 import { UsageTracker, type Usage, type UsageOptions } from "../events/usage-tracker.ts";
 import { ChangeLog, StoredChanges } from "./change-log.ts";
 import type { Change } from "./change.ts";
@@ -68,8 +68,8 @@ export class ClusterActivity {
   }
 
   /** Takes a response, or a request that gets none. */
-  add(entry: AuditEntry, node: string): void {
-    const request = parseRequest(entry, node, this.#credentials);
+  add(entry: AuditEntry, node: string, at = timeOf(entry)): void {
+    const request = parseRequest(entry, node, at, this.#credentials);
     if (request === undefined || request.at > this.#options.clock.now() + MAX_AHEAD_MS) return;
     this.#since = Math.min(this.#since, request.at);
     this.#forwards.add(request);

@@ -33,6 +33,10 @@ function sanitize(value: string): string {
   return Buffer.from(text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text).toString();
 }
 
+export function toAddress(value: unknown): string {
+  return typeof value === "string" && /^[\da-f.:]{1,45}$/iu.test(value) ? value : "";
+}
+
 const ID_SEGMENT = /\/(?:\d{3,}|[\da-f:-]{16,}|(?=[a-z]*\d)[\da-z]{20,})(?=\/|$)/giu;
 
 /** Puts `*` for the segments that are numbers, UUIDs, serials or random ids. */

@@ -6,7 +6,7 @@ import type { AuditedRequest } from "./audited-request.ts";
 import { isKvSetting, pathInMount } from "./change.ts";
 import { Expiry, expiryOf, type Credential, type Credentials } from "./credentials.ts";
 import { digestFields, type FieldDigests } from "./digest.ts";
-import { callerOf, roleOf, takesPassword, toName } from "./names.ts";
+import { callerOf, roleOf, takesPassword, toAddress, toName } from "./names.ts";
 import { errorOf, holdsSecrets, outcomeOf } from "./outcome.ts";
 
 /** What one failed request shows of its cause. */
@@ -37,9 +37,12 @@ const NO_POLICIES: readonly string[] = [];
 const LOCKS_OUT: ReadonlySet<string> = new Set(["approle", "userpass", "ldap"]);
 
 /** Reduces a record to what may be kept, and teaches `credentials` what it shows. Undefined if it is no request. */
-export function parseRequest(entry: AuditEntry, node: string, credentials: Credentials): ParsedRequest | undefined {
-  const time = entry.time ?? entry["@timestamp"];
-  const at = typeof time === "string" ? Date.parse(time) : Number.NaN;
+export function parseRequest(
+  entry: AuditEntry,
+  node: string,
+  at: Timestamp,
+  credentials: Credentials,
+): ParsedRequest | undefined {
   if (Number.isNaN(at) || typeof entry.request?.path !== "string") return undefined;
   const request = readFields(entry, entry.request, node, at);
   const { isLogin, outcome, fields } = request;
@@ -90,10 +93,6 @@ function readFields(
 function parametersOf({ operation, data }: NonNullable<AuditEntry["request"]>, path: string): unknown {
   if (operation === "read" || isKvSetting(path)) return data;
   return isRecord(data) && isRecord(data["options"]) ? { options: data["options"] } : undefined;
-}
-
-function toAddress(value: unknown): string {
-  return typeof value === "string" && /^[\da-f.:]{1,45}$/iu.test(value) ? value : "";
 }
 
 function createsLease(path: string, response: AuditEntry["response"]): boolean {

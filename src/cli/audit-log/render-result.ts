@@ -14,6 +14,7 @@ const SHOWN_HASH = 12;
 /** Limits for the text output, to keep it readable; `--json` has everything. */
 const MAX_ROWS = 50;
 const MAX_PATHS = 20;
+const MAX_FAILURES = 5;
 
 export function renderResultText(result: SearchResult): readonly string[] {
   const { found } = result;
@@ -73,14 +74,24 @@ function rowOf(actor: Actor): readonly string[] {
   ];
 }
 
-function detailOf({ accessor, issued, paths }: Actor): readonly string[] {
+function detailOf({ accessor, issued, paths, failures }: Actor): readonly string[] {
   const name = shownAccessor(accessor, SHOWN_HASH);
   const by = issued?.by === undefined || issued.by === "" ? "" : ` by ${clean(issued.by)}`;
   const made = issued === undefined ? [] : [`${name} was made at ${clean(issued.path)}${by}, ${toIso(issued.at)}`];
   const listed = Object.entries(paths);
   const shown = listed.slice(0, MAX_PATHS).map(([path, count]) => `${name} ${count} × ${clean(path)}`);
   const rest = listed.length > MAX_PATHS ? [`${name} and ${listed.length - MAX_PATHS} more paths; --json has all`] : [];
-  return [...made, ...shown, ...rest];
+  return [...made, ...failureLines(failures).map((line) => `${name} ${line}`), ...shown, ...rest];
+}
+
+function failureLines(failures: Actor["failures"]): readonly string[] {
+  const listed = (label: string, held: Readonly<Record<string, number>> = {}): readonly string[] => {
+    const lines = Object.entries(held).map(([name, count]) => `${count} × ${label} ${clean(name)}`);
+    return lines.length > MAX_FAILURES
+      ? [...lines.slice(0, MAX_FAILURES), `and ${lines.length - MAX_FAILURES} more; --json has all`]
+      : lines;
+  };
+  return [...listed("error:", failures?.errors), ...listed("from", failures?.addresses)];
 }
 
 function shownAccessor(accessor: string, ofHash: number): string {

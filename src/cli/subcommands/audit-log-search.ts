@@ -97,8 +97,9 @@ type Reading = {
 async function read(context: SearchContext, { flags, search, progress, values }: Reading): Promise<SearchResult> {
   const { stdin, signal } = context;
   const filter = { ...search.filter, values: values?.searchTerms };
+  const skipsDigest = !flags.json && flags.list === undefined;
   const found = await searchLogs({
-    logs: flags.file.map((file) => async () => await openLog(file, { stdin, signal })),
+    logs: flags.file.map((file) => async () => await openLog(file, { stdin, signal, skipsDigest })),
     filter,
     paths: flags.paths,
     onProgress: progress.reading,

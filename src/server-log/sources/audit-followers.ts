@@ -107,7 +107,7 @@ export class AuditFollowers {
       if (target.source !== "file") continue;
       unused.delete(target.name);
       if (this.#files.has(target.name)) continue;
-      const sink = new AuditSink(this.#clock, (entry) => this.activity.add(entry, node));
+      const sink = new AuditSink(this.#clock, (entry, at) => this.activity.add(entry, node, at));
       this.#files.set(target.name, openAuditFile(target.name, sink));
     }
     for (const [path, { file }] of unused) {
