@@ -196,6 +196,8 @@ steps:
       - elseWhen: found.problem == "clients-refused"
         say: "Find the client in the audit log of `${steps.look.leader.node}`. With a name, its policy denies the path; without, its token has expired:"
       - else: "Find the failing clients and paths in the audit log of `${steps.look.leader.node}`, and read the error in their own logs:"
+      - when: undo != "" && !found.has_log_names
+        say: Fill in `${found.target}` with the name from the audit log.
       - { when: undo == "policy-changed", say: FILE is the previous policy. }
       - { when: undo == "changed", say: "FILE has all the previous settings, as JSON." }
       - when: standbys_lock
