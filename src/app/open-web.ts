@@ -56,7 +56,17 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
     return siteOf(found, found);
   };
   router.use(
-    createWebRouter({ ...sources, exportRun, signIn, slackUrl, site, leftOut: reloadable.leftOut, errors, logger }),
+    createWebRouter({
+      ...sources,
+      exportRun,
+      signIn,
+      slackUrl,
+      site,
+      leftOut: reloadable.leftOut,
+      errors,
+      timers: systemTimers,
+      logger,
+    }),
   );
   return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
 }

@@ -3,15 +3,15 @@ import { gzipSync } from "node:zlib";
 import type { Response } from "express";
 import { html, Html, type Page } from "../lib/html.ts";
 import { findSecret } from "../lib/secret.ts";
-import { LIVE_SCRIPT } from "./live-script.ts";
+import { SCRIPT } from "./script.ts";
 import { visitorOf } from "./sign-in/visitor.ts";
-import { STYLE } from "./style.ts";
+import { STYLE } from "./style/style.ts";
 
 /** Allows only our style and script, so that injected markup cannot run. */
 const POLICY = [
   "default-src 'none'",
   `style-src '${hashOf(STYLE)}'`,
-  `script-src '${hashOf(LIVE_SCRIPT)}'`,
+  `script-src '${hashOf(SCRIPT)}'`,
   "connect-src 'self'",
   "img-src data:",
   "base-uri 'none'",
@@ -59,8 +59,8 @@ export function signInUrl(response: Response): string | undefined {
 
 function renderPage({ title, body, live, refreshSeconds, isWide }: Page, response: Response): Html {
   const version = live?.version !== undefined && html` data-version="${live.version}"`;
-  // Without JavaScript the page reloads itself, unless that would empty a form.
-  const reloads = live !== undefined && !body.text.includes("<form");
+  // Without JavaScript the page reloads itself, unless that would empty a form other than a search.
+  const reloads = live !== undefined && !body.text.includes('method="post"');
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -74,18 +74,25 @@ function renderPage({ title, body, live, refreshSeconds, isWide }: Page, respons
       </head>
       <body ${isWide === true && html`class="wide"`}>
         <p id="lost" role="alert" hidden></p>
-        <header><a class="unseen" href="#main">Skip to the content</a><a href="/">sealwatch</a><nav>${navigation(response)}</nav></header>
+        <header><a class="unseen" href="#main">Skip to the content</a><a class="brand icon" href="/"><span>sealwatch</span></a><nav>${navigation(response)}</nav></header>
         <main id="main" ${live !== undefined && html`data-live="${live.url}"${version}`}>${visitorNotice(response)}${body}</main>
-        ${live !== undefined && html`<p id="said" class="unseen" role="status"></p><script>${new Html(LIVE_SCRIPT)}</script>`}
+        <footer>${visitorOf(response).signIn === undefined && html`<a href="/exporter">Exporter</a><a href="/metrics">Metrics</a>`}</footer>
+        <p id="said" class="unseen" role="status"></p><script>${new Html(SCRIPT)}</script>
       </body>
     </html>`;
 }
 
+const SECTIONS = { "/": "Overview", "/incidents": "Incidents", "/runs": "Runs" };
+
 function navigation(response: Response): Html {
-  const { person, signIn } = visitorOf(response);
+  const { person } = visitorOf(response);
   const url = signInUrl(response);
-  const own = signIn === undefined && html`<a href="/exporter">Exporter</a><a href="/metrics">Metrics</a>`;
-  return html`<a href="/">Overview</a><a href="/runs">Runs</a>${own}${person !== undefined && html`<a href="/sign-in">${person.actor.name}</a>`}${url !== undefined && html`<a href="${url}">Sign in</a>`}`;
+  const { baseUrl, path } = response.req;
+  const current = `/${(baseUrl + path).split("/")[1]}`;
+  const links = Object.entries(SECTIONS).map(
+    ([href, label]) => html`<a href="${href}" ${href === current && html`aria-current="true"`}>${label}</a>`,
+  );
+  return html`${links}${person !== undefined && html`<a href="/sign-in">${person.actor.name}</a>`}${url !== undefined && html`<a href="${url}">Sign in</a>`}`;
 }
 
 function visitorNotice(response: Response): Html | undefined {

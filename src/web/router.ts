@@ -1,11 +1,12 @@
 import express, { type ErrorRequestHandler, type Router } from "express";
 import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
-import { createClusterReader } from "./cluster-reader.ts";
+import { createClusterReader, createPollWithin } from "./cluster-reader.ts";
 import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { unavailablePage } from "./pages/error-pages.ts";
 import { showChanges } from "./routes/changes.ts";
+import { showIncident, showIncidents } from "./routes/incidents.ts";
 import { showOverview } from "./routes/overview.ts";
 import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
 import { showRunbook, startRun } from "./routes/runbook.ts";
@@ -16,12 +17,16 @@ import { identifyVisitor } from "./sign-in/visitor.ts";
 /** The pages. A GET changes nothing, and without `signIn` nothing does. */
 export function createWebRouter(options: WebOptions): Router {
   const { signIn, clock, logger = silentLogger } = options;
-  const web: Web = { ...options, logger, poll: createClusterReader(options.poll, clock) };
+  const poll = createClusterReader(options.poll, clock);
+  const web: Web = { ...options, logger, poll, pollWithin: createPollWithin(poll, clock, options.timers) };
   const router = express.Router();
   if (signIn !== undefined) router.use(identifyVisitor(signIn));
   router.use(limitPages(clock));
-  router.get("/", showOverview(web));
+  router.get(["/", "/clusters/:cluster"], showOverview(web));
   router.get("/changes", showChanges(web));
+  router.get("/incidents", showIncidents(web));
+  router.get("/incidents/:id/postmortem.md", sendExport(web, "postmortem", "incident"));
+  router.get("/incidents/:id", showIncident(web));
   router.get("/runbooks/:id", showRunbook(web));
   router.get("/runs", showRuns(web));
   router.get("/runs/:id.json", showRunAsJson(web));

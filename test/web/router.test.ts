@@ -63,21 +63,18 @@ function visibleText(page: string): string {
 }
 
 describe("the overview", () => {
-  it("shows clusters now, open and finished runs with who is next, runbooks, and the way to the metrics", async () => {
-    const { get } = await start({ runs: shownRuns(loaded(atGate), { ...loaded([...resolved]), head: "h" }) });
+  it("shows clusters now, open runs with who is next, runbooks, and the way to the metrics", async () => {
+    const { get } = await start({ runs: shownRuns(loaded(atGate)) });
     const { status, html } = await get("/");
     const text = visibleText(html);
     expect(status).toBe(200);
-    expect(text).toContain(
-      `Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Next: Unseal vault-2.`,
-    );
+    expect(text).toContain(`Degraded prod ${IS_SEALED} 1 of 3 key shares entered, for 5m`);
+    expect(text).toContain("Next: Unseal vault-2.");
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
     expect(text).toContain("Do not restart vault-2: it would come back sealed");
     expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");
-    expect(text).toContain("Cluster staging Healthy vault-0 active");
-    expect(text).toMatch(/Open runs waiting A node is lost for good prod · vault-2 · R1 · started 2m ago by Alice/u);
-    expect(text).toContain("next: 1 more approver, not Alice, after Bob");
-    expect(text).toMatch(/Finished runs resolved A node is lost for good/u);
+    expect(text).toContain("staging Healthy 1.20.0 vault-0 active");
+    expect(text).toMatch(/Alice is on it .* A node is lost for good .* 1 more approver, not Alice, after Bob/u);
     expect(text).toContain("lost-peer for VaultQuorumAtRisk");
     expect(html).toContain('href="/metrics"');
   });
@@ -287,7 +284,7 @@ describe("a run's page", () => {
     expect(open.html).toContain('<noscript><meta http-equiv="refresh" content="5" /></noscript>');
     const finished = await (await start({ runs: shownRuns(loaded(resolved)) })).get("/runs/R1");
     expect(finished.html).not.toContain("data-live=");
-    expect(finished.html).not.toContain("<script>");
+    expect(finished.html).not.toContain("<noscript>");
   });
 
   it("gives its view as JSON, with version and head", async () => {

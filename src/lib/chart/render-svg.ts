@@ -29,23 +29,23 @@ export function renderSvg(chart: FittedChart, frame: Frame): Html {
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" role="img" aria-label="${summaryOf(chart)}" font-family="DejaVu Sans" font-size="${SIZE.font}"><rect ${inkAttributes("paper")} fill="currentColor" width="${width}" height="${height}" />${renderTitle(chart, layout)}${renderMarks(layout)}${content}</svg>`;
 }
 
-/** Only the lines, from zero upwards, stretched to the room that the image gets. */
-export function renderSparkline(chart: FittedChart): Html {
+/** Only the lines and the area below them, stretched to the room that the image gets. */
+export function renderSparkline(chart: FittedChart, bounds: readonly [low: number, high: number]): Html {
   const [width, height] = [200, 40];
-  const values = valuesOf(chart);
   const axes = {
     x: linear([chart.from, chart.to], [0, width]),
-    y: linear([Math.min(0, ...values), Math.max(...values)], [height, 0]),
+    y: linear(bounds, [height, 0]),
   };
+  const area = (stroke: Points): string => `${pathOf([stroke], axes)}V${axes.y(0)}H${axes.x(stroke[0]?.[0] ?? 0)}z`;
   const lines = chart.lines.map(
     ({ strokes }, index) =>
-      html`<path ${strokeAttributes(index)} stroke-width="2" stroke-linecap="round" vector-effect="non-scaling-stroke" d="${pathOf(strokes, axes)}" />`,
+      html`<path ${colorAttributes(index)} fill="currentColor" opacity=".1" d="${strokes.map(area)}" /><path ${strokeAttributes(index)} stroke-width="2" stroke-linecap="round" vector-effect="non-scaling-stroke" d="${pathOf(strokes, axes)}" />`,
   );
   return html`<svg viewBox="0 0 ${width} ${height}" preserveAspectRatio="none" role="img" aria-label="${summaryOf(chart)}">${lines}</svg>`;
 }
 
 /** The lowest and the highest value: `4 ms to 420 ms`. */
-export function formatRange(chart: FittedChart): string {
+function formatRange(chart: FittedChart): string {
   const values = valuesOf(chart);
   const bounds = [Math.min(...values), Math.max(...values)];
   return [...new Set(bounds.map((value) => formatScaled(value, { ...chart.scale, divisor: 1 })))].join(" to ");

@@ -1,19 +1,25 @@
-import { renderSparkline, renderSvg, formatRange } from "../../lib/chart/render-svg.ts";
+import { renderSparkline, renderSvg } from "../../lib/chart/render-svg.ts";
 import { fitChart, type TimedChart } from "../../lib/chart/fit-chart.ts";
-import type { Frame } from "../../lib/chart/layout.ts";
+import { formatBrief, valuesOf, type Frame } from "../../lib/chart/layout.ts";
+import { valueTicks } from "../../lib/chart/ticks.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { briefDuration } from "./text.ts";
 
 /** As wide as a section on a phone. The title is the figure's caption, where it can wrap. */
 const FRAME: Frame = { width: 310, margin: 0, plotHeight: 80, titleHeight: 0, lastValueHeading: "last" };
 
-/** Only the lines and their range, for a tile. */
+/** For a tile, up to now. Its labels are HTML, so that they keep their size at any width. */
 export function smallChart(chart: TimedChart): Html | undefined {
   const fitted = fitChart(chart);
   if (fitted.lines.length === 0) return undefined;
-  // Not "since": the range is that of the points, which may cover only a part of the axis.
-  const start = `${new Date(fitted.from).toISOString().slice(11, 16)} UTC`;
-  return html`${renderSparkline(fitted)}
-    <div class="axis"><span>${start}</span> <span>range ${formatRange(fitted)}</span></div>`;
+  const ticks = valueTicks([0, ...valuesOf(fitted)], 10 ** -fitted.scale.decimals, 3);
+  const [low = 0, high = 1] = [ticks[0], ticks.at(-1)];
+  const levels = [high, low].map(
+    (level) => html`<span>${level === 0 ? 0 : formatBrief(level, { ...fitted.scale, divisor: 1 })}</span> `,
+  );
+  const span = fitted.to - fitted.from;
+  return html`<div class="plot"><div class="levels">${levels}</div>${renderSparkline(fitted, [low, high])}
+    <div class="axis"><span>${span < 3_600_000 ? briefDuration(span) : `${Math.round(span / 360_000) / 10}h`} ago</span> <span>now</span></div></div>`;
 }
 
 /** The chart as Slack shows it, in the page's colours. */

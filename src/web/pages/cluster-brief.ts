@@ -1,9 +1,11 @@
-import { briefQuotes } from "../../diagnosis/logs/log-quote.ts";
-import { RECOVERY_RUNBOOKS, type NextAction } from "../../diagnosis/next-action.ts";
+import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { briefQuotes } from "../../lib/select-quotes.ts";
+import type { NextAction } from "../../diagnosis/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Remedy } from "../../lib/remedy.ts";
-import { actionButton, actionText, stateChip, summaryOf, type ClusterPanelData } from "./cluster-panel.ts";
+import { actionButton, actionText, stateChip, visibleView, type ClusterPanelData } from "./cluster-panel.ts";
+import { worstFirst } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";
 import { inline, type Reader } from "./text.ts";
 
@@ -11,14 +13,11 @@ type Brief = { readonly state: Html; readonly next: NextAction | undefined; read
 
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
-const WORST_FIRST: readonly ClusterStatusView["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
 const MAX_CLUSTERS = 3;
 
 /** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with the next action. */
-export function clusterBrief(clusters: readonly ClusterPanelData[], { mayRead }: Reader, subject: Subject): Brief {
-  const all = clusters
-    .map(({ view }) => (mayRead ? view : summaryOf(view)))
-    .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
+export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Reader, subject: Subject): Brief {
+  const all = clusters.map(({ view }) => visibleView(view, reader)).toSorted(worstFirst);
   const [worst] = all;
   if (worst === undefined) return { state: html``, next: undefined, forbidden: [] };
   const own = mainProblem(worst, subject);

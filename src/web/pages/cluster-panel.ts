@@ -8,42 +8,66 @@ import {
 import { html, type Html } from "../../lib/html.ts";
 import type { Measures } from "../sources.ts";
 import { changesLink } from "./changes-page.ts";
+import { conditionChip } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";
-import { measuresPanel } from "./measures.ts";
+import { measureDetails, measureTiles } from "./measures.ts";
 import { clockTag, inline, type Reader } from "./text.ts";
 
 export type ClusterPanelData = { readonly view: ClusterStatusView; readonly measures: Measures | undefined };
 
 /** `marked` is the node to highlight. */
 export function clusterPanel({ view, measures }: ClusterPanelData, reader: Reader, marked?: string): Html {
-  const shown = reader.mayRead ? view : summaryOf(view);
-  const { cluster, problems, next, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
-  const lead = leadProblem(shown);
-  const alerts = shown.firingNames ?? [];
+  const shown = visibleView(view, reader);
   return html`<p>${stateChip(view)}</p>
-    ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
-    ${lead && problemText(lead, cluster)}
-    ${logQuotes(next?.logQuotes, shown.logQuotes)}${next && html`${actionText(next)}${actionButton(next)}`}${changesLink(shown)}
-    ${problems.map((problem) => problem !== lead && problemText(problem, cluster))}
-    ${doNot.some((line) => line !== next?.warning) && html`<details class="soft"><summary>What not to do, and why</summary>${doNot.map((line) => html`<p>${inline(line)}</p>`)}</details>`}
-    ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}
-    <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
-    ${gaps !== undefined && html`<details class="soft"><summary>${inline(gaps)}</summary>${[...unknown, notChecked].map((line) => html`<p>${inline(line)}</p>`)}</details>`}
-    <p class="soft">As of ${clockTag(at, at)}.</p>
-    ${measures !== undefined && measuresPanel(measures, reader)}`;
+    ${shown.upgrade !== undefined && html`<p><b>${shown.upgrade}</b></p>`}
+    ${leadAdvice(shown)}${changesLink(shown)}${otherProblems(shown)}
+    ${clusterDetails({ view: shown, measures }, reader, marked)}${gapsNote(shown)}
+    ${measures && measureTiles(measures, reader)}`;
 }
 
-const TONES = { Healthy: "ok", Degraded: "warn", Down: "bad", Unknown: "idle" } as const;
+export function leadAdvice(view: ClusterStatusView): Html {
+  const { cluster, next } = view;
+  const lead = leadProblem(view);
+  return html`${lead && problemText(lead, cluster)}
+    ${logQuotes(next?.logQuotes, view.logQuotes, cluster)}${next && html`${actionText(next)}${actionButton(next)}`}`;
+}
+
+export function otherProblems(view: ClusterStatusView): Html {
+  const { cluster, problems, next, doNot, firingNames = [] } = view;
+  return html`${problems.map((problem) => problem !== leadProblem(view) && problemText(problem, cluster))}
+    ${doNot.some((line) => line !== next?.warning) && html`<h3>What not to do, and why</h3>${doNot.map((line) => html`<p>${inline(line)}</p>`)}`}
+    ${firingNames.length > 0 && html`<p><b>Firing:</b> ${firingNames.join(", ")}</p>`}`;
+}
+
+export function clusterDetails(
+  { view: { nodes, at }, measures }: ClusterPanelData,
+  reader: Reader,
+  marked?: string,
+): Html {
+  return html`<ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
+    <p class="soft">As of ${clockTag(at, at)}.</p>${measures && measureDetails(measures, reader)}`;
+}
+
+export function gapsNote({ cluster, gaps, unknown, notChecked = "" }: ClusterStatusView): Html | false {
+  return (
+    gaps !== undefined &&
+    html`<details id="gaps-${encodeURIComponent(cluster)}" class="soft"><summary>${inline(gaps)}</summary>${[...unknown, notChecked].map((line) => html`<p class="advice">${inline(line)}</p>`)}</details>`
+  );
+}
 
 export function stateChip({ condition, state }: ClusterStatusView): Html {
-  return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
+  return html`${conditionChip(condition)}${state.slice(condition.length)}`;
+}
+
+export function visibleView(view: ClusterStatusView, { mayRead }: Reader): ClusterStatusView {
+  return mayRead ? view : summaryOf(view);
 }
 
 /**
  * Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known
  * vulnerability.
  */
-export function summaryOf(view: ClusterStatusView): ClusterStatusView {
+function summaryOf(view: ClusterStatusView): ClusterStatusView {
   const problems = view.problems
     .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
     .map((problem) => ({ ...problem, ...problem.general, detail: undefined }));
@@ -72,8 +96,8 @@ function publicAction(view: ClusterStatusView): NextAction | undefined {
 }
 
 export function actionText({ title, advice, where, command, warning }: NextAction): Html {
-  return html`<p><b>Next: ${title}</b> ${inline(advice)}</p>${command !== "" && html`<p>${where}</p><pre>${command}</pre>`}
-    ${warning !== "" && html`<p>${inline(warning)}</p>`}`;
+  return html`<p class="advice"><b>Next: ${title}</b> ${inline(advice)}</p>${command !== "" && html`<p>${where}</p><pre>${command}</pre>`}
+    ${warning !== "" && html`<p class="warn value icon">${inline(warning)}</p>`}`;
 }
 
 export function actionButton({ run, runbook }: NextAction): Html | false {
@@ -93,13 +117,23 @@ function runbookLink({ name, node, mount, runbook }: ProblemView, cluster: strin
 }
 
 function problemText(problem: ProblemView, cluster: string): Html {
-  const { says, detail, age, helps } = problem;
-  const advice = problem.isCovered !== true && html`<br />${inline(helps)}${runbookLink(problem, cluster)}`;
-  return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span>${advice}</p>`;
+  const { says, helps } = problem;
+  const advice =
+    problem.isCovered !== true &&
+    html`<br /><span class="advice">${inline(helps)}</span>${runbookLink(problem, cluster)}`;
+  return html`<p><b>${inline(says)}</b> <span class="soft">${problemDetail(problem)}</span>${advice}</p>`;
+}
+
+export function problemDetail({ detail, age }: ProblemView): Html {
+  return html`${detail !== undefined && html`${inline(detail)}, `}${age}`;
+}
+
+export function isUp({ state }: Pick<NodeStatusView, "state">): boolean {
+  return state === "active" || state === "standby";
 }
 
 function nodeRow({ name, address, state, word, detail, version }: NodeStatusView, marked: boolean): Html {
-  const tone = state === "active" || state === "standby" ? "ok" : "bad";
+  const tone = isUp({ state }) ? "ok" : "bad";
   return html`<li ${marked && html`class="now"`}>
     <div class="row"><b>${name}</b><span class="chip ${tone}">${word}</span>
       <span class="grow soft">${inline(detail)}</span>

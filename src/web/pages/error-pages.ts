@@ -2,8 +2,15 @@ import { html, type Page } from "../../lib/html.ts";
 import { nearest } from "../../lib/nearest.ts";
 import { redact } from "../../lib/secret.ts";
 
+const LISTS = {
+  runbook: "The runbooks",
+  run: "The latest runs",
+  cluster: "The clusters",
+  incident: "The latest incidents",
+};
+
 type NotFound = {
-  readonly kind: "runbook" | "run";
+  readonly kind: keyof typeof LISTS;
   readonly name: string;
   readonly known: readonly string[];
 };
@@ -18,7 +25,7 @@ export function notFoundPage({ kind, name, known }: NotFound): Page {
   const link = (id: string) => html`<a href="/${kind}s/${encodeURIComponent(id)}">${id}</a>`;
   const body = html`<h1>There is no ${kind} “${shown}”</h1>
     ${near !== undefined && html`<p>Did you mean ${link(near)}?</p>`}
-    <section><h2>${kind === "run" ? "The latest runs" : "The runbooks"}</h2>
+    <section><h2>${LISTS[kind]}</h2>
       ${known.length === 0 ? html`<p class="soft">None.</p>` : html`<ul>${known.map((id) => html`<li>${link(id)}</li>`)}</ul>`}</section>`;
   return { status: 404, title: `No such ${kind}`, body };
 }

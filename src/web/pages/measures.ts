@@ -10,25 +10,55 @@ import type { Measures } from "../sources.ts";
 import { chartFigure, smallChart } from "./chart.ts";
 import { clockTag, formatRelativeTime, inline, type Reader } from "./text.ts";
 
-/** A cluster's numbers with their last hours, and its backups. */
-export function measuresPanel({ vitals, backups }: Measures, reader: Reader): Html {
-  const times = vitals.flatMap(({ at, value }) => (value === undefined || at === undefined ? [] : [at]));
-  return html`<ul class="tiles">${vitals.map((vital) => tile(vital, reader))}</ul>
-    ${times.length > 0 && html`<p class="soft">Measured at ${clockTag(Math.min(...times), reader.now)}.</p>`}
-    <h3>Backups</h3>
-    ${backups.length === 0 ? html`<p class="soft">Not watched: no backup destination is configured.</p>` : html`<ul class="rows">${backups.map((backup) => backupRow(backup, reader))}</ul>`}`;
+/** A cluster's numbers with their last hours. All charts share one time axis. */
+export function measureTiles({ vitals, backups }: Measures, { now, mayRead }: Reader): Html {
+  const from = Math.min(now - 5 * VITAL_STEP_MS, ...vitals.map(({ points }) => points[0]?.[0] ?? now));
+  const tiles = vitals
+    .toSorted((left, right) => TILE_ORDER.indexOf(left.name) - TILE_ORDER.indexOf(right.name))
+    .map(
+      (vital) =>
+        html`<li ${vital.unit !== "time" && html`class="plotted"`} ${mayRead && vital.why !== undefined && html`title="${vital.why}"`}><p class="label">${vital.title}</p><b>${vitalValue(vital, now)}</b>${smallChart(chartOf(vital, { from, to: now, marks: [] }))}</li>`,
+    );
+  return html`<ul class="tiles"><li><p class="label">Last backup</p><b>${backupAge(backups, now)}</b></li>${tiles}</ul>`;
 }
 
-function tile(vital: Vital, { now, mayRead }: Reader): Html {
-  const { title, unit, value, why, points } = vital;
-  const from = Math.min(now - 5 * VITAL_STEP_MS, points[0]?.[0] ?? now);
-  const shown =
-    value === undefined
-      ? "not known"
-      : unit === "time"
-        ? formatRelativeTime(value, now)
-        : formatScaled(value, scaleOf([value], unit));
-  return html`<li ${mayRead && why !== undefined && html`title="${why}"`}><span class="soft">${title}</span><b>${shown}</b>${smallChart(chartOf(vital, { from, to: now, marks: [] }))}</li>`;
+const TILE_ORDER: readonly Vital["name"][] = ["certificate", "margin", "leases", "latency", "lag"];
+
+export function vitalValue({ unit, value }: Vital, now: Timestamp): Html | string {
+  if (value === undefined) return html`<span class="value idle">unknown</span>`;
+  return unit === "time" ? roughTime(value, now) : formatScaled(value, scaleOf([value], unit));
+}
+
+/** In one unit, rounded down: `47h ago`, `in 364d`. */
+function roughTime(at: Timestamp, now: Timestamp): string {
+  const distance = Math.abs(at - now);
+  const [unit, size] = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000 }).find(
+    ([, ms]) => distance >= 2 * ms,
+  ) ?? ["s", 1000];
+  const amount = `${Math.floor(distance / size)}${unit}`;
+  return at <= now ? `${amount} ago` : `in ${amount}`;
+}
+
+const TONE_ORDER = ["bad", "warn", "idle", "ok"];
+
+/** Of the destination in the worst state, so that a fresh copy hides no failing one. */
+export function backupAge(backups: readonly BackupFacts[], now: Timestamp): Html | string {
+  const rank = (backup: BackupFacts): number => TONE_ORDER.indexOf(backupState(backup)[0]);
+  const [worst] = backups.toSorted(
+    (left, right) => rank(left) - rank(right) || (right.newest?.at ?? 0) - (left.newest?.at ?? 0),
+  );
+  if (worst === undefined) return html`<span class="value idle">not watched</span>`;
+  const [tone, label] = backupState(worst);
+  if (tone === "idle") return html`<span class="value idle">unknown</span>`;
+  const age = worst.newest === undefined ? label : roughTime(worst.newest.at, now);
+  return tone === "ok" ? age : html`<span class="value icon ${tone}" title="${label}">${age}</span>`;
+}
+
+export function measureDetails({ vitals, backups }: Measures, reader: Reader): Html {
+  const times = vitals.flatMap(({ at, value }) => (value === undefined || at === undefined ? [] : [at]));
+  return html`${times.length > 0 && html`<p class="soft">The charts' numbers were measured at ${clockTag(Math.min(...times), reader.now)}.</p>`}
+    <h3>Backups</h3>
+    ${backups.length === 0 ? html`<p class="soft">Not watched: no backup destination is configured.</p>` : html`<ul class="rows">${backups.map((backup) => backupRow(backup, reader))}</ul>`}`;
 }
 
 function chartOf(
@@ -47,10 +77,14 @@ const STATES = {
   unknown: ["idle", "not known"],
 } as const;
 
-function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
-  const { name, state, newest, why, verified, broken, drill, report } = backup;
+function backupState({ state, report, broken }: BackupFacts): readonly [tone: string, label: string] {
   const isJobFailing = report?.trouble !== undefined || broken?.isUnfinished === false;
-  const [tone, label] = state === "fresh" && isJobFailing ? ["warn", "fresh so far"] : STATES[state];
+  return state === "fresh" && isJobFailing ? ["warn", "fresh so far"] : STATES[state];
+}
+
+function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
+  const { name, newest, why, verified, broken, drill, report } = backup;
+  const [tone, label] = backupState(backup);
   const notes = [why, verified, broken?.text, report?.trouble].filter((note) => note !== undefined);
   return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
       <span class="grow soft">${newest !== undefined && `newest ${formatRelativeTime(newest.at, now)}`}</span></div>

@@ -1,51 +1,97 @@
 import type { FiringAlert } from "../../alerting/firing-alerts.ts";
+import type { Incident } from "../../incidents/incident.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
-import { whyBroken, type BrokenRunbook, type RunbookFiles } from "../../runbook/broken-runbook.ts";
+import { shortList } from "../../lib/short-list.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import type { OfferedRunbook } from "../sources.ts";
-import { clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
+import { clusterCard, clusterRows, type ListedCluster } from "./cluster-list.ts";
+import { worstFirst } from "./condition.ts";
+import { headline } from "./headline.ts";
+import { incidentCard, type IncidentCard } from "./incident-card.ts";
+import { recentIncidents } from "./incident-list.ts";
 import { runSection } from "./run-list.ts";
+import { runbookSearch, type RunbookSearch } from "./runbook-search.ts";
 import { formatRelativeTime, inline, type StoreReadResult, type Reader } from "./text.ts";
 
-type IndexContent = {
-  readonly clusters: readonly ClusterPanelData[];
+type Overview = RunbookSearch & {
+  readonly clusters: readonly ListedCluster[];
   /** Undefined if Alertmanager does not notify sealwatch. */
   readonly alerts: StoreReadResult<readonly FiringAlert[]> | undefined;
   readonly open: StoreReadResult<readonly LoadedRun[]>;
-  readonly finished: StoreReadResult<readonly LoadedRun[]>;
-  readonly runbooks: readonly OfferedRunbook[];
-  readonly files?: RunbookFiles | undefined;
+  readonly incidents: StoreReadResult<readonly Incident[]> | undefined;
   readonly leftOut: readonly SkippedConfigPart[];
   /** One sentence for each subsystem of sealwatch that does not work. */
   readonly errors: readonly string[];
 };
 
-/** For a wall display and for the on-call person's first glance, so unhealthy clusters come first. */
-export function indexPage(content: IndexContent, reader: Reader): Page {
-  const { alerts, open, finished, runbooks, files, leftOut, errors } = content;
-  const clusters = content.clusters.toSorted((left, right) => Number(left.view.serves) - Number(right.view.serves));
-  const unhealthy = clusters.filter(({ view }) => !view.serves).map(({ view }) => `${view.condition}: ${view.cluster}`);
-  const own = reader.mayRead
-    ? html`${errors.length > 0 && errorSection(errors)}${leftOut.map(leftOutSection)}`
-    : errors.length + leftOut.length > 0 &&
-      errorSection(["A part of it does not work, so this page may be incomplete."]);
-  const body = html`<h1>Overview</h1>
-    ${own}
-    <div class="wall">${alertSection(alerts, reader)}${runSection("Open runs", open, reader)}</div>
-    <div class="wall">${clusters.map((shown) => html`<section ${!shown.view.serves && html`class="alarm"`}><h2>Cluster ${shown.view.cluster}</h2>${clusterPanel(shown, reader)}</section>`)}</div>
-    <div class="wall"><section><h2>Runbooks</h2>${files?.isLoaded() === false && html`<p class="soft">They are not loaded yet.</p>`}
-      <ul class="rows">${reader.mayRead && (files?.broken() ?? []).map(brokenRow)}${runbooks.map(runbookRow)}</ul></section>
-    ${runSection("Finished runs", finished, reader)}</div>`;
-  const title = unhealthy.length === 0 ? "Overview" : unhealthy.join(", ");
-  return { title, body, isWide: true, live: { url: "/" } };
+/** With more clusters than this, each gets a row, and only the worst get an incident card. */
+const MAX_CARDS = 3;
+
+/** For a wall display and for the on-call person's first glance, so the worst comes first. */
+export function overviewPage(content: Overview, reader: Reader): Page {
+  const { cluster, alerts, open, incidents, leftOut } = content;
+  const clusters = content.clusters.toSorted(
+    (left, right) => worstFirst(left.view, right.view) || Number(left.view.serves) - Number(right.view.serves),
+  );
+  const views = clusters.map(({ view }) => view);
+  const unwatched = leftOut.flatMap((part) =>
+    part.cluster === undefined
+      ? []
+      : { cluster: part.cluster, condition: "Unknown" as const, serves: false, at: reader.now },
+  );
+  const cards = clusters.flatMap((each) => incidentCardOf(each, content) ?? []).slice(0, MAX_CARDS);
+  const card = (each: ListedCluster): Html =>
+    clusterCard(each, reader, {
+      hasIncidentCard: cards.some(({ view }) => view === each.view && view.condition !== "Healthy"),
+      isExpanded: cluster !== undefined,
+    });
+  const summaries = html`<div class="columns"><div>${incidents && recentIncidents(incidents, cluster, reader)}</div>
+    <div>${alertSection(alerts, reader)}${runbookSearch(content, reader)}</div></div>`;
+  const body = html`${headline([...views, ...unwatched], alerts?.ok ? alerts.value.length : 0, reader.now)}
+    ${cards.map((each) => incidentCard(each, reader))}
+    ${ownProblems(content, reader)}${otherRuns(open, cards, reader)}
+    ${clusters.length > MAX_CARDS ? clusterRows(clusters, reader) : clusters.map(card)}
+    ${summaries}`;
+  const failing = views.filter(({ serves }) => !serves).map((view) => `${view.condition}: ${view.cluster}`);
+  const url = cluster === undefined ? "/" : `/clusters/${encodeURIComponent(cluster)}`;
+  return { title: shortList(failing) || (cluster ?? "Overview"), body, isWide: true, live: { url } };
 }
 
-/** A flood of alerts must not push the clusters out of sight. */
+/** Undefined if the cluster needs no attention. */
+function incidentCardOf({ view }: ListedCluster, { incidents, open }: Overview): IncidentCard | undefined {
+  const { cluster, condition, serves, next } = view;
+  const incident = incidents?.ok
+    ? incidents.value.find((each) => each.cluster === cluster && each.state === "open")
+    : undefined;
+  const isFailing = condition === "Down" || condition === "Degraded" || (!serves && next !== undefined);
+  if (incident === undefined && !isFailing) return undefined;
+  const isOnIt = ({ run }: LoadedRun): boolean =>
+    run.id === next?.run ||
+    (incident?.runs.some(({ id }) => id === run.id) ?? (run.cluster === cluster && !run.dryRun));
+  return { view, incident, runs: open.ok ? open.value.filter(isOnIt) : undefined };
+}
+
+function otherRuns(open: Overview["open"], cards: readonly IncidentCard[], reader: Reader): Html | false {
+  if (!open.ok) return runSection("Open runs", open, reader);
+  const value = open.value.filter((run) => !cards.some(({ runs }) => runs?.includes(run)));
+  return (
+    value.length > 0 &&
+    runSection(value.length < open.value.length ? "Other open runs" : "Open runs", { ok: true, value }, reader)
+  );
+}
+
+function ownProblems({ errors, leftOut }: Overview, { mayRead }: Reader): Html | false {
+  if (mayRead) return html`${errors.length > 0 && errorSection(errors)}${leftOut.map(leftOutSection)}`;
+  return (
+    errors.length + leftOut.length > 0 && errorSection(["A part of it does not work, so this page may be incomplete."])
+  );
+}
+
+/** A flood of alerts must not push the runbooks out of sight. */
 const MAX_ALERTS = 12;
 
-function alertSection(alerts: IndexContent["alerts"], reader: Reader): Html {
-  const section = (body: Html): Html => html`<section><h2>Firing alerts</h2>${body}</section>`;
+function alertSection(alerts: Overview["alerts"], reader: Reader): Html {
+  const section = (body: Html): Html => html`<section id="alerts"><h2>Firing alerts</h2>${body}</section>`;
   if (alerts === undefined)
     return section(html`<p class="soft">Not known: Alertmanager does not notify sealwatch.</p>`);
   if (!alerts.ok) return section(html`<p><b>The alerts cannot be read:</b> ${alerts.why}</p>`);
@@ -78,14 +124,4 @@ function leftOutSection({ part, cluster, findings }: SkippedConfigPart): Html {
   const title = part.replace(/^./u, (letter) => letter.toUpperCase());
   return html`<section class="alarm"><h2>${title}</h2>
     ${findings.map(({ line, message }) => html`<p><b>${cluster === undefined ? "Left out" : "Not watched"}:</b> line ${line}: ${message}</p>`)}</section>`;
-}
-
-function brokenRow(broken: BrokenRunbook): Html {
-  return html`<li><div class="row"><b>${broken.id ?? (broken.layer === undefined ? "All runbooks" : "A folder of your own runbooks")}</b><span class="chip bad">broken</span>
-    <span class="grow soft">${whyBroken(broken)}</span></div></li>`;
-}
-
-function runbookRow({ runbook: { id, title, alerts }, replaces }: OfferedRunbook): Html {
-  return html`<li><div class="row"><a class="grow" href="/runbooks/${encodeURIComponent(id)}">${title}</a>
-    <span class="soft"><code>${id}</code>${alerts.length > 0 && html` for ${alerts.join(", ")}`}${replaces !== undefined && html`, replaces <code>${replaces}</code>`}</span></div></li>`;
 }

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html } from "../../lib/html.ts";
 import {
+  cleanText,
   formatUntrusted,
   formatLine,
   type FormattedText,
@@ -31,6 +32,13 @@ export function inline(text: FormattedText | string): Html {
     return part.kind === "paragraph" ? part.lines : [];
   });
   return html`${lines.map((line, index) => html`${index > 0 && " "}${renderLine(line)}`)}`;
+}
+
+/** Renders untrusted text in which only backticks are markup. */
+export function logText(text: string): Html {
+  return html`${cleanText(text)
+    .split(/`([^`]+)`/u)
+    .map((piece, index) => (index % 2 === 0 ? piece : html`<code>${piece}</code>`))}`;
 }
 
 function renderPart(part: Part): Html | undefined {
@@ -107,6 +115,19 @@ export function clockTag(at: Timestamp, near: Timestamp): Html {
   return iso.slice(0, 10) === toIso(near).slice(0, 10)
     ? html`<time datetime="${iso}">${iso.slice(11, 19)} UTC</time>`
     : timeTag(at);
+}
+
+/** `22 Nov, 03:14 UTC` */
+export function dateTag(at: Timestamp): Html {
+  const [, day, month] = new Date(at).toUTCString().split(" ");
+  return html`<time datetime="${toIso(at)}">${Number(day)} ${month}, ${toIso(at).slice(11, 16)} UTC</time>`;
+}
+
+/** Without milliseconds, and from one minute on without seconds. */
+export function briefDuration(milliseconds: number): string {
+  return formatDuration(
+    milliseconds < 60_000 ? Math.max(1000, milliseconds) : Math.round(milliseconds / 60_000) * 60_000,
+  );
 }
 
 /** `3m ago` or `in 12m 5s` */

@@ -1,25 +1,63 @@
-import type { RequestHandler } from "express";
+import type { RequestHandler, Response } from "express";
+import type { ConditionPeriod } from "../../incidents/incident.ts";
+import type { VaultCluster } from "../../vault/cluster.ts";
 import { sendPage } from "../page.ts";
-import { indexPage } from "../pages/overview.ts";
+import { notFoundPage } from "../pages/error-pages.ts";
+import { HISTORY_MS } from "../pages/history-bar.ts";
+import { overviewPage } from "../pages/overview.ts";
 import { redactRun } from "../redact-run.ts";
-import { visitorOf } from "../sign-in/visitor.ts";
-import { MAX_RUNS, readCluster, readStore, type Web } from "./web.ts";
+import { MAX_RUNS, maySeeLogs, queryText, readClusters, readerOf, readStore, type Web } from "./web.ts";
 
-const MAX_FINISHED = 5;
-
-export function showOverview(web: Web): RequestHandler {
-  return async (_request, response) => {
-    const readRuns = async (open: boolean, limit: number) =>
-      await readStore(web, response, async () => (await web.runs.list({ open, limit })).map(redactRun));
-    const [clusters, alerts, open, finished] = await Promise.all([
-      Promise.all(web.clusters().map(async (cluster) => await readCluster(web, response, cluster))),
-      web.alerts && readStore(web, response, web.alerts),
-      readRuns(true, MAX_RUNS),
-      readRuns(false, MAX_FINISHED),
+/** A cluster's page is the overview of that cluster alone. */
+export function showOverview(web: Web): RequestHandler<{ readonly cluster?: string }> {
+  return async ({ params: { cluster }, query }, response) => {
+    const { runs, alerts: readAlerts, incidents: source } = web;
+    const isShown = (name: string | undefined): boolean => cluster === undefined || name === cluster;
+    const wanted = web.clusters().filter(({ name }) => isShown(name));
+    if (cluster !== undefined && wanted.length === 0)
+      return sendPage(
+        response,
+        notFoundPage({ kind: "cluster", name: cluster, known: web.clusters().map(({ name }) => name) }),
+      );
+    const filter = cluster === undefined ? {} : { cluster };
+    const [clusters, histories, alerts, open, incidents] = await Promise.all([
+      readClusters(web, response, wanted),
+      readHistories(web, response, wanted),
+      readAlerts &&
+        readStore(web, response, async () => (await readAlerts()).filter((alert) => isShown(alert.cluster))),
+      readStore(web, response, async () =>
+        (await runs.list({ ...filter, open: true, limit: MAX_RUNS })).map(redactRun),
+      ),
+      source && readStore(web, response, async () => await source.list({ ...filter, withLogs: maySeeLogs(response) })),
     ]);
-    const runbooks = [...web.catalog().values()];
-    const wrong = { files: web.files, leftOut: web.leftOut?.() ?? [], errors: web.errors?.() ?? [] };
-    const reader = { now: web.clock.now(), mayRead: visitorOf(response).mayRead };
-    sendPage(response, indexPage({ ...wrong, clusters, alerts, open, finished, runbooks }, reader));
+    const content = {
+      cluster,
+      clusters: clusters.map((data, index) => ({ ...data, history: histories[index] ?? [] })),
+      alerts,
+      open,
+      incidents,
+      runbooks: [...web.catalog().values()],
+      files: web.files,
+      words: queryText(query["q"]),
+      leftOut: (web.leftOut?.() ?? []).filter((part) => isShown(part.cluster ?? cluster)),
+      errors: web.errors?.() ?? [],
+    };
+    sendPage(response, overviewPage(content, readerOf(web, response)));
   };
+}
+
+/** One at a time, to leave the store's connections to the runs. Empty, and so Unknown, if the store fails. */
+async function readHistories(
+  web: Web,
+  response: Response,
+  clusters: readonly VaultCluster[],
+): Promise<readonly (readonly ConditionPeriod[])[]> {
+  const since = web.clock.now() - HISTORY_MS;
+  const read = await readStore(
+    web,
+    response,
+    async () =>
+      await Array.fromAsync(clusters, async ({ name }) => (await web.incidents?.conditions(name, since)) ?? []),
+  );
+  return read.ok ? read.value : [];
 }

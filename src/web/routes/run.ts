@@ -1,7 +1,6 @@
 import type { RequestHandler, Response } from "express";
-import { findSecret, redact } from "../../lib/secret.ts";
-import { shownState } from "../../runs/engine/sealed-outcome.ts";
-import type { ListedRun, LoadedRun } from "../../runs/runner/ports.ts";
+import { redact } from "../../lib/secret.ts";
+import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { ScreenContext } from "../../runs/screen/screen.ts";
@@ -17,7 +16,7 @@ import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportFormat } from "../sources.ts";
-import { pollFor, MAX_RUNS, type Web } from "./web.ts";
+import { pollFor, MAX_RUNS, queryText, readerOf, type Web } from "./web.ts";
 
 type Params = { readonly id: string };
 
@@ -25,22 +24,12 @@ export function showRuns(web: Web): RequestHandler {
   return async ({ query: { q, from } }, response) => {
     const listed = await web.runs.summaries({ limit: SEARCHED_RUNS });
     const search = {
-      words: typeof q === "string" && findSecret(q) === undefined ? q.slice(0, 200) : "",
+      words: queryText(q),
       from: Math.max(0, Number(from) || 0),
     };
     const titleOf = (id: string): string => web.catalog().get(id)?.runbook.title ?? id;
-    // A summary does not distinguish a run that sealed its cluster from one that fixed it.
-    const stateOf = async ({ id, summary: { state } }: ListedRun): Promise<string> => {
-      const loaded = state === "resolved" ? await web.runs.get(id).catch(() => undefined) : undefined;
-      return loaded === undefined ? state : shownState(loaded.run);
-    };
-    sendPage(
-      response,
-      await runsPage(
-        { listed, search, titleOf, stateOf },
-        { now: web.clock.now(), mayRead: visitorOf(response).mayRead },
-      ),
-    );
+    const load = async (id: string): Promise<LoadedRun | undefined> => await web.runs.get(id).catch(() => undefined);
+    sendPage(response, await runsPage({ listed, search, titleOf, load }, readerOf(web, response)));
   };
 }
 
@@ -130,13 +119,13 @@ const EXPORTS = {
   postmortem: { type: "text/markdown; charset=utf-8", ending: "-postmortem.md" },
 } as const;
 
-export function sendExport({ exportRun }: Web, format: ExportFormat): RequestHandler<Params> {
+export function sendExport({ exportRun }: Web, format: ExportFormat, subject = "run"): RequestHandler<Params> {
   return async ({ params: { id } }, response) => {
     const refuse = (status: number, why: string): void =>
-      void response.status(status).type("text/plain").send(`cannot export the run: ${why}\n`);
+      void response.status(status).type("text/plain").send(`cannot export the ${subject}: ${why}\n`);
     if (!visitorOf(response).mayRead) return refuse(403, "the role viewer is needed; sign in first");
     const text = await exportRun(id, format);
-    if (text === undefined) return refuse(404, "there is no such run");
+    if (text === undefined) return refuse(404, `there is no such ${subject}`);
     const { type, ending } = EXPORTS[format];
     response
       .attachment(id + ending)

@@ -2,14 +2,18 @@ import { adviceAction } from "../../diagnosis/next-action.ts";
 import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Response } from "express";
-import { toFailure } from "../../lib/failure.ts";
+import type { Timers } from "../../lib/clock.ts";
+import { withDeadline } from "../../lib/deadline.ts";
+import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { findSecret } from "../../lib/secret.ts";
 import type { Site } from "../../lib/site.ts";
 import { covers } from "../../people/access/person.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
+import type { PollWithin } from "../cluster-reader.ts";
 import type { ClusterPanelData } from "../pages/cluster-panel.ts";
-import type { StoreReadResult } from "../pages/text.ts";
+import type { Reader, StoreReadResult } from "../pages/text.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../sources.ts";
@@ -25,13 +29,27 @@ export type WebOptions = Sources & {
   readonly leftOut?: () => readonly SkippedConfigPart[];
   /** One sentence for each subsystem of sealwatch that does not work; default: none. */
   readonly errors?: () => readonly string[];
+  /** Without them, a page waits for every cluster and for the store. */
+  readonly timers?: Timers;
   readonly logger?: Logger;
 };
 
-export type Web = WebOptions & { readonly logger: Logger };
+export type Web = WebOptions & { readonly logger: Logger; readonly pollWithin: PollWithin };
 
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
+
+/** How long a page waits. A single cluster gets the time of a whole poll, because no other is held up by it. */
+const WAIT_MS = { oneOfMany: 1000, onlyCluster: 10_000, store: 2000 };
+
+export function readerOf({ clock }: Web, response: Response): Reader {
+  return { now: clock.now(), mayRead: visitorOf(response).mayRead };
+}
+
+/** A query parameter that is safe to show again; otherwise empty. */
+export function queryText(value: unknown): string {
+  return typeof value === "string" && findSecret(value) === undefined ? value.slice(0, 200).trim() : "";
+}
 
 /** Only a signed-in person with a role sees lines of the nodes' logs, whatever else is open to visitors (P18). */
 export function maySeeLogs(response: Response): boolean {
@@ -52,20 +70,34 @@ export async function readCluster(web: Web, response: Response, cluster: VaultCl
     problem && view.next?.runbook && !catalog().has(view.next.runbook.id)
       ? { ...view.next, runbook: adviceAction(view, problem).runbook }
       : view.next;
-  return { view: { ...view, next }, measures: await measure?.(cluster, view) };
+  return { view: { ...view, next }, measures: view.nodes.length === 0 ? undefined : await measure?.(cluster, view) };
 }
 
-/** If the store fails, a page must still show the clusters. */
+/** No cluster holds up or breaks the page. */
+export async function readClusters(
+  web: Web,
+  response: Response,
+  clusters: readonly VaultCluster[],
+): Promise<readonly ClusterPanelData[]> {
+  const timeoutMs = clusters.length > 1 ? WAIT_MS.oneOfMany : WAIT_MS.onlyCluster;
+  const poll: Web["poll"] = async (cluster) => await web.pollWithin(cluster, timeoutMs);
+  return await Promise.all(clusters.map(async (cluster) => await readCluster({ ...web, poll }, response, cluster)));
+}
+
+/** If the store fails or hangs, a page must still show the clusters. */
 export async function readStore<T>(
-  { logger }: Web,
+  { logger, timers }: Web,
   response: Response,
   read: () => Promise<T>,
 ): Promise<StoreReadResult<T>> {
   try {
-    return { ok: true, value: await read() };
+    const value = await withDeadline(read(), timers === undefined ? {} : { timers, timeoutMs: WAIT_MS.store }, () => {
+      throw new FailureError({ reason: "timeout", retryable: true, message: "the store did not respond in time" });
+    });
+    return { ok: true, value };
   } catch (error) {
     const { reason, message } = toFailure(error);
-    logger.error("runs could not be listed", { reason, why: message });
+    logger.error("a page could not read the store", { reason, why: message });
     return { ok: false, why: shownFailure(message, response) };
   }
 }

@@ -95,7 +95,7 @@ const securityHeaders: RequestHandler = (_request, response, next) => {
  * The paths that the routers handle. This matters only if the base path begins like one of them, as `/runbooks` does.
  */
 const ROUTE =
-  /^\/(?:(?:metrics|probe|exporter|alertmanager|mcp|runs|sign-in)$|(?:-|slack|exporter|runs|runbooks|sign-in|api|logs)\/.)/u;
+  /^\/(?:(?:metrics|probe|exporter|alertmanager|mcp|runs|incidents|sign-in)$|(?:-|slack|exporter|runs|incidents|clusters|runbooks|sign-in|api|logs)\/.)/u;
 
 /**
  * Serves everything both below the path of `externalUrl` and at the root: some proxies pass their path on, others strip

@@ -1,4 +1,56 @@
 /**
+ * Adds a copy button to each block of code, and to commands within advice. Quotes from a log get none (P18).
+ * Plain http has no `navigator.clipboard`, so the older command is the fallback. If both fail, the text stays selected.
+ */
+const COPY = `
+function addCopyButtons() {
+  document.querySelectorAll("pre, code.command, .advice code").forEach((code, index) => {
+    if (!code.matches("pre") && !code.textContent.includes(" ")) return;
+    const button = Object.assign(document.createElement("button"), { type: "button", id: "copy-" + index, className: "copy icon", title: "Copy" });
+    button.setAttribute("aria-label", "Copy");
+    button.addEventListener("click", async () => {
+      document.getElementById("said").textContent = button.dataset.result = (await copy(code)) ? "Copied" : "Not copied: copy the selection";
+      setTimeout(() => delete button.dataset.result, 2000);
+    });
+    if (code.matches("pre")) code.prepend(button);
+    else code.append(button);
+  });
+}
+async function copy(code) {
+  try {
+    await navigator.clipboard.writeText(code.textContent);
+  } catch {
+    getSelection().selectAllChildren(code);
+    document.oncopy = (event) => {
+      event.clipboardData.setData("text/plain", code.textContent);
+      event.preventDefault();
+    };
+    const isCopied = document.execCommand("copy");
+    document.oncopy = null;
+    if (!isCopied) return false;
+  }
+  getSelection().removeAllRanges();
+  return true;
+}
+addCopyButtons();
+`;
+
+const SEARCH = `
+function filterRunbooks() {
+  const words = document.getElementById("runbook-search")?.value.toLowerCase().split(" ");
+  if (words === undefined) return;
+  const rows = [...document.querySelectorAll("#runbook-list li")];
+  for (const row of rows) row.hidden = !words.every((word) => row.textContent.toLowerCase().includes(word));
+  document.getElementById("runbook-count").textContent = rows.filter((row) => !row.hidden).length;
+}
+document.addEventListener("input", ({ target }) => {
+  if (target.id !== "runbook-search") return;
+  document.getElementById("runbook-list").open = true;
+  filterRunbooks();
+});
+`;
+
+/**
  * Keeps a page with `data-live` up to date. With `data-version` it polls the version and loads the page when that
  * changes, and every 15 s for the state of the cluster;
  * without, it loads the page every five seconds. It waits while text is selected, so that a command can be
@@ -7,8 +59,7 @@
  * If polling fails it shows a banner, because a stale page that looks current
  * is worse than none.
  */
-export const LIVE_SCRIPT = `
-"use strict";
+const LIVE = `
 const lost = document.getElementById("lost");
 const shown = () => document.querySelector("main");
 let seen = new Date();
@@ -21,7 +72,7 @@ async function ask(address) {
 function isBusy() {
   const focused = document.activeElement;
   if (focused?.matches("input, textarea")) return false;
-  return String(getSelection() ?? "") !== "" || document.querySelector("main :active, main select:focus") !== null;
+  return String(getSelection() ?? "") !== "" || document.querySelector("main :active, main select:focus, .copy[data-result]") !== null;
 }
 function successor(old) {
   const prompt = (element) => (element?.form ?? element?.querySelector("form"))?.elements.prompt?.value;
@@ -37,6 +88,8 @@ function replace(fresh) {
     const now = successor(old);
     if (now) Object.assign(now, old.matches("details") ? { open: old.open } : { value: old.value, checked: old.checked });
   }
+  addCopyButtons();
+  filterRunbooks();
   if (main.contains(focused)) {
     const same = link ? [...shown().querySelectorAll("a")].find((a) => a.getAttribute("href") === link) : successor(focused);
     same?.focus({ preventScroll: true });
@@ -69,5 +122,8 @@ async function watch() {
   lost.hidden = why === "";
   if (shown().dataset.live) setTimeout(watch, pause);
 }
-setTimeout(watch, 2000);
+if (shown().dataset.live) setTimeout(watch, 2000);
 `;
+
+/** The one script of all pages. Each of them works without it. */
+export const SCRIPT = `"use strict";${COPY}${SEARCH}${LIVE}`;

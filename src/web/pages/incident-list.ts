@@ -1,0 +1,83 @@
+import type { Incident } from "../../incidents/incident.ts";
+import { html, type Html, type Page } from "../../lib/html.ts";
+import { CONDITION_TONES } from "./condition.ts";
+import { briefDuration, dateTag, logText, type Reader, type StoreReadResult } from "./text.ts";
+
+const MAX_RECENT = 5;
+const PER_PAGE = 50;
+
+export function incidentPath({ id }: Incident): string {
+  return `/incidents/${encodeURIComponent(id)}`;
+}
+
+/** Its own title may name a version, an address or an error, which a summary leaves out. */
+export function incidentTitle({ title, cluster, alerts }: Incident, { mayRead }: Reader): Html {
+  return logText(mayRead ? title : `${alerts[0]?.name ?? "Incident"} on ${cluster}`);
+}
+
+const STATES = {
+  open: ["bad", "Open"],
+  monitoring: ["warn", "Monitoring"],
+  resolved: ["ok", "Resolved"],
+  unconfirmed: ["idle", "Unconfirmed"],
+} as const;
+
+export function incidentChip({ state }: Incident): Html {
+  const [tone, label] = STATES[state];
+  return html`<span class="chip ${tone}">${label}</span>`;
+}
+
+export function incidentDuration({ startedAt, endedAt }: Incident, { now }: Reader): string {
+  return endedAt === undefined ? `${briefDuration(now - startedAt)} so far` : briefDuration(endedAt - startedAt);
+}
+
+export function causeText({ cause }: Incident): Html | false {
+  return cause !== undefined && html`<p class="quote">${logText(cause)}</p>`;
+}
+
+export function recentIncidents(
+  read: StoreReadResult<readonly Incident[]>,
+  cluster: string | undefined,
+  reader: Reader,
+): Html {
+  const query = cluster !== undefined && `?cluster=${encodeURIComponent(cluster)}`;
+  return html`<section id="incidents" ${!read.ok && html`class="alarm"`}><div class="head"><h2>Recent incidents</h2><a class="end" href="/incidents${query}">History ›</a></div>
+    ${read.ok ? incidentList(read.value.slice(0, MAX_RECENT), reader) : html`<p><b>The incidents cannot be read:</b> ${read.why}</p>`}</section>`;
+}
+
+type History = {
+  readonly incidents: readonly Incident[];
+  readonly clusters: readonly string[];
+  /** Empty for all. */
+  readonly cluster: string;
+  /** How many are skipped. */
+  readonly from: number;
+};
+
+export function incidentsPage({ incidents, clusters, cluster, from }: History, reader: Reader): Page {
+  const months = Map.groupBy(incidents.slice(from, from + PER_PAGE), ({ startedAt }) =>
+    new Date(startedAt).toLocaleDateString("en-GB", { month: "long", year: "numeric", timeZone: "UTC" }),
+  );
+  const options = [...new Set(["", ...clusters, cluster])].map(
+    (name) => html`<option value="${name}" ${name === cluster && "selected"}>${name || "All clusters"}</option>`,
+  );
+  const older = new URLSearchParams({ cluster, from: String(from + PER_PAGE) }).toString();
+  const body = html`<h1>Incidents</h1>
+    ${options.length > 2 && html`<form class="search" action="/incidents"><label><span class="unseen">Cluster</span><select name="cluster">${options}</select></label><button>Filter</button></form>`}
+    ${[...months].map(([month, listed]) => html`<section><h2>${month}</h2>${incidentList(listed, reader)}</section>`)}
+    ${months.size === 0 && html`<section>${incidentList([], reader)}</section>`}
+    ${incidents.length > from + PER_PAGE && html`<p><a href="/incidents?${older}">Older incidents</a></p>`}`;
+  return { title: "Incidents", body };
+}
+
+function incidentList(incidents: readonly Incident[], reader: Reader): Html {
+  if (incidents.length === 0) return html`<p class="soft">None is recorded.</p>`;
+  return html`<ul class="rows past">${incidents.map((incident) => incidentRow(incident, reader))}</ul>`;
+}
+
+function incidentRow(incident: Incident, reader: Reader): Html {
+  const { worst, cluster, startedAt, cause } = incident;
+  return html`<li><a class="name" href="${incidentPath(incident)}">${incidentTitle(incident, reader)}</a>${incidentChip(incident)}
+    <p class="soft">${worst !== "Healthy" && html`<span class="value icon ${CONDITION_TONES[worst]}">${worst}</span> · `}${cluster} · ${dateTag(startedAt)} · <b class="whole">${incidentDuration(incident, reader)}</b></p>
+    ${cause !== undefined && html`<p class="soft">${logText(cause)}</p>`}</li>`;
+}
