@@ -107,6 +107,7 @@ export const parts = {
   ),
   "alerting/records": pure([]),
   incidents: pure(["diagnosis", "alerting", "runbook", "runs/engine", "runs/screen", "alerting/records"], ["zod"]),
+  "incidents/postmortem": pure(["diagnosis", "runbook", "runs/engine", "runs/charts", "runs/export", "incidents"]),
   "incidents/recording": pure(["server-log", "diagnosis", "alerting", "incidents"]),
   slack: pure(
     [

@@ -31,8 +31,8 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
   const publicUrl = (config.externalUrl ?? address).replace(/\/+$/u, "");
   const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(context, config.signIn, publicUrl);
   const sources = sourcesOf(context);
-  const exportRun: ExportRun = async (runId, format) =>
-    await readExport({ store: store.store, runs: await runs.load(), config, env }, runId, format);
+  const exportRun: ExportRun = async (runId, format, audience) =>
+    await readExport({ store: store.store, runs: await runs.load(), config, env }, runId, format, audience);
   const router = express.Router();
   if (signIn === undefined)
     router.all(["/api/*path", "/mcp"], (_request, response) => void response.status(404).json({ error: NO_SIGN_IN }));

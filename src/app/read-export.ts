@@ -1,49 +1,69 @@
-import { findOccurrence } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
-import type { Timestamp } from "../lib/clock.ts";
+import type { Audience } from "../incidents/incident.ts";
+import { draftPostmortem, subjectOf, windowOf } from "../incidents/postmortem/draft.ts";
+import { createIncidents } from "../incidents/read-incidents.ts";
 import { silentLogger } from "../lib/logger.ts";
 import { exportRun, exportText } from "../runs/export/export-file.ts";
 import { readImpact } from "../runs/export/impact.ts";
 import { exportMarkdown } from "../runs/export/markdown.ts";
-import { draftPostmortem, windowOf } from "../runs/export/postmortem.ts";
 import { reportRun } from "../runs/export/report.ts";
-import type { AlertStore, LoadedRun } from "../runs/runner/ports.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";
 import { systemClock } from "./system.ts";
 
 /** Only a post-mortem's draft needs `config` and `env`, to query Prometheus. */
-type ExportDependencies = Pick<Core, "store" | "runs"> & {
+type ExportDependencies = Pick<Core, "store"> & {
+  readonly runs: Pick<Core["runs"], "get">;
   readonly config?: Pick<Config, "prometheus">;
   readonly env?: Readonly<Record<string, string | undefined>>;
 };
 
-/** Exports a run with its whole timeline and the result of verifying its chain; undefined if there is no such run. */
+/**
+ * Exports a run with its whole timeline and the result of verifying its chain; undefined if there is no such run.
+ * A post-mortem is that of the run's incident, whose own id works too. It has log text only if `audience` says so.
+ */
 export async function readExport(
-  { store, runs, config, env = {} }: ExportDependencies,
-  runId: string,
+  dependencies: ExportDependencies,
+  id: string,
   format: ExportFormat,
+  audience?: Audience,
 ): Promise<string | undefined> {
-  const [loaded, firstBreak] = await Promise.all([runs.get(runId), store.runs.verify(runId)]);
-  if (loaded === undefined) return undefined;
-  const { run } = loaded;
-  // Entries appended meanwhile are cut off: the state, the head and the entries must match.
-  const stored = (await store.runs.read(runId)).slice(0, loaded.version);
-  const exported = exportRun({ ...loaded, stored, firstBreak, exportedAt: systemClock.now() });
+  if (format === "postmortem") return await readPostmortem(dependencies, id, audience ?? { withLogs: false });
+  const record = await readRun(dependencies, id);
+  if (record === undefined) return undefined;
+  const exported = exportRun({ ...record, exportedAt: systemClock.now() });
   if (format === "json") return exportText(exported);
-  const events = stored.map(({ event }) => event);
-  const file = { ...exported, report: reportRun(run, events) };
-  if (format !== "postmortem") return exportMarkdown(file, run);
-  const alertAt = await alertStart(store.alerts, run);
-  const prometheus = config?.prometheus && openPrometheus(config.prometheus, { env }, silentLogger);
-  const impact = await readImpact(prometheus, run.cluster, windowOf(run, alertAt, systemClock.now()));
-  prometheus?.close();
-  return draftPostmortem({ run, file, events, alertAt, impact });
+  return exportMarkdown({ ...exported, report: reportRun(record.run, record.events) }, record.run);
 }
 
-async function alertStart(alerts: AlertStore, { origin, startedAt }: LoadedRun["run"]): Promise<Timestamp | undefined> {
-  const group = origin.alertGroup === undefined ? undefined : await alerts.get(origin.alertGroup);
-  const startsAt = group && findOccurrence(group, startedAt)?.startsAt;
-  return startsAt !== undefined && startsAt <= startedAt ? startsAt : undefined;
+async function readRun({ store, runs }: ExportDependencies, runId: string) {
+  const [loaded, firstBreak] = await Promise.all([runs.get(runId), store.runs.verify(runId)]);
+  if (loaded === undefined) return undefined;
+  // Entries appended meanwhile are cut off: the state, the head and the entries must match.
+  const stored = (await store.runs.read(runId)).slice(0, loaded.version);
+  return { ...loaded, stored, firstBreak, events: stored.map(({ event }) => event) };
+}
+
+async function readPostmortem(
+  dependencies: ExportDependencies,
+  id: string,
+  audience: Audience,
+): Promise<string | undefined> {
+  const { store, config, env = {} } = dependencies;
+  const incidents = createIncidents({ store, clusters: () => [], clock: systemClock });
+  const incident = await incidents.get(id, audience);
+  const records = await Promise.all(
+    (incident?.runs ?? [{ id }]).map(async (run) => await readRun(dependencies, run.id)),
+  );
+  const runs = records.filter((record) => record !== undefined);
+  const source = incident ?? runs[0]?.run;
+  if (source === undefined) return undefined;
+  const subject = subjectOf(source);
+  const now = systemClock.now();
+  const conditions = await incidents.conditions(subject.cluster, subject.from);
+  const prometheus = config?.prometheus && openPrometheus(config.prometheus, { env }, silentLogger);
+  const impact = await readImpact(prometheus, subject.cluster, windowOf(subject, now));
+  prometheus?.close();
+  return draftPostmortem({ ...subject, ...audience, runs, conditions, impact, now });
 }

@@ -8,6 +8,7 @@ import { addChangesCommand } from "./changes-command.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
 import { overview } from "./help.ts";
+import { addIncidentsCommand } from "./incidents-command.ts";
 import { addInitCommand } from "./init-command.ts";
 import { type Io, EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
@@ -61,6 +62,7 @@ export function createProgram(cli: Cli): Command {
   addServerCommands(program, cli);
   addExpiryCommand(program, cli);
   addChangesCommand(program, cli);
+  addIncidentsCommand(program, cli);
   addRunCommands(program, cli);
   addPeopleCommands(program, cli);
   addRunbookCommands(program, cli);

@@ -1,11 +1,164 @@
+import type { Json } from "../lib/json.ts";
+import { cleanText } from "../runbook/formatting.ts";
+import type { Step } from "../runbook/schema.ts";
+import { stepAtPath } from "../runbook/steps.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
+import { replay } from "../runs/engine/evolve.ts";
+import { showValue } from "../runs/engine/program.ts";
+import { sealedOutcome } from "../runs/engine/sealed-outcome.ts";
+import { noteKind } from "../runs/engine/stored-annotations.ts";
+import type { AnyRun } from "../runs/screen/remarks.ts";
 import type { TimelineEntry } from "./incident.ts";
 
-/** What a run adds to the timeline. */
+/** An event with the step that it is about, or else the one that began last. `title` is as people saw it then. */
+type EventAtStep = {
+  readonly event: RunEvent;
+  readonly step: Step | undefined;
+  readonly title: string;
+};
+
+function withSteps(run: AnyRun, events: readonly RunEvent[]): readonly EventAtStep[] {
+  const titles = new Map<string, string>();
+  let current = "";
+  return events.map((event) => {
+    if (event.type === "StepStarted") titles.set(event.step, event.title);
+    if (event.type === "StepStarted" || event.type === "AskBegun") current = event.step;
+    if (event.type === "GateOpened") current = event.gate.step;
+    const path = "step" in event ? event.step : ("backTo" in event && event.backTo) || current;
+    return { event, step: stepAtPath(run, path), title: titles.get(path) ?? "" };
+  });
+}
+
+/** What a run adds to the timeline. It quotes titles and people, but no result or error: those may have log text. */
 export function runEntries(runId: string, events: readonly RunEvent[]): readonly TimelineEntry[] {
-  return events.flatMap((event) =>
-    event.type === "RunStarted"
-      ? [{ at: event.at, kind: "run", runId, text: `${event.by.name} started "${event.runbook.title}".` } as const]
-      : [],
-  );
+  const run = replay(events);
+  if (run.status === "none") return [];
+  return withSteps(run, events).flatMap(({ event, step, title }) => {
+    // TypeScript cannot see that the describer and the event have the same type.
+    const describe = DESCRIBERS[event.type] as Describe<RunEvent["type"]> | undefined;
+    const entry = describe?.(event, { run, step, title: quote(title) });
+    if (entry === undefined) return [];
+    const text = cleanText(entry[1]).replaceAll(/\s+/gu, " ");
+    return [{ at: event.at, kind: entry[0], runId, text: /[.?!]"?$/u.test(text) ? text : `${text}.` }];
+  });
+}
+
+/** The input `reason`, or the answer to a step of that name, also in an included runbook. */
+export function reasonOf({ inputs, blocks, results }: AnyRun): string | undefined {
+  return [
+    inputs["reason"],
+    ...Object.values(blocks).map((block) => "inputs" in block && block.inputs["reason"]),
+    ...Object.entries(results).map(([path, result]) => path.split(".").at(-1) === "reason" && result["answer"]),
+  ].find((reason): reason is string => typeof reason === "string" && reason.trim() !== "");
+}
+
+type Entry = readonly [kind: "run" | "decision" | "note", text: string] | undefined;
+
+/** `title` is in quotes. */
+type Context = { readonly run: AnyRun; readonly step: Step | undefined; readonly title: string };
+
+type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
+type Describe<T extends RunEvent["type"]> = (event: EventOf<T>, context: Context) => Entry;
+
+const DESCRIBERS: { readonly [T in RunEvent["type"]]?: Describe<T> } = {
+  RunStarted: describeStart,
+  StepSucceeded: describeSuccess,
+  StepSkipped: describeSkip,
+  StepFailed: describeFailure,
+  StepStuck: describeFailure,
+  StepAttempted: ({ plan }) => ["run", `sealwatch made the call: ${plan.explain.call}`],
+  OutcomeUnknown: (_event, { title }) => ["run", `sealwatch could not tell whether ${title} took effect`],
+  GateVoted: ({ by }, { title }) => ["decision", `${by.name} approved ${title}`],
+  GateRejected: ({ by, reason }, { title }) => ["decision", `${by.name} rejected ${title}${because(reason)}`],
+  GateBroken: ({ by, reason }, { title }) => [
+    "decision",
+    `${by.name} used break-glass to approve ${title} alone${because(reason)}`,
+  ],
+  GateExpired: (_event, { title }) => ["run", `${title} was not approved in time`],
+  LockLost: ({ by, reason }) => ["decision", `${by.name} broke the cluster's lock${because(reason)}`],
+  Said: describeNote,
+  EvidenceAttached: ({ evidence: { by, name } }) => ["note", `${by.name} attached ${quote(name)}`],
+  Assigned: ({ by, to }, { run }) => [
+    "run",
+    to.id === by.id ? `${by.name} took over ${nameOf(run)}` : `${by.name} handed ${nameOf(run)} to ${to.name}`,
+  ],
+  CancelBegun: ({ by, reason }, { run }) => ["decision", `${by.name} aborted ${nameOf(run)}${because(reason)}`],
+  RunReopened: ({ by }) => ["decision", `${by.name} chose to continue although the alert had ended`],
+  RunFinished: describeEnd,
+};
+
+function describeStart({ by, inputs }: EventOf<"RunStarted">, { run }: Context): Entry {
+  const given = Object.entries(run.runbook.inputs).flatMap(([name, input]) => {
+    const value = inputs[name];
+    if (typeof value !== "string" || value === "" || value === input.default) return [];
+    return input.type === "cluster" || name === "reason" ? [] : `${name} ${value}`;
+  });
+  const details = given.length === 0 ? "" : ` (${given.join(", ")})`;
+  return ["decision", `${by.name} started ${nameOf(run)}${details}${because(reasonOf({ ...run, results: {} }))}`];
+}
+
+function describeSuccess({ by, result, text }: EventOf<"StepSucceeded">, { step, title }: Context): Entry {
+  if (step === undefined) return undefined;
+  if (by === undefined) return "do" in step || "manual" in step ? ["run", `${title} was done`] : undefined;
+  if ("ask" in step)
+    return ["decision", `${by.name} answered ${title} with ${quote(answerLabel(step, result["answer"] ?? ""))}`];
+  if ("manual" in step) return ["run", `${by.name} completed ${title}${because(step.labels?.done)}`];
+  return ["decision", `${by.name} marked ${title} as done${because(typedReason(text, by.name))}`];
+}
+
+function answerLabel({ labels = {}, answer }: Extract<Step, { ask: unknown }>, value: Json): string {
+  const option = typeof value === "boolean" ? (value ? "yes" : "no") : showValue(value);
+  const label = new Map(Object.entries({ yes: "Yes", no: "No", ...labels })).get(option);
+  return label ?? (answer.type === "duration" ? `${option}s` : option);
+}
+
+function describeSkip({ by, text }: EventOf<"StepSkipped">, { step, title }: Context): Entry {
+  if (by === undefined) return undefined;
+  const reason = typedReason(text, by.name);
+  return step !== undefined && "manual" in step && step.labels?.skip === reason
+    ? ["decision", `${by.name} chose ${quote(reason)} at ${title}`]
+    : ["decision", `${by.name} skipped ${title}${because(reason)}`];
+}
+
+/** Events store it only behind the person's name: "skipped by alice: no time". */
+function typedReason(text: string, name: string): string {
+  return text.split(`${name}: `).slice(1).join(`${name}: `);
+}
+
+function describeFailure(_event: RunEvent, { step, title }: Context): Entry {
+  return step !== undefined && ("do" in step || "manual" in step) ? ["run", `${title} did not succeed`] : undefined;
+}
+
+function describeNote(note: EventOf<"Said">, { run, title }: Context): Entry {
+  const { by, text, backTo } = note;
+  const kind = noteKind(run, note);
+  if (by === undefined || kind === "break-glass") return undefined;
+  if (backTo !== undefined) return ["decision", `${by.name} took back the answer to ${title}`];
+  if (kind === "confirmed") return ["decision", `${by.name} confirmed the point of no return at ${title}`];
+  if (kind === "joined") return ["run", `${by.name} joined ${nameOf(run)}`];
+  return kind === "help" ? ["run", text] : ["note", `${by.name} noted${because(text)}`];
+}
+
+function describeEnd({ result, by }: EventOf<"RunFinished">, { run, step, title }: Context): Entry {
+  const name = nameOf(run);
+  if (sealedOutcome(run) !== undefined) return ["run", `${name} ended, and ${run.cluster} stayed sealed`];
+  if (result === "aborted")
+    // Version 0.1 had no `CancelBegun`.
+    return run.cancelling === undefined ? ["decision", `${by?.name ?? "sealwatch"} aborted ${name}`] : undefined;
+  if (result === "resolved") return ["run", `${name} ended as resolved`];
+  if (result === "planned") return ["run", `The dry run of ${name} ended`];
+  const isConclusion = step !== undefined && "say" in step && step.finish === result;
+  return ["run", `${name} ${result} before reaching its goal${isConclusion ? `: ${title}` : ""}`];
+}
+
+function nameOf({ runbook }: AnyRun): string {
+  return quote(runbook.title);
+}
+
+function because(reason = ""): string {
+  return reason.trim() === "" ? "" : `: ${quote(reason)}`;
+}
+
+function quote(text: string): string {
+  return `"${text.trim()}"`;
 }

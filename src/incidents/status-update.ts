@@ -1,11 +1,11 @@
 import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
 import { PROBLEMS } from "../diagnosis/problems/index.ts";
 import type { Timestamp } from "../lib/clock.ts";
-import { formatDuration } from "../lib/duration.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import { shortList } from "../lib/short-list.ts";
 import { REOPEN_RUNBOOK } from "../runs/engine/sealed-outcome.ts";
-import type { Incident, Period, ProblemPeriod } from "./incident.ts";
+import type { Incident, ProblemPeriod } from "./incident.ts";
+import { formatTotal } from "./listing.ts";
 
 /** What applications notice, and what their owners should do. */
 type Update = readonly [state: string, advice: string];
@@ -63,22 +63,15 @@ function ended(incident: Incident, time: FormatTime, now: Timestamp): Update {
 }
 
 function pastImpact({ conditions, problems, runs }: Incident, end: Timestamp): readonly string[] {
-  const downMs = totalMs(
-    conditions.filter(({ condition }) => condition === "Down"),
-    end,
-  );
+  const outages = conditions.filter(({ condition }) => condition === "Down");
   const hasGap = conditions.some(({ condition }) => condition === "Unknown");
   // A reopening keeps clients out of a cluster that is up.
   const isMinimum = hasGap || runs.some(({ summary }) => summary.runbook === REOPEN_RUNBOOK);
-  if (downMs > 0) return [`Vault was unavailable for ${isMinimum ? "at least" : "about"} ${formatDuration(downMs)}.`];
+  if (outages.length > 0)
+    return [`Vault was unavailable for ${isMinimum ? "at least" : "about"} ${formatTotal(outages, end)}.`];
   const noticed = problems.filter(affectsClients);
   if (noticed.length > 0) return [`Some ${requestsOf(noticed)} were slow or failed.`];
   return isMinimum ? ["Requests may have failed."] : [];
-}
-
-/** In whole seconds, because polls are no more exact. */
-export function totalMs(periods: readonly Period[], end: Timestamp): number {
-  return 1000 * Math.ceil(periods.reduce((sum, { from, to = end }) => sum + Math.max(0, to - from), 0) / 1000);
 }
 
 function response({ runs, problems, alerts }: Incident, time: FormatTime): string {

@@ -2,7 +2,7 @@ import type { FiringAlert } from "../alerting/firing-alerts.ts";
 import type { BackupFacts } from "../diagnosis/backup-view.ts";
 import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Vital } from "../exporter/vitals.ts";
-import type { Incidents } from "../incidents/incident.ts";
+import type { Audience, Incidents } from "../incidents/incident.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
@@ -40,5 +40,5 @@ export type Measures = { readonly vitals: readonly Vital[]; readonly backups: re
 
 export type ExportFormat = "markdown" | "json" | "postmortem";
 
-/** Undefined if there is no such run. */
-export type ExportRun = (runId: string, format: ExportFormat) => Promise<string | undefined>;
+/** Undefined if there is no such run. A post-mortem also takes an incident's id, and an audience. */
+export type ExportRun = (runId: string, format: ExportFormat, audience?: Audience) => Promise<string | undefined>;

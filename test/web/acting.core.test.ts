@@ -34,7 +34,7 @@ describe("a person who is signed in", () => {
     await waitFor("the file", async () => fixture.slack.files().find(({ name }) => name === `${runId}-postmortem.md`));
     const draft = await pageAt(fixture, `${path}/postmortem.md`, fixture.as("dave"));
     expect(draft).toMatch(/## Who decided what[^#]*alice[^#]*bob/u);
-    expect(draft).toContain("**Time without a leader:** not known");
+    expect(draft).toMatch(/time without a leader.*not known/u);
   });
 
   it("is led to the open run by a second start", async () => {

@@ -72,7 +72,7 @@ function read({ statusCode, text }: WireResponse, server: string, isChange: bool
   const json = parseJson(text);
   if ((statusCode === 200 || statusCode === 409) && json !== undefined) return json;
   const { error: serverMessage, code } = Refusal.safeParse(json).data ?? {};
-  if (code === "no-such-run") return undefined;
+  if (code === "no-such-run" || code === "no-such-incident") return undefined;
   if (statusCode >= 500)
     throw failure(
       server,

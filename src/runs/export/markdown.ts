@@ -35,7 +35,7 @@ export function exportMarkdown(file: ExportFile, book: OpenRun | FinishedRun): s
   return `${parts.join("\n\n")}\n`;
 }
 
-export function marks({ dryRun, drill, gates }: Report): readonly string[] {
+function marks({ dryRun, drill, gates }: Report): readonly string[] {
   return [
     ...(dryRun ? ["**DRY RUN: it read and planned, and called nothing that changes anything.**"] : []),
     ...(drill ? ["**DRILL: it was carried out to practise.**"] : []),
@@ -90,7 +90,7 @@ function stepRow(step: ReportedStep, book: RunbookWithIncludes): readonly Cell[]
 }
 
 /** An entry about a step begins with the step's path and a colon. An entry caused by a person has no text from the runbook. */
-export function timelineRow({ at, who, text }: Report["timeline"][number], book: RunbookWithIncludes): readonly Cell[] {
+function timelineRow({ at, who, text }: Report["timeline"][number], book: RunbookWithIncludes): readonly Cell[] {
   const [step = ""] = text.split(":", 1);
   const isEnd = text.startsWith("the run ended");
   return [time(at), who ?? "", who === undefined ? formatRunText(book, text, isEnd ? undefined : step) : text];
@@ -174,7 +174,7 @@ function cell(text: Cell): string {
   return indent + renderCell(formatUntrusted(text));
 }
 
-export function line(text: string): string {
+function line(text: string): string {
   return renderLine(formatLine(text.replaceAll(/\s+/gu, " ")));
 }
 

@@ -9,6 +9,7 @@ import { secretRefusal } from "../secrets.ts";
 import { backup } from "./backup.ts";
 import { changes } from "./changes.ts";
 import { helpContent, whoami } from "./help.ts";
+import { incidents } from "./incidents.ts";
 import { leases } from "./leases.ts";
 import { runs } from "./list-runs.ts";
 import { readWords } from "./read-words.ts";
@@ -27,6 +28,7 @@ const help: Subcommand = {
 
 const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   status,
+  incidents,
   changes,
   runbook,
   runs,
@@ -41,6 +43,9 @@ const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
 /** Alternative names that people type, on a phone or out of habit. */
 const ALIASES: Readonly<Record<string, string>> = {
   runbooks: "runbook",
+  incident: "incidents",
+  postmortem: "incidents",
+  "post-mortem": "incidents",
   backups: "backup",
   lease: "leases",
   silences: "silence",

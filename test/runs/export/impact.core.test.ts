@@ -61,7 +61,7 @@ describeWith(["prometheus", "promtool"], "the impact in a post-mortem", () => {
     expect(out).toMatch(/Time without a leader:\*\* about [34]\d s.*there is no sample/u);
     expect(out).toContain("at least 45 of ");
     expect(out).toMatch(/Active nodes: 0 to 1\n *█*▁/u);
-    expect(out).toMatch(/## Left undone\n\n- \[ \] .*started, but not finished/u);
+    expect(out).toMatch(/## Follow-ups\n\n- \[ \] .*finish or abort/u);
   });
 
   it("counts a time without samples as not measured", async () => {

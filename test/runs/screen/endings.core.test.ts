@@ -8,12 +8,10 @@ import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
-import { exportRun } from "../../../src/runs/export/export-file.ts";
-import { readImpact } from "../../../src/runs/export/impact.ts";
-import { draftPostmortem } from "../../../src/runs/export/postmortem.ts";
 import { helpOf } from "../../../src/runs/screen/request.ts";
 import { runList } from "../../../src/web/pages/run-list.ts";
 import { runPage } from "../../../src/web/pages/run-page.ts";
+import { postmortemOf, sectionOf } from "../../incidents/postmortem/drafts.ts";
 import { render, loaded } from "../../slack/render/render.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { actor } from "../engine/run-specification.ts";
@@ -33,14 +31,6 @@ async function played(steps: readonly object[], test: object): Promise<readonly 
   expect(problems).toEqual([]);
   expect(viewRun(loaded(events).run).state).toBe("resolved");
   return events;
-}
-
-async function postmortemOf(events: readonly RunEvent[]): Promise<string> {
-  const { run } = loaded(events);
-  const stored = events.map((event, index) => ({ event, sequence: index + 1, hash: "0" }));
-  const file = exportRun({ run, head: "0", stored, firstBreak: undefined, exportedAt: 0 });
-  const impact = await readImpact(undefined, "prod", { from: 0, to: 1 });
-  return draftPostmortem({ run, file, events, alertAt: undefined, impact });
 }
 
 const VISITOR = {
@@ -91,7 +81,7 @@ describe("a run that seals the cluster", () => {
     const [slack, page, terminal] = screensOf(events);
     const list = String(runList([loaded(events)], { now: 0, mayRead: true }));
 
-    for (const screen of [slack, page, terminal, list, await postmortemOf(events)]) expect(screen).toMatch(heading);
+    for (const screen of [slack, page, terminal, list, await postmortemOf([events])]) expect(screen).toMatch(heading);
     for (const screen of [slack, page, terminal, list])
       expect(screen).not.toMatch(/\*Resolved|RESOLVED|chip ok|phase good/u);
     expect(slack).toContain(':reopen-after-seal"');
@@ -129,7 +119,7 @@ describe("a recovery with peers.json", () => {
     const until = (step: string) =>
       events.slice(0, events.findIndex((event) => event.type === "ManualBegun" && event.step === step) + 1);
     const helpAt = (step: string) => JSON.stringify(helpOf(loaded(until(step)).run as OpenRun));
-    const [, undone] = (await postmortemOf(events)).split("## Left undone");
+    const undone = sectionOf(await postmortemOf([events]), "Follow-ups");
 
     for (const screen of screensOf(until("fix.bring_back"))) expect(screen).toContain("You give up vault-1, vault-2");
     expect(helpAt("fix.peers")).toContain("tar -C RAFT_PATH -xzpf");

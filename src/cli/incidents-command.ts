@@ -1,0 +1,20 @@
+import { Option, type Command } from "commander";
+import { configOption, idTokenOption, jsonOption, serverOption, withAnyTerminal, type Cli } from "./options.ts";
+import type { IncidentsFlags } from "./subcommands/incidents.ts";
+
+export function addIncidentsCommand(program: Command, cli: Cli): void {
+  program
+    .command("incidents")
+    .argument("[id]", "an incident, one of its runs, or a cluster for its open or latest incident")
+    .description("list incidents, open ones first, or show the timeline of one")
+    .addOption(new Option("--postmortem", "draft its post-mortem in Markdown").conflicts(["json", "statusUpdate"]))
+    .addOption(new Option("--status-update", "print a short text for application owners").conflicts("json"))
+    .addOption(configOption(cli.env))
+    .addOption(idTokenOption(cli.env))
+    .addOption(serverOption(cli.env))
+    .addOption(jsonOption())
+    .action(async (id: string | undefined, flags: IncidentsFlags, command: Command) => {
+      const { showIncidents } = await import("./subcommands/incidents.ts");
+      await withAnyTerminal(cli, command, async (terminal) => await showIncidents(terminal, id, flags));
+    });
+}

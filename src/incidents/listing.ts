@@ -1,0 +1,17 @@
+import type { Timestamp } from "../lib/clock.ts";
+import { formatDuration } from "../lib/duration.ts";
+import type { Incident, Period } from "./incident.ts";
+
+export function openFirst(incidents: readonly Incident[]): readonly Incident[] {
+  return incidents.toSorted((left, right) => Number(right.state === "open") - Number(left.state === "open"));
+}
+
+export function formatSpan({ startedAt: from, endedAt: to }: Incident, now: Timestamp): string {
+  return `${formatTotal([{ from, to }], now)}${to === undefined ? " so far" : ""}`;
+}
+
+/** In whole seconds, because polls are no more exact. */
+export function formatTotal(periods: readonly Period[], now: Timestamp): string {
+  const ms = periods.reduce((sum, { from, to = now }) => sum + to - from, 0);
+  return formatDuration(1000 * Math.max(1, Math.round(ms / 1000)));
+}

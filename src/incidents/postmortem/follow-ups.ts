@@ -1,0 +1,120 @@
+import { isAcuteRunbook } from "../../diagnosis/acute.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import type { Step } from "../../runbook/schema.ts";
+import { calledBy } from "../../runbook/scope.ts";
+import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
+import { runbookAt } from "../../runs/engine/blocks.ts";
+import type { RunEvent } from "../../runs/engine/events.ts";
+import type { StepRecord, Values } from "../../runs/engine/run.ts";
+import { REOPEN_RUNBOOK, sealedOutcome } from "../../runs/engine/sealed-outcome.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { MAX_POLL_GAP_MS, STORE_EVERY_MS } from "../history.ts";
+import type { ConditionPeriod } from "../incident.ts";
+import { FOLLOW_UP_RULES, milestoneOfReading } from "./follow-up-rules.ts";
+
+export type RunRecord = { readonly run: AnyRun; readonly events: readonly RunEvent[] };
+
+type FollowUpSources = {
+  readonly cluster: string;
+  /** Oldest first. */
+  readonly runs: readonly RunRecord[];
+  /** From the beginning until now. */
+  readonly conditions: readonly ConditionPeriod[];
+  readonly now: Timestamp;
+};
+
+type Milestone = {
+  readonly at: Timestamp;
+  readonly name: string;
+  readonly input?: Values | undefined;
+  /** It may have happened. That begins a follow-up, but ends none. */
+  readonly isUncertain?: boolean;
+};
+
+/** What still needs doing. Work on nodes is never copied from a task, because it may do harm by now (P15). */
+export function findFollowUps({ cluster, runs: all, conditions, now }: FollowUpSources): readonly string[] {
+  const records = all.filter(({ run }) => !run.dryRun);
+  const runs = records.map(({ run }) => run);
+  const healthy = conditions
+    .filter(({ condition }) => condition === "Healthy")
+    // The record of a condition outlasts it by one poll.
+    .map(({ from, to = now }) => ({ name: "healthy", at: Math.max(from, to - MAX_POLL_GAP_MS - STORE_EVERY_MS) }));
+  const milestones: readonly Milestone[] = [...healthy, ...records.flatMap(milestonesOf)].toSorted(
+    (left, right) => left.at - right.at,
+  );
+  const due = FOLLOW_UP_RULES.flatMap(({ after, until, text }) => {
+    const open = new Set<string>();
+    for (const { name, input = {}, isUncertain = false } of milestones)
+      if (after.includes(name)) open.add(text(cluster, input));
+      else if (until.includes(name) && !isUncertain) open.delete(text(cluster, input));
+    return [...open];
+  });
+  const unfinished = runs
+    .filter(({ status }) => status === "open")
+    .map(({ id, runbook, assignee }) => `${assignee.name}: finish or abort "${runbook.title}" (${id}).`);
+  return [...unfinished, ...due, ...new Set(runs.flatMap((run, index) => omittedSteps(run, runs.slice(index + 1))))];
+}
+
+function milestonesOf({ run, events }: RunRecord): readonly Milestone[] {
+  const calls = new Map<string, Milestone>();
+  const milestones = new Set<Milestone>();
+  for (const event of events) {
+    const { at } = event;
+    if (event.type === "StepAttempted") {
+      const { name, with: input } = event.plan.call;
+      calls.set(event.step, { at, name, input, isUncertain: true });
+    }
+    const call = "step" in event ? calls.get(event.step) : undefined;
+    if (event.type === "OutcomeUnknown" && call !== undefined) milestones.add(call);
+    if (event.type === "StepSucceeded")
+      for (const name of namesOf(run, event.step, event.result)) milestones.add({ at, name, input: call?.input });
+    if (event.type === "RunFinished" && sealedOutcome(run) !== undefined) milestones.add({ at, name: "left-sealed" });
+  }
+  return [...milestones];
+}
+
+function namesOf(run: AnyRun, path: string, result: Values): readonly string[] {
+  const step = stepAtPath(run, path);
+  if (step === undefined) return [];
+  const call = calledBy(step);
+  return [
+    `${runbookAt(run, path).id}/${step.id}`,
+    remedyAt(run, path),
+    call?.kind === "check" ? milestoneOfReading(call.name, result) : call?.name,
+    // The task of the part manual-snapshot, under any prefix.
+    step.id.endsWith("saved_by_hand") ? "snapshot-by-hand" : undefined,
+  ].filter((name) => name !== undefined);
+}
+
+/** The steps that a person skipped or that failed, unless a later step or run has made up for them. */
+function omittedSteps(run: AnyRun, later: readonly AnyRun[]): readonly string[] {
+  const isSuperseded = later.some(
+    (each) =>
+      each.status === "finished" &&
+      each.result === "resolved" &&
+      [run.runbook.id, REOPEN_RUNBOOK].includes(each.runbook.id),
+  );
+  const steps = [run, ...later].flatMap((each) => each.steps);
+  return (isSuperseded ? [] : run.steps).flatMap((record, index) => {
+    const { id, title, by } = record;
+    if (!wasOmitted(run, record) || !staysUseful(stepAtPath(run, id), runbookAt(run, id).id)) return [];
+    if (steps.slice(index).some((each) => each.title === title && each.status === "done")) return [];
+    return `Decide whether "${title}" is still needed: ${by === undefined ? "it was not finished" : `${by.name} skipped it`}.`;
+  });
+}
+
+function wasOmitted(run: AnyRun, { status, by }: StepRecord): boolean {
+  if (status === "running") return run.status === "finished";
+  return status === "failed" || (status === "skipped" && by !== undefined);
+}
+
+/** The calls that only suit the state in which they were planned. */
+const SITUATIONAL = /^(?:kubernetes\.|vault\.(?:seal-|step-down|raft-|rate-limit-|audit-|snapshot-))/u;
+
+/** A skip with a label is an answer. What a watch or a recovery is about, the diagnosis reports. */
+function staysUseful(step: Step | undefined, runbook: string): boolean {
+  if (step === undefined || isAcuteRunbook(runbook)) return false;
+  if (FOLLOW_UP_RULES.some(({ after, until }) => [...after, ...until].includes(`${runbook}/${step.id}`))) return false;
+  if ("do" in step) return !SITUATIONAL.test(step.do);
+  return "manual" in step && (step.remedy ?? step.watch ?? step.labels?.skip) === undefined;
+}
