@@ -132,6 +132,7 @@ export function openRuns(
   const runs = createRunService({
     store: store.runs,
     locks: store.locks,
+    timedLock: store.timedLock,
     holders: store.holders,
     holder: options.holder ?? holderName(),
     ...registry,
@@ -145,18 +146,13 @@ export function openRuns(
     timers: systemTimers,
     logger,
     readRights,
+    slack: config.slack,
     team: () => current().access,
     site: (cluster) => current().clusters.find(({ name }) => name === cluster),
     breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });
-  return {
-    ...runs,
-    stop: async () => {
-      await runs.stop();
-      await close();
-    },
-  };
+  return { ...runs, stop: async () => await runs.stop().then(close) };
 }
 
 function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): Role | undefined {

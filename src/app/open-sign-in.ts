@@ -4,11 +4,12 @@ import type { SecretSource } from "../config/sections/values.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
+import { covers, type Actor } from "../people/access/person.ts";
 import type { ReadUserinfo } from "../people/identity/id-tokens.ts";
 import { createOidcClient, type OidcClient } from "../people/identity/oidc-client.ts";
 import { createSessions, type SessionStore } from "../people/identity/sessions.ts";
 import { groupsToAskFirst } from "../people/lookup/on-call.ts";
-import { findResponder } from "../people/lookup/people.ts";
+import { findResponder, type People } from "../people/lookup/people.ts";
 import type { Store } from "../runs/store/store.ts";
 import { createSignInLog } from "../web/sign-in/failure-log.ts";
 import { trustProxy } from "../web/sign-in/proxy.ts";
@@ -48,6 +49,7 @@ export function openSignIn(context: SignInContext, config: SignInConfig, publicU
       redirectUri: `${publicUrl}/sign-in/callback`,
       proxies: env,
     });
+  const { slack } = reloadable.config.current();
   const claims = () => access().groups.flatMap(({ claim }) => claim ?? []);
   return {
     publicUrl,
@@ -68,12 +70,9 @@ export function openSignIn(context: SignInContext, config: SignInConfig, publicU
       await people.verify(token, readUserinfo && withFailureWarning(readUserinfo, logger)).catch(hideCaFile),
     actorOf: people.byIdentity,
     findResponder: async (name) => await findResponder(people, name),
-    onCall: async () => {
-      const first = groupsToAskFirst(access().groups);
-      return first.length === 0
-        ? []
-        : (await people.listed()).filter(({ groups }) => groups.some((group) => first.includes(group)));
-    },
+    responders: async () => (await people.listed()).filter(({ role }) => covers(role, "responder")),
+    help: slack && { mayEscalate: slack.escalateTo !== undefined },
+    onCall: async () => await listOnCall(people, access()),
     anonymous,
     breakGlass: () => access().breakGlass.enabled,
     // Without Slack, the engine begins with the first request that needs it.
@@ -126,4 +125,11 @@ function hideErrorDetails(why: string, logger: Logger): (error: unknown) => neve
     logger.error("cannot check a sign-in", { why: message });
     throw new FailureError({ reason, retryable, message: `cannot check the sign-in: ${why}; see sealwatch's log` });
   };
+}
+
+async function listOnCall(people: People, access: Access): Promise<readonly Actor[]> {
+  const first = groupsToAskFirst(access.groups);
+  return first.length === 0
+    ? []
+    : (await people.listed()).filter(({ groups }) => groups.some((group) => first.includes(group)));
 }

@@ -76,7 +76,7 @@ async function startAndWait(
     const loaded = await context.runs.get(result.runId);
     if (loaded === undefined) return "the run was started, and cannot be found";
     if (viewRun(loaded.run).state !== "running" || waitedMs >= MAX_WAIT_MS)
-      return describeRun(loaded, context.publicUrl);
+      return { ...describeRun(loaded, context.publicUrl), alreadyOpen: result.alreadyOpen };
     await wait(POLL_MS, context.timers);
   }
 }

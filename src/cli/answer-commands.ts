@@ -109,6 +109,12 @@ export const answerCommands: readonly AnswerCommand[] = [
     request: (run, by, { reason }) => ({ type: "abort", runId: run.id, by, reason }),
   },
   {
+    name: "join",
+    description: "join the run, and get a catch-up",
+    takes: "nothing",
+    request: (run, by) => ({ type: "join", runId: run.id, by }),
+  },
+  {
     name: "take-over",
     description: "take charge of the run; the person in charge cannot approve its gates",
     takes: "nothing",

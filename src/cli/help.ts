@@ -5,7 +5,7 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
   "On call": [
     ["status, expiry", "what is wrong, and what to do; what expires when"],
     ["run", "start a runbook; export or verify a run"],
-    ["runs, follow", "list runs; follow an open one"],
+    ["incidents, runs, follow", "list incidents or runs; follow an open run"],
     ["silence", "silence alerts in Alertmanager"],
     ["changes, audit-log", "who changed what; search Vault's audit logs"],
     ["login, logout", "use a running sealwatch from this terminal"],
@@ -15,6 +15,7 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
     ["answer, change-answer", "answer a question; take the answer back"],
     ["retry, skip, mark-done", "get past a step that is stuck"],
     ["abort, reopen", "end the run; go on after its alert has resolved"],
+    ["join, call-help", "catch up on a run, or call others to it"],
     ["take-over, hand-over", "change who is in charge"],
     ["confirm, note, attach", "report a manual step as done; add to the timeline"],
     ["locks, break-lock", "show or release a cluster's lock"],

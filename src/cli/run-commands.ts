@@ -11,6 +11,7 @@ import {
   type Cli,
   type WithConfig,
 } from "./options.ts";
+import type { HelpOptions } from "./run/answer-run.ts";
 
 export function addRunCommands(program: Command, cli: Cli): void {
   const run = addRun(program, cli);
@@ -19,6 +20,7 @@ export function addRunCommands(program: Command, cli: Cli): void {
   addFollow(program, cli);
   addRuns(program, cli);
   addAnswerCommands(program, cli);
+  addCallHelp(program, cli);
   addLocks(program, cli);
 }
 
@@ -51,6 +53,23 @@ function addRun(program: Command, cli: Cli): Command {
     });
 }
 
+function addCallHelp(program: Command, cli: Cli): void {
+  program
+    .command("call-help <run>")
+    .description("call people to the run, by mention and direct message in Slack")
+    .addOption(configOption(cli.env))
+    .addOption(idTokenOption(cli.env))
+    .addOption(serverOption(cli.env))
+    .option("--to <names>", "responders from access.people, separated by commas")
+    .option("--escalate", "call slack.escalateTo", false)
+    .option("--reason <text>", "what you need")
+    .addOption(jsonOption())
+    .action(async (runId: string, options: HelpOptions, command: Command) => {
+      const { callForHelp } = await import("./run/answer-run.ts");
+      await withAnyTerminal(cli, command, async (terminal) => await callForHelp(terminal, runId, options));
+    });
+}
+
 function typedFlags(command: Command): readonly string[] {
   return command.options
     .filter((option) => command.getOptionValueSource(option.attributeName()) === "cli")
@@ -68,7 +87,10 @@ function addVerify(run: Command, cli: Cli): void {
     .description("verify the hash chain of a run's timeline, stored or exported; exit code 1 if an entry was changed")
     .addOption(configOption(cli.env))
     .option("--file <export.json>", "verify this exported run instead of a stored one; needs no configuration")
-    .option("--head <hash>", "a head hash that you noted earlier, or its first 12 characters; it must be in the chain")
+    .option(
+      "--head <hash>",
+      "a head hash that you noted, its first 12 characters, or the link that ends the Slack thread; it must be in the chain",
+    )
     .addOption(jsonOption())
     .action(async (runId: string | undefined, _options: VerifyOptions, command: Command) => {
       const options = command.optsWithGlobals<VerifyOptions>();
@@ -90,7 +112,7 @@ function addExport(run: Command, cli: Cli): void {
     .command("export <run>")
     .description("export a run: every step, gate, person and timeline entry, with their hashes")
     .addOption(serverOption(cli.env))
-    .option("--postmortem", "draft the post-mortem instead: impact, decisions, charts and what was left undone", false)
+    .option("--postmortem", "draft its incident's post-mortem instead: impact, cause, decisions, follow-ups", false)
     .addOption(configOption(cli.env))
     .option("--format <name>", "markdown for reading, or json for `run verify --file` (default: markdown)")
     .addOption(jsonOption())

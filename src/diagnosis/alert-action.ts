@@ -1,6 +1,6 @@
 import { isAlertOfProblem } from "./firing.ts";
-import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
-import { coversProblem, RECOVERY_RUNBOOKS, type NextAction } from "./next-action.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../lib/recovery-runbook.ts";
+import { coversProblem, type NextAction } from "./next-action.ts";
 import type { Problem } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { actionFor, type ClusterStatusView } from "./status-view.ts";

@@ -1,10 +1,11 @@
 import { tailor } from "../lib/cluster-setup.ts";
 import { nodeCommand, type NodeCommand } from "../lib/node-command.ts";
-import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../lib/recovery-runbook.ts";
+import { clientQuotes } from "../lib/select-quotes.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { viewOf } from "./leader-status.ts";
-import { clientQuotes, firstQuotes, type LogQuote } from "./logs/log-quote.ts";
+import { firstQuotes, type LogQuote } from "./logs/log-quote.ts";
 import type { Remedy } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { leaderErrors } from "./problems/leader-errors.ts";
@@ -35,15 +36,6 @@ export type NextAction = {
   /** Null if a run is open, or none helps. */
   readonly runbook: { readonly id: string; readonly inputs: Readonly<Record<string, string>> } | null;
 };
-
-/** They lead through the same steps. */
-export const RECOVERY_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
-  RECOVERY_RUNBOOK,
-  "lost-member",
-  "lost-peer",
-  "no-leader",
-  "sealed-node",
-]);
 
 /** `status` loads no runbooks, so it cannot look their inputs up. */
 const TAKES_NODE: ReadonlySet<string> = new Set(["disk-full", "lost-peer", "sealed-node"]);

@@ -28,7 +28,8 @@ export type Bot = Services & {
   /** The default channel for cards. */
   readonly channel: string;
   readonly channelOf: (cluster: string | undefined) => string;
-  /** Serialises the starts of runs for one alert group, and the work on silences. */
+  readonly escalateTo?: string | undefined;
+  /** Serialises the work on silences. */
   readonly serialize: KeyedMutex["run"];
 };
 
@@ -62,8 +63,8 @@ type Services = {
   readonly breakGlass?: () => boolean;
   /** Why runs cannot be read or written at the moment; undefined if they can. */
   readonly whyNoRuns?: () => string | undefined;
-  /** Drafts a run's post-mortem as Markdown; undefined if there is no such run. */
-  readonly postmortem?: (runId: string) => Promise<string | undefined>;
+  /** Drafts a post-mortem as Markdown; undefined if no run or incident has this id. */
+  readonly postmortem?: (id: string) => Promise<string | undefined>;
   /** The base of links to the web pages. */
   readonly externalUrl: string;
   readonly clock: Clock;
@@ -114,6 +115,8 @@ export type SlackBotConfig = SlackRoute & {
   /** An admin's user token, for deleting messages that contain a secret. */
   readonly deletionToken?: Secret;
   readonly channel: string;
+  /** Default: `/vault`. */
+  readonly command?: string | undefined;
   /** How a card shows its phases; default: `classic`. */
   readonly steps?: "classic" | "plan";
   /** An unanswered question gets one reminder after this long; default: 5 minutes. */

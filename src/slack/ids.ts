@@ -1,7 +1,5 @@
 import type { StepTarget } from "../runs/engine/commands.ts";
 
-export const COMMAND = "/vault";
-
 /**
  * Every `action_id`; the button's value says what it applies to. NEVER change an id or a key in this file: old messages
  * stay in channels and in the store.
@@ -36,6 +34,9 @@ export const ACTIONS = {
   startFollowUp: "sealwatch.run.follow-up-start",
   /** Aborts the run whose lock is in the way. */
   stopBlocker: "sealwatch.run.stop-blocker",
+  join: "sealwatch.run.join",
+  startAnother: "sealwatch.run.start-another",
+  getHelp: "sealwatch.run.get-help",
   takeOver: "sealwatch.run.take-over",
   breakGlass: "sealwatch.gate.break-glass",
   /** The element inside every input block. */
@@ -51,6 +52,7 @@ export const ACTIONS = {
   /** The value is the cluster. */
   changes: "sealwatch.cluster.changes",
   postmortem: "sealwatch.run.postmortem",
+  statusUpdate: "sealwatch.incident.status-update",
 } as const;
 
 /** Every modal's `callback_id`. */
@@ -60,6 +62,7 @@ export const VIEWS = {
   skip: "sealwatch.step.skip",
   markDone: "sealwatch.step.mark-done",
   abort: "sealwatch.run.abort",
+  getHelp: "sealwatch.run.get-help",
   startRun: "sealwatch.run.start",
   retry: "sealwatch.step.retry",
   answer: "sealwatch.step.answer",
@@ -74,6 +77,8 @@ export const BLOCKS = {
   answer: "sealwatch.answer",
   /** Slack keeps a selection as long as the block id stays the same, so `part` names what the options depend on. */
   runInput: (name: string, part = ""): string => `sealwatch.input.${name}${part === "" ? "" : `:${part}`}`,
+  people: "sealwatch.people",
+  helpOptions: "sealwatch.help-options",
   runHow: "sealwatch.how",
   silenceAlert: "sealwatch.silence.alert",
   silencePlace: "sealwatch.silence.place",
@@ -91,6 +96,8 @@ export const KEYS = {
     `alert:${alertId}/card${incidentAt === undefined ? "" : `:${incidentAt}`}`,
   /** The reply to an alert's card that says that it is resolved. */
   alertResolved: (alertId: string, startsAt: number): string => `alert:${alertId}/resolved:${startsAt}`,
+  /** The reply about alerts that began after the card with this key was posted. */
+  alertAdded: (card: string, index: number): string => `${card.replace("/card", "/added")}:${index}`,
   alertAgain: (alertId: string, startsAt: number): string => `alert:${alertId}/again:${startsAt}`,
   /** The channel's notice about a silence. It is also the outbox subject; `posted` is the message's key. */
   silenceNotice: (silenceId: string, what: "made" | "removed"): string => `silence:${silenceId}/${what}`,
@@ -105,6 +112,10 @@ export const KEYS = {
   /** A question gets one reminder and one escalation; `question` is the key of its message. */
   reminder: (question: string): string => question.replace("/", "/remind:"),
   escalation: (question: string): string => question.replace("/", "/escalate:"),
+  /** What became of a message's direct message to one person. It has no ts. */
+  direct: (message: string, memberId: string): string => message.replace("/", `/direct:${memberId}:`),
+  /** Slack takes no replies to this card. The digest is the card's ts. */
+  noReplies: (card: string): string => card.replace("/", "/no-replies:"),
   evidence: (runId: string, index: number): string => `run:${runId}/evidence:${index}`,
   /** An uploaded file, by the hash of its content. */
   file: (hash: string): string => `file:${hash}`,

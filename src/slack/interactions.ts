@@ -12,7 +12,7 @@ import { handleSlashCommand } from "./commands/registry.ts";
 import { textContent, type Content } from "./render/content.ts";
 import { escape } from "./render/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
-import { COMMAND, unnumbered } from "./ids.ts";
+import { unnumbered } from "./ids.ts";
 import type { MessageLocation } from "./outgoing.ts";
 import { ClickBody, CommandBody, SubmitBody } from "./payloads.ts";
 import { secretRefusal } from "./secrets.ts";
@@ -38,7 +38,7 @@ const NOT_YOURS =
  */
 export function listen(app: App, context: ListenerContext): void {
   const { track, bot } = context;
-  app.command(COMMAND, async ({ ack, body }) => {
+  app.command(/.*/u, async ({ ack, body }) => {
     await acknowledge(bot, async () => await ack());
     track(afterAcks(async () => await handleCommand(context, body)));
   });
@@ -121,7 +121,7 @@ async function handleClick(context: ListenerContext, body: unknown): Promise<voi
       location,
       ...(view && { form: view }),
     });
-    return text === undefined ? undefined : textContent(text);
+    return typeof text === "string" ? textContent(text) : text;
   });
 }
 
@@ -306,7 +306,7 @@ async function replyWithOutcome(bot: Bot, { user, view }: SubmitBody, outcome: O
   if (text === undefined) return;
   const metadata = readMetadata(view.private_metadata);
   const location = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : locationOf(metadata);
-  await reply(bot, textContent(text), [
+  await reply(bot, typeof text === "string" ? textContent(text) : text, [
     async (content) => await bot.outgoing.postEphemeral(location, user.id, content),
     async (content) => await bot.outgoing.direct(user.id, content),
   ]);

@@ -14,6 +14,7 @@ const SelectedOption = z.object({ value: z.string() });
 const InputState = z.object({
   value: z.string().nullish(),
   selected_option: SelectedOption.nullish(),
+  selected_users: z.array(z.string()).nullish(),
   selected_options: z.array(SelectedOption).nullish(),
 });
 

@@ -112,6 +112,7 @@ function createBot(options: SlackBotOptions): Bot {
     observer,
     outgoing: createOutgoing({ ...config, clock, observer, logger }),
     channel,
+    escalateTo: config.escalateTo,
     serialize: createKeyedMutex().run,
   };
 }

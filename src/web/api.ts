@@ -15,6 +15,7 @@ import type { AvailableRunbooks } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { RunResponse } from "../runs/runner/ports.ts";
+import { catchUpOf } from "../runs/screen/catch-up.ts";
 import { quotesFor } from "../runs/screen/own-quotes.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
@@ -23,7 +24,10 @@ import type { SignIn } from "./sign-in/sign-in.ts";
 import { bearerOf } from "./sign-in/visitor.ts";
 import type { ExportRun } from "./sources.ts";
 
-export type ApiOptions = Pick<WebOptions, "runs" | "catalog" | "clusters" | "leftOut" | "poll"> & {
+export type ApiOptions = Pick<
+  WebOptions,
+  "runs" | "clock" | "catalog" | "clusters" | "leftOut" | "poll" | "incidents"
+> & {
   readonly signIn: SignIn;
   readonly events: (runId: string) => Promise<readonly RunEvent[]>;
   readonly exportRun: ExportRun;
@@ -36,6 +40,8 @@ const Start = z.object({
   inputs: z.record(z.string().max(200), z.string()).default({}),
   dryRun: z.boolean().default(false),
   drill: z.boolean().default(false),
+  unlessOpen: z.boolean().exactOptional(),
+  besides: z.string().max(200).exactOptional(),
 });
 
 const Format = z.enum(["markdown", "json", "postmortem"]);
@@ -79,6 +85,8 @@ export function createApiRouter(options: ApiOptions): Router {
     "/clusters/:name/quotes",
     sendOfCluster(options, (view, { topics }) => quotesFor(view, typeof topics === "string" ? topics.split(",") : [])),
   );
+  router.get("/incidents{/:id}", sendIncidents(options));
+  router.get("/runs/:id/catch-up", sendCatchUp(options));
   addRunRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
   router.use(handleFailure);
@@ -98,6 +106,33 @@ function sendOfCluster(
     const selected = select(await poll(cluster), request.query);
     if (selected === undefined) response.status(204).end();
     else response.json(selected);
+  };
+}
+
+/** The list, or one with its timeline. They have lines of the logs too. */
+function sendIncidents({ signIn, incidents }: ApiOptions): RequestHandler<{ id?: string }> {
+  return async (request, response) => {
+    const why = explainDenial(await identify(signIn, request), { verb: "see incidents", role: "viewer" });
+    if (why !== undefined) return refuse(response, 403, why);
+    const { id } = request.params;
+    const found = await (id === undefined
+      ? incidents?.list({ withLogs: true })
+      : incidents?.get(id, { withLogs: true }));
+    if (found === undefined)
+      response.status(404).json({ error: "there is no such incident", code: "no-such-incident" });
+    else response.json(redactTexts(found));
+  };
+}
+
+function sendCatchUp({ signIn, runs, clusters, poll, clock }: ApiOptions): RequestHandler<{ id: string }> {
+  return async (request, response) => {
+    const why = explainDenial(await identify(signIn, request), { verb: "see runs", role: "viewer" });
+    if (why !== undefined) return refuse(response, 403, why);
+    const run = (await runs.get(request.params.id))?.run;
+    if (run === undefined) return refuseUnknownRun(response);
+    const cluster = clusters().find(({ name }) => name === run.cluster);
+    const facts = cluster && (await poll(cluster).catch(() => undefined));
+    response.json(run.status === "open" ? redactTexts(catchUpOf(run, { facts, now: clock.now() })) : []);
   };
 }
 
@@ -176,7 +211,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
   router.get(
     "/runs/:id/export",
     asViewer(async ({ params: { id }, query }, response) => {
-      const text = await exportRun(id, Format.catch("markdown").parse(query["format"]));
+      const text = await exportRun(id, Format.catch("markdown").parse(query["format"]), { withLogs: true });
       return text === undefined ? refuseUnknownRun(response) : response.json({ text });
     }),
   );

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { plain } from "../lib/plain-text.ts";
-import type { Actor } from "../people/access/person.ts";
+import { findEach, type Actor } from "../people/access/person.ts";
+import { MAX_HELPERS } from "../runs/engine/decide-join.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 
 /** Limit for a reason or a note, as in Slack. It is stored for ever. */
@@ -40,6 +41,16 @@ const RunRequestBody = z.discriminatedUnion("type", [
   z.object({ type: z.literal("mark-done"), ...TARGET, reason: Reason }),
   z.object({ type: z.literal("abort"), reason: Reason }),
   z.object({ type: z.literal("note"), text: Text }),
+  z.object({ type: z.literal("join") }),
+  z.object({
+    type: z.literal("call-help"),
+    to: z
+      .array(z.object({ id: Id }))
+      .max(MAX_HELPERS)
+      .default([]),
+    escalates: z.boolean().default(false),
+    reason: Text.default(""),
+  }),
   z.object({ type: z.literal("assign"), to: z.object({ id: Id }).optional() }),
   z.object({
     type: z.literal("attach"),
@@ -63,14 +74,22 @@ export async function readRequest(
   { runId, by, findResponder }: RequestContext,
 ): Promise<RunRequest | string> {
   const { data: request, error } = RunRequestBody.safeParse(body);
-  if (request === undefined) {
-    const [issue] = error.issues;
-    const isOurs = issue?.code === "custom";
-    return `the ${issue?.path.join(".") || "request"} ${isOurs ? issue.message : "is missing or has the wrong form"}`;
-  }
+  if (request === undefined) return describeIssue(error);
   if (request.type === "attach") return { ...request, text: request.text, runId, by };
+  if (request.type === "call-help") {
+    const to = await findEach(
+      request.to.map(({ id }) => id),
+      findResponder,
+    );
+    return typeof to === "string" ? to : { ...request, to, runId, by };
+  }
   if (request.type !== "assign") return { ...request, runId, by };
   const isSelf = request.to === undefined || request.to.id === by.id;
   const to = isSelf ? { id: by.id, name: by.name } : await findResponder(request.to?.id ?? "");
   return typeof to === "string" ? to : { type: "assign", runId, by, to };
+}
+
+function describeIssue({ issues: [issue] }: z.ZodError): string {
+  const isOurs = issue?.code === "custom";
+  return `the ${issue?.path.join(".") || "request"} ${isOurs ? issue.message : "is missing or has the wrong form"}`;
 }

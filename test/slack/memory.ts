@@ -1,3 +1,4 @@
+import { systemClock, systemTimers } from "../../src/app/system.ts";
 import type { Clock } from "../../src/lib/clock.ts";
 import { ROLES, type Actor } from "../../src/people/access/person.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
@@ -14,6 +15,7 @@ import type {
   SentMessage,
   StartRequest,
 } from "../../src/runs/runner/ports.ts";
+import { createStartGuard } from "../../src/runs/runner/start-guard.ts";
 import { summarize } from "../../src/runs/runner/timeline.ts";
 import { alertGroupId, alertSubject, runSubject } from "../../src/runs/store/rows.ts";
 
@@ -67,10 +69,12 @@ export function memoryRuns(noting?: OutboxNotifier): MemoryRuns {
     },
     summaries: async (filter) =>
       (await runs.list(filter)).map(({ run, version }) => ({ id: run.id, version, summary: summarize(run) })),
-    start: async (request) => {
-      runs.started.push(request);
-      return await runs.answerStart(request);
-    },
+    start: async (request) =>
+      await guard({ ...request, cluster: request.inputs["cluster"] ?? "" }, async () => {
+        const { unlessOpen: _unlessOpen, besides: _besides, ...passed } = request;
+        runs.started.push(passed);
+        return await runs.answerStart(request);
+      }),
     request: async (request) => {
       runs.asked.push(request);
       return await runs.answer(request);
@@ -81,6 +85,7 @@ export function memoryRuns(noting?: OutboxNotifier): MemoryRuns {
       return () => listeners.delete(listener);
     },
   };
+  const guard = createStartGuard({ list: runs.list, clock: systemClock, timers: systemTimers });
   return runs;
 }
 

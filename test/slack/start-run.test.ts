@@ -1,10 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { createKeyedMutex } from "../../src/lib/keyed-mutex.ts";
-import type { StartRequest } from "../../src/runs/runner/ports.ts";
-import { startRun } from "../../src/slack/actions/start-run.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
-import { memoryRuns, type MemoryRuns } from "./memory.ts";
-import { alertGroup, finished, GROUP_KEY, runbook, started } from "./timeline.ts";
+import type { MemoryRuns } from "./memory.ts";
+import { alertGroup, GROUP_KEY, runbook, started } from "./timeline.ts";
 import { openBotFixture } from "./fixture.ts";
 
 /** Starts as a store does: the run is there some turns later. */
@@ -16,53 +13,6 @@ function startSlowly(runs: MemoryRuns): void {
     return { ok: true, runId };
   };
 }
-
-const request = (alertGroupKey: string | undefined): StartRequest => ({
-  runbook: runbook.id,
-  inputs: { cluster: "prod", node: "vault-2" },
-  by: { id: "bob", name: "bob", role: "approver", groups: [] },
-  origin: alertGroupKey === undefined ? { surface: "slack" } : { surface: "slack", alertGroup: alertGroupKey },
-});
-
-function starter() {
-  const runs = memoryRuns();
-  startSlowly(runs);
-  return { runs, serialize: createKeyedMutex().run, externalUrl: "https://sealwatch.example" };
-}
-
-describe("starting a run", () => {
-  it("starts one for an alert group when several people ask in the same tick, and tells the others of it", async () => {
-    const bot = starter();
-    const outcomes = await Promise.all([1, 2, 3].map(async () => await startRun(bot, request(GROUP_KEY))));
-    expect(bot.runs.started).toHaveLength(1);
-    expect(outcomes[0]).toEqual({ ok: true, runId: "R1" });
-    for (const outcome of outcomes.slice(1))
-      expect(outcome).toEqual({ already: expect.stringContaining("started by alice") });
-  });
-
-  it.each([
-    { name: "the alert groups differ", keys: ["a", "b"] },
-    { name: "there is no alert", keys: [undefined, undefined] },
-  ])("starts each when $name", async ({ keys }) => {
-    const bot = starter();
-    await Promise.all(keys.map(async (key) => await startRun(bot, request(key))));
-    expect(bot.runs.started).toHaveLength(2);
-  });
-
-  it("starts one for another node of the same group", async () => {
-    const bot = starter();
-    await startRun(bot, request(GROUP_KEY));
-    const other = { ...request(GROUP_KEY), inputs: { cluster: "prod", node: "vault-1" } };
-    expect(await startRun(bot, other)).toEqual({ ok: true, runId: "R2" });
-  });
-
-  it("starts again when the one before ended", async () => {
-    const bot = starter();
-    await startRun(bot, request(GROUP_KEY));
-    bot.runs.append("R1", finished());
-    expect(await startRun(bot, request(GROUP_KEY))).toEqual({ ok: true, runId: "R2" });
-  });
-});
 
 describe("the form that an alert's button opened", () => {
   it("asks which of the nodes that fire, those without a run first, and starts the chosen one", async () => {
@@ -101,6 +51,6 @@ describe("the form that an alert's button opened", () => {
     await fixture.bot.idle();
     expect(fixture.runs.started).toHaveLength(1);
     const reply = await fixture.slack.waitForEphemeral("U0BOB", () => true);
-    expect(reply.text).toContain("This run is already open: started by alice");
+    expect(reply.text).toContain("*alice* is on this");
   });
 });

@@ -1,6 +1,7 @@
 import { systemTimers } from "../../app/system.ts";
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { Incident, IncidentDetails } from "../../incidents/incident.ts";
 import { wait } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { toFailure } from "../../lib/failure.ts";
@@ -9,6 +10,7 @@ import type { Actor } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { ListedRun, LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
+import type { CatchUpLine } from "../../runs/screen/catch-up.ts";
 import type { Io } from "../io.ts";
 import type { ClusterAccess, RemoteTerminal, RunAccess } from "../run/run-access.ts";
 import { savedSignIn } from "./saved-sign-in.ts";
@@ -57,9 +59,14 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
     begin: async () => {},
     // The server looks the person up when it gets the request.
     findResponder: async (name) => ({ id: name, name }),
+    catchUp: async ({ id }) => (await api.get<CatchUpLine[]>(`${pathOf(id)}/catch-up`).catch(() => undefined)) ?? [],
     events: async (runId) => (await api.get<readonly RunEvent[]>(`${pathOf(runId)}/events`)) ?? [],
     exportRun: async (runId, format) =>
       (await api.get<{ text: string }>(`${pathOf(runId)}/export?format=${format}`))?.text,
+    incidents: {
+      list: async () => (await api.get<readonly Incident[]>("incidents")) ?? [],
+      get: async (id) => await api.get<IncidentDetails>(`incidents/${encodeURIComponent(id)}`),
+    },
   };
 }
 

@@ -5,11 +5,12 @@ import { basename } from "node:path";
 import { decodeText } from "../../lib/decode-text.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { findSecret } from "../../lib/secret.ts";
-import type { Actor } from "../../people/access/person.ts";
+import { findEach, type Actor } from "../../people/access/person.ts";
 import { viewGate } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest } from "../../runs/runner/ports.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
+import { printCatchUp } from "./join-run.ts";
 import { gateLines, requestLines } from "./render-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
 import { noSuchRun, reportRefusal, withRuns, type RunTerminal } from "./run-terminal.ts";
@@ -42,6 +43,8 @@ async function send(io: Io, access: RunAccess, { runId, make, json }: SendOption
   const result = await runs.request({ ...request, by: await who() });
   if (!result.ok) return reportRefusal(io, result, json);
   io.out(json ? JSON.stringify({ ...result, by: by.name }) : `${by.name}: taken`);
+  const arrives = request.type === "join" || (request.type === "assign" && request.to.id === by.id);
+  if (arrives && !json) await printCatchUp(io, access, runId);
   return EXIT.fine;
 }
 
@@ -95,6 +98,29 @@ export async function handOver(
     const to = await access.findResponder(name);
     if (typeof to === "string") return reportRefusal(terminal.io, { why: to, code: "role" }, json);
     return await send(terminal.io, access, { runId, json, make: (_run, by) => ({ type: "assign", runId, by, to }) });
+  });
+}
+
+export type HelpOptions = {
+  readonly to?: string;
+  readonly escalate: boolean;
+  readonly reason?: string;
+  readonly json: boolean;
+};
+
+export async function callForHelp(
+  terminal: Terminal,
+  runId: string,
+  { to: names = "", escalate: escalates, reason = "", json }: HelpOptions,
+): Promise<number> {
+  return await withRuns(terminal, async (access) => {
+    const to = await findEach(
+      names.split(",").flatMap((name) => name.trim() || []),
+      access.findResponder,
+    );
+    if (typeof to === "string") return reportRefusal(terminal.io, { why: to, code: "role" }, json);
+    const make: MakeRequest = (_run, by) => ({ type: "call-help", runId, by, to, escalates, reason });
+    return await send(terminal.io, access, { runId, json, make });
   });
 }
 

@@ -1,9 +1,12 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { Incident, IncidentDetails } from "../../incidents/incident.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
+import type { CatchUpLine } from "../../runs/screen/catch-up.ts";
 import type { ExportRun } from "../../web/sources.ts";
 import type { Io } from "../io.ts";
 import type { Env } from "../settings.ts";
@@ -42,6 +45,13 @@ export type RunAccess = {
   readonly begin: () => Promise<void>;
   /** A string says why this person cannot be put in charge of a run. */
   readonly findResponder: (name: string) => Promise<Person | string>;
+  /** Empty if the server is too old to provide it. */
+  readonly catchUp: (run: OpenRun) => Promise<readonly CatchUpLine[]>;
   readonly events: (runId: string) => Promise<readonly RunEvent[]>;
   readonly exportRun: ExportRun;
+  /** With log text. */
+  readonly incidents: {
+    readonly list: () => Promise<readonly Incident[]>;
+    readonly get: (id: string) => Promise<IncidentDetails | undefined>;
+  };
 };

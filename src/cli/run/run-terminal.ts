@@ -4,17 +4,19 @@ import { hasLogSource } from "../../app/log-targets.ts";
 import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
-import { terminalUser } from "../../app/system.ts";
+import { systemClock, terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import { buildStatusView, type ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { createIncidents } from "../../incidents/read-incidents.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
 import { findResponder } from "../../people/lookup/people.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { RunResponse } from "../../runs/runner/ports.ts";
+import { catchUpOf } from "../../runs/screen/catch-up.ts";
 import { quotesFor } from "../../runs/screen/own-quotes.ts";
 import { allClusterNames } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
@@ -55,23 +57,34 @@ export async function withRuns(
     begin: core.runs.begin,
     findResponder: async (name) =>
       await findResponder(openPeople({ config: () => config, env, logger: createLogger("warn") }), name),
+    catchUp: async (run) => catchUpOf(run, { facts: await readStatus(core, run.cluster), now: systemClock.now() }),
     events: async (runId) => (await core.store.runs.read(runId)).map(({ event }) => event),
     exportRun: async (runId, format) =>
-      await (await import("../../app/read-export.ts")).readExport({ ...core, config, env }, runId, format),
+      await (await import("../../app/read-export.ts")).readExport({ ...core, config, env }, runId, format, AUDIENCE),
+    incidents: incidentAccess(core, allClusterNames(terminal.settings)),
   });
   return await withCore(terminal, async (core) => await task(accessTo(core)), catalog);
 }
 
-function clusterAccess({ clusters, poll }: Core, config: Config): ClusterAccess {
-  const read = async (name: string): Promise<ClusterStatusView | undefined> => {
-    const cluster = clusters.get(name);
-    // A poll ends by itself. An aborted one would store that every node has timed out.
-    const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
-    return evaluation && buildStatusView(evaluation);
-  };
+/** Whoever can open the store can read the log lines in it. */
+const AUDIENCE = { withLogs: true };
+
+function incidentAccess({ store }: Core, clusters: readonly string[]): RunAccess["incidents"] {
+  const { list, get } = createIncidents({ store, clusters: () => clusters, clock: systemClock });
+  return { list: async () => await list(AUDIENCE), get: async (id) => await get(id, AUDIENCE) };
+}
+
+async function readStatus({ clusters, poll }: Core, name: string): Promise<ClusterStatusView | undefined> {
+  const cluster = clusters.get(name);
+  // A poll ends by itself. An aborted one would store that every node has timed out.
+  const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
+  return evaluation && buildStatusView(evaluation);
+}
+
+function clusterAccess(core: Core, config: Config): ClusterAccess {
   return {
-    nextAction: async (name) => (await read(name))?.next,
-    logQuotes: async (name, topics) => quotesFor((await read(name)) ?? {}, topics),
+    nextAction: async (name) => (await readStatus(core, name))?.next,
+    logQuotes: async (name, topics) => quotesFor((await readStatus(core, name)) ?? {}, topics),
     mayHaveLogs: (name) => config.clusters.some((cluster) => cluster.name === name && hasLogSource(cluster, config)),
   };
 }

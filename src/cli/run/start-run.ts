@@ -16,6 +16,7 @@ import { allClusterNames } from "../choose-cluster.ts";
 import { reportFindings, type Io } from "../io.ts";
 import { chooseRun } from "./choose-run.ts";
 import { followRun } from "./follow-run.ts";
+import { startOrJoin } from "./join-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
 import { noSuchRun, reportRefusal, withRuns, type RunTerminal } from "./run-terminal.ts";
 
@@ -47,9 +48,13 @@ export async function startRun(
     if (catalog?.runbooks.has(runbook) === true) reportFindings(io, catalog.findings, false);
     const by = await who();
     await access.begin();
-    const result = await runs.start({ runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill });
+    const result = await startOrJoin(
+      access,
+      { runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill },
+      promptContext,
+    );
     if (!result.ok) return reportRefusal(terminal.io, result, json);
-    const title = (catalog?.runbooks.get(runbook) ?? (await runs.get(result.runId))?.run)?.runbook.title;
+    const title = (await runs.get(result.runId))?.run.runbook.title;
     io.out(`${result.runId}: ${title ?? runbook}`);
     const code = await followRun(result.runId, {
       io,

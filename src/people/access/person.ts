@@ -59,6 +59,15 @@ export function covers(held: Role | undefined, demanded: Role): boolean {
   return held !== undefined && ROLES.indexOf(held) >= ROLES.indexOf(demanded);
 }
 
+/** All the named people, or why the first of them was not found. */
+export async function findEach(
+  names: readonly string[],
+  find: (name: string) => Promise<Person | string>,
+): Promise<readonly Person[] | string> {
+  const found = await Promise.all(names.map(async (name) => await find(name)));
+  return found.find((each) => typeof each === "string") ?? found.filter((each) => typeof each !== "string");
+}
+
 export function strongest(roles: readonly (Role | undefined)[]): Role | undefined {
   return ROLES.findLast((role) => roles.includes(role));
 }

@@ -58,6 +58,14 @@ export type PersonCommand = { readonly by: Actor } & (
   | (StepTarget & StepCommand)
   | { readonly type: "abort"; readonly reason: string }
   | { readonly type: "assign"; readonly to: Person }
+  | { readonly type: "join" }
+  /** `escalates`: `slack.escalateTo` is called too. */
+  | {
+      readonly type: "call-help";
+      readonly to: readonly Person[];
+      readonly escalates: boolean;
+      readonly reason?: string;
+    }
   | { readonly type: "note"; readonly text: string }
   | {
       readonly type: "attach";

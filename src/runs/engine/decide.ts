@@ -8,6 +8,7 @@ import { recordCheck, recordPoll, timeOut } from "./decide-check.ts";
 import { recordFallback } from "./decide-fallback.ts";
 import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
+import { callForHelp, join } from "./decide-join.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
 import { quoteLogs } from "./decide-quote.ts";
@@ -58,7 +59,7 @@ function isBarredOnlooker(command: RunCommand, run: Run): boolean {
   );
 }
 
-// oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
+// oxlint-disable-next-line complexity, max-lines-per-function -- one case a command, one line a case: the table of what can be asked
 function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRun, program: Program): Decision {
   switch (command.type) {
     case "record-check":
@@ -105,6 +106,10 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return changeAnswer(command, run, program);
     case "assign":
       return assign(command, run);
+    case "join":
+      return join(command, run);
+    case "call-help":
+      return callForHelp(command, run);
     case "note":
       return addNote(command);
     case "attach":

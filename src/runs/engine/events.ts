@@ -161,6 +161,9 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly kind?: NoteKind;
         readonly text: string;
         readonly by: Person | undefined;
+        /** Who is called for help, and whether `slack.escalateTo` is. */
+        readonly to?: readonly Person[];
+        readonly escalates?: true;
         /** The run goes back to this question. */
         readonly backTo?: string;
         /** The open gate loses the votes that have expired by now. */

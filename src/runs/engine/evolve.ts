@@ -178,8 +178,8 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by, kind, votesExpired, restored, backTo }) => ({
-    ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by, ...(kind && { kind }) }),
+  Said: (run, { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...note }) => ({
+    ...noted(votesExpired ? afterVotesExpired(run, note.at) : run, note),
     ...(restored && { gatesAtRestore: run.gates.length }),
     ...(backTo !== undefined && rewound(run, backTo)),
   }),
@@ -273,7 +273,7 @@ function blockBegun(run: OpenRun, path: string, block: Block, own: OwnedObjects)
 
 function assigned(run: OpenRun, { to, by, at }: Extract<RunEvent, { type: "Assigned" }>): OpenRun {
   const text = to.id === by.id ? `${to.name} took charge of the run` : `${by.name} handed the run to ${to.name}`;
-  return noted({ ...run, assignee: to }, { at, text, by });
+  return noted({ ...run, assignee: to }, { at, text, by, kind: "assigned", to: [to] });
 }
 
 /** Skips running steps, except a call in progress, and appends the steps of `onCancel`. */

@@ -387,10 +387,22 @@ export type Evidence = {
 
 /** The notes of the engine that are shown in a way of their own. */
 export type NoteKind =
-  "break-glass" | "confirmed" | "few-approvers" | "token-revoked" | "token-unverified" | "no-effect" | "log";
+  | "break-glass"
+  | "confirmed"
+  | "few-approvers"
+  | "token-revoked"
+  | "token-unverified"
+  | "no-effect"
+  | "log"
+  | "joined"
+  | "assigned"
+  | "help";
 
 export type Note = {
   readonly kind?: NoteKind | undefined;
+  /** Who was put in charge, or called for help. */
+  readonly to?: readonly Person[];
+  readonly escalates?: true;
   readonly at: Timestamp;
   readonly text: string;
   readonly by: Person | undefined;

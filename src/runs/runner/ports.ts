@@ -206,12 +206,20 @@ export type StartRequest = {
   readonly dryRun?: boolean;
   /** An exercise. Its calls are real. */
   readonly drill?: boolean;
+  /** For a person who can be asked: the start is refused if an open run does the same work. */
+  readonly unlessOpen?: boolean;
+  /** The open run that the person saw when they chose "Start another". A newer one refuses the start again. */
+  readonly besides?: string | undefined;
 };
 
+/** The open run that does the same work as a requested one. */
+export type AlreadyOpen = { readonly runId: string; readonly says: string };
+
 /** `why` is a sentence for the person who made the request. */
-export type RunResponse =
+export type RunResponse = { readonly alreadyOpen?: AlreadyOpen } & (
   | { readonly ok: true; readonly runId: string }
-  | { readonly ok: false; readonly why: string; readonly code: RefusalCode | "no-such-runbook" | "inputs" | "secret" };
+  | { readonly ok: false; readonly why: string; readonly code: RefusalCode | "no-such-runbook" | "inputs" | "secret" }
+);
 
 /** `version` is the number of events, and `head` the hash of the last one. */
 export type LoadedRun = { readonly run: OpenRun | FinishedRun; readonly version: number; readonly head: string };

@@ -5,7 +5,8 @@ import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { siteOf, type Site } from "../../lib/site.ts";
-import type { Role } from "../../people/access/person.ts";
+import type { TimedLock } from "../../lib/timed-lock.ts";
+import { NOBODY, type Role } from "../../people/access/person.ts";
 import { whyMissing, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { mayReadProduct } from "../../runbook/expression/built-ins.ts";
 import { inputDefault, readInputText, type ValueReading } from "../../runbook/input-value.ts";
@@ -17,6 +18,7 @@ import type { Values } from "../engine/run.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
 import type { LoadedRun, RunResponse, RunRequest, RunService, RunStore, StartRequest } from "./ports.ts";
+import { createStartGuard, type StartGuard } from "./start-guard.ts";
 import { toRunResponse, createTimeline, type AppendedEvents, type CompileRun, type Timeline } from "./timeline.ts";
 
 /** `digest` covers the text and all included runbooks. */
@@ -39,9 +41,13 @@ type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
   readonly files?: RunbookFiles;
   readonly compile: CompileRun;
   readonly ids: Ids;
+  /** Needed where several processes share the store. */
+  readonly timedLock?: TimedLock;
   /** The role that may currently use break-glass. By default, and if it returns undefined, break-glass is off. */
   readonly breakGlass?: () => Role | undefined;
   readonly observer?: RunObserver;
+  /** Calls for help go through Slack. */
+  readonly slack?: { readonly escalateTo?: string | undefined } | undefined;
   /** A run keeps what this says of its cluster at the start. */
   readonly site?: (cluster: string) => Site | undefined;
 };
@@ -77,9 +83,14 @@ export function createRunService(deps: RunServiceDeps): RunningService {
     store: deps.store,
     load: async (ids) => await loadAll(timeline, deps.logger, ids),
   });
+  const list: RunService["list"] = async (filter) => {
+    const ids = (await deps.store.list(filter)).map(({ id }) => id);
+    return await loadAll(timeline, deps.logger, ids);
+  };
+  const guard = createStartGuard({ ...deps, list });
   return {
     start: async (request) => {
-      const response = refuseSecrets(Object.values(request.inputs)) ?? (await start(request, deps, dispatch));
+      const response = refuseSecrets(Object.values(request.inputs)) ?? (await start(request, deps, dispatch, guard));
       if (!response.ok) observer?.refused("start", response.code);
       return response;
     },
@@ -89,14 +100,7 @@ export function createRunService(deps: RunServiceDeps): RunningService {
       return response;
     },
     get: timeline.load,
-    list: async (filter) => {
-      const listed = await deps.store.list(filter);
-      return await loadAll(
-        timeline,
-        deps.logger,
-        listed.map(({ id }) => id),
-      );
-    },
+    list,
     summaries: deps.store.list,
     noteAlert: async (group, status) => {
       const concerned = await alertRuns.of(group);
@@ -115,7 +119,12 @@ export function createRunService(deps: RunServiceDeps): RunningService {
 
 type Dispatch = (runId: string, command: RunCommand) => Promise<RunResponse>;
 
-async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunResponse> {
+async function start(
+  request: StartRequest,
+  deps: RunServiceDeps,
+  dispatch: Dispatch,
+  guard: StartGuard,
+): Promise<RunResponse> {
   const found = deps.catalog().get(request.runbook);
   if (found === undefined) return { ok: false, why: whyNone(request.runbook, deps), code: "no-such-runbook" };
   const resolved = resolveInputs(found.runbook, request.inputs, deps.clusters);
@@ -124,7 +133,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
   const product = hasCommands && (await productOf(resolved.cluster, deps));
   const site = hasCommands ? siteWithNodes(resolved.cluster, deps) : siteOf(deps.site?.(resolved.cluster));
   const runId = request.runId ?? deps.ids.next("run");
-  return await dispatch(runId, {
+  const command = (): RunCommand => ({
     type: "start",
     runId,
     runbook: found.runbook,
@@ -143,6 +152,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
     team: deps.team?.(),
     at: deps.clock.now(),
   });
+  return await guard({ ...request, cluster: resolved.cluster }, async () => await dispatch(runId, command()));
 }
 
 /** Slack waits 3 s for the response to a form that starts a run. A cluster that has responded once is not queried again. */
@@ -186,6 +196,8 @@ function textsOf(request: RunRequest): readonly string[] {
 }
 
 async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunResponse> {
+  const why = request.type === "call-help" ? whyUnreachable(request, deps) : undefined;
+  if (why !== undefined) return { ok: false, why, code: "inputs" };
   // `breakGlassRole` comes last, so that a request cannot set it.
   const response = await dispatch(request.runId, {
     ...request,
@@ -197,6 +209,19 @@ async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch
   if (request.type === "break-lock" && (response.ok || response.code === "not-now"))
     await releaseLock(request.runId, deps);
   return response;
+}
+
+/** Nobody may wait for help that was never called. */
+function whyUnreachable(
+  { to, escalates }: RunRequest & { type: "call-help" },
+  { slack }: RunServiceDeps,
+): string | undefined {
+  if (slack === undefined) return "cannot call for help: Slack is not configured; call them another way";
+  if (escalates && slack.escalateTo === undefined)
+    return "cannot escalate: slack.escalateTo is not set; choose a person";
+  const isSlack = (account: string): boolean => account.startsWith("slack:") && account !== `slack:${NOBODY}`;
+  const absent = to.find(({ accounts }) => accounts?.some(isSlack) === false);
+  return absent && `cannot call ${absent.name}: access.people has no Slack id for them; call them another way`;
 }
 
 /** Releases a lock that its run no longer claims. Does nothing if the run has requested it again in the meantime. */

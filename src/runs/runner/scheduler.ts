@@ -150,6 +150,8 @@ async function start(due: DueStart, deps: SchedulerDeps): Promise<boolean> {
   const facts = { schedule: name, due: formatIsoTime(due.dueAt) };
   if (response.ok) deps.logger.info("a schedule started a run", { ...facts, run: response.runId });
   else deps.logger.warn("a schedule cannot start its run; it is tried again", { ...facts, why: response.why });
+  if (response.alreadyOpen !== undefined)
+    deps.logger.warn("a schedule started a second run", { ...facts, open: response.alreadyOpen.runId });
   return response.ok;
 }
 

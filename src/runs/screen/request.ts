@@ -102,17 +102,21 @@ export type ApprovalRequest = {
   readonly meanwhile: string | undefined;
 };
 
-/** The reason is the answer or the input that is called `reason`, or else the runbook's title. */
-export function approvalRequestOf(run: AnyRun, gate: Gate): ApprovalRequest {
-  const [step, plan] = [recordIdOf(run, gate), gate.plan];
-  const reasonStep = run.steps.findLast(
+/** The answer or the input that is called `reason`. */
+export function quotedReason(run: AnyRun): string | undefined {
+  const step = run.steps.findLast(
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );
-  const reason = reasonStep === undefined ? run.inputs["reason"] : run.results[reasonStep.id]?.["answer"];
+  const reason = step === undefined ? run.inputs["reason"] : run.results[step.id]?.["answer"];
+  return typeof reason === "string" && reason !== "" ? `"${reason}"` : undefined;
+}
+
+export function approvalRequestOf(run: AnyRun, gate: Gate): ApprovalRequest {
+  const [step, plan] = [recordIdOf(run, gate), gate.plan];
   const facts = plan.preconditions.filter((fact) => !fact.ok || isWarningFact(run, fact)).map(({ text }) => text);
   return {
     who: run.assignee.name,
-    why: typeof reason === "string" && reason !== "" ? `"${reason}"` : run.runbook.title,
+    why: quotedReason(run) ?? run.runbook.title,
     warnings: [...(run.drill ? [DRILL_WARNING] : []), ...facts],
     meanwhile: briefingOf(run, step).meanwhile || undefined,
   };

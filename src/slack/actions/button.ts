@@ -4,6 +4,7 @@ import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { RunResponse } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
+import type { Content } from "../render/content.ts";
 import { gateClosed } from "../render/gate.ts";
 import { escape } from "../render/mrkdwn.ts";
 import { describeRunStatus } from "../render/run-status.ts";
@@ -28,7 +29,7 @@ export type Click = {
 };
 
 /** Returns a message (mrkdwn) for that person only, or undefined if the visible change is enough feedback. */
-export type ButtonHandler = (bot: Bot, click: Click) => Promise<string | undefined>;
+export type ButtonHandler = (bot: Bot, click: Click) => Promise<Content | string | undefined>;
 
 /** The reason (mrkdwn) if the run service refused, otherwise undefined. */
 export function refusalOf(result: RunResponse): string | undefined {

@@ -6,7 +6,7 @@ import type { Actor } from "../../people/access/person.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import type { RunRequest } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
-import { section, type Block } from "../render/content.ts";
+import { section, type Block, type Content } from "../render/content.ts";
 import { line } from "../render/mrkdwn.ts";
 import { describeRunStatus, stepTitle } from "../render/run-status.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
@@ -202,7 +202,7 @@ type Submission = {
 };
 
 /** The form closes, optionally with a message for the person, or it stays open with errors by block id. */
-export type Outcome = { readonly say?: string } | { readonly errors: Readonly<Record<string, string>> };
+export type Outcome = { readonly say?: Content | string } | { readonly errors: Readonly<Record<string, string>> };
 
 /** Closes the form without a message: the visible change is enough feedback. */
 export const CLOSED: Outcome = {};

@@ -7,11 +7,12 @@ import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import type { AlertCard } from "../render/alert-card.ts";
 import { describeBrokenRunbook } from "../render/broken-runbooks.ts";
-import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
+import type { ButtonHandler, Click } from "./button.ts";
 import { openForm } from "./form.ts";
 import { readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
-import { START_TITLE, startRunModal, type StartRunForm } from "./start-form.ts";
-import { describeOpenDuplicate, openStartForm, describeStartedRun, startRun } from "./start-run.ts";
+import { START_TITLE, type StartRunForm } from "./start-form.ts";
+import { renderStartForm, replyModal, startOrJoin } from "./start-or-join.ts";
+import { openStartForm } from "./start-run.ts";
 
 /** Starts an alert's runbook with inputs from its labels. Opens the form if any are missing or the alerts disagree. */
 export const openRunbook: ButtonHandler = async (bot, click) => {
@@ -21,7 +22,7 @@ export const openRunbook: ButtonHandler = async (bot, click) => {
   if (missingInputs(offer.runbook, offer.inputs).length > 0)
     return await openStartForm(bot, click, formOf(bot, click, offer));
   const outcome = await start(bot, click, offer);
-  return typeof outcome === "string" ? outcome : undefined;
+  return outcome.ok ? undefined : outcome.reply;
 };
 
 /** For a runbook that needed more inputs when the card was rendered: opens the form before anything is read. */
@@ -38,11 +39,8 @@ export const openRunbookForm: ButtonHandler = async (bot, click) =>
     }
     // An open reopening lifts "Do not unseal", so one tap must not start it.
     if (offer.runbook.id === REOPEN_RUNBOOK || missingInputs(offer.runbook, offer.inputs).length > 0)
-      return startRunModal(formOf(bot, click, offer));
-    const outcome = await start(bot, mine, offer);
-    if (typeof outcome === "string") return outcome;
-    const cluster = offer.inputs["cluster"];
-    return describeStartedRun(bot, { ...outcome, cluster, how: { dryRun: false, drill: false } });
+      return await renderStartForm(bot, formOf(bot, click, offer));
+    return replyModal((await start(bot, mine, offer)).reply);
   });
 
 type Offer = {
@@ -69,10 +67,7 @@ async function findOffer(bot: Bot, value: string): Promise<Offer | string> {
   const { runbook } = found;
   const inputs = settledInputs(runbook, matched, bot.clusters);
   const choices = await readChoices(bot, group, runbook.id);
-  // While there is a choice, an open run may be for a different node than the one the person will choose.
-  const running =
-    choices.size > 0 ? undefined : await describeOpenDuplicate(bot, group.key, { runbook: runbook.id, inputs });
-  return running ?? { group, runbook, digest: found.digest, inputs, choices };
+  return { group, runbook, digest: found.digest, inputs, choices };
 }
 
 function whyNone(bot: Bot, group: AlertGroup): string {
@@ -89,16 +84,9 @@ function formOf(
   return { runbook, inputs, choices, clusters, location, alertGroup, digest };
 }
 
-/** Returns a message if the start was refused or such a run is already open. */
-async function start(
-  bot: Bot,
-  { identify }: Click,
-  { group, runbook, inputs }: Offer,
-): Promise<string | { readonly runId: string }> {
+async function start(bot: Bot, { identify }: Click, { group, runbook, inputs }: Offer): ReturnType<typeof startOrJoin> {
   const origin = { surface: "slack", alertGroup: group.key } as const;
-  const outcome = await startRun(bot, { runbook: runbook.id, inputs, by: await identify(), origin });
-  if ("already" in outcome) return outcome.already;
-  return outcome.ok ? { runId: outcome.runId } : (refusalOf(outcome) ?? "");
+  return await startOrJoin(bot, { runbook: runbook.id, inputs, by: await identify(), origin });
 }
 
 type OfferedRunbooks = Required<Pick<AlertCard, "runbook" | "others" | "broken">>;

@@ -5,6 +5,8 @@ import { breakGlass, submitBreakGlass } from "./break-glass.ts";
 import type { ButtonHandler } from "./button.ts";
 import { deleteMessage } from "./delete-message.ts";
 import type { ModalHandler } from "./form.ts";
+import { getHelp, submitGetHelp } from "./get-help.ts";
+import { joinRun, takeOver } from "./join-run.ts";
 import { followUp, showDetails, showHelp, stopBlocker } from "./run-details.ts";
 import { openRunbook, openRunbookForm } from "./open-runbook.ts";
 import { draftPostmortem } from "./postmortem.ts";
@@ -12,7 +14,9 @@ import { rejectGate, submitReject } from "./reject.ts";
 import { showChanges } from "./show-changes.ts";
 import { openSilence } from "./silence-form.ts";
 import { removeSilence, submitSilence } from "./silence.ts";
+import { startAnother } from "./start-or-join.ts";
 import { changeCluster, pickRunbook, startFollowUp, submitStartRun } from "./start-run.ts";
+import { showStatusUpdate } from "./status-update.ts";
 import {
   abortRun,
   confirmManual,
@@ -26,7 +30,6 @@ import {
   submitMarkDone,
   submitRetry,
   submitSkip,
-  takeOver,
 } from "./steer-run.ts";
 
 /** By `action_id`. */
@@ -53,6 +56,9 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.followUp]: followUp,
   [ACTIONS.startFollowUp]: startFollowUp,
   [ACTIONS.stopBlocker]: stopBlocker,
+  [ACTIONS.join]: joinRun,
+  [ACTIONS.startAnother]: startAnother,
+  [ACTIONS.getHelp]: getHelp,
   [ACTIONS.takeOver]: takeOver,
   [ACTIONS.breakGlass]: breakGlass,
   [ACTIONS.formCluster]: changeCluster,
@@ -62,12 +68,14 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.removeSilence]: removeSilence,
   [ACTIONS.changes]: showChanges,
   [ACTIONS.postmortem]: draftPostmortem,
+  [ACTIONS.statusUpdate]: showStatusUpdate,
 };
 
 /** By `callback_id`. */
 export const MODALS: Readonly<Record<string, ModalHandler>> = {
   [VIEWS.confirmGate]: submitConfirmGate,
   [VIEWS.startRun]: submitStartRun,
+  [VIEWS.getHelp]: submitGetHelp,
   [VIEWS.answer]: submitAnswer,
   [VIEWS.breakGlass]: submitBreakGlass,
   [VIEWS.retry]: submitRetry,

@@ -15,7 +15,8 @@ import { traceBlocks } from "../render/trace.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
 import type { ButtonHandler, Click } from "./button.ts";
 import { field, metadataOf, modal, NO_METADATA, noticeModal, openForm } from "./form.ts";
-import { START_TITLE, startRunModal } from "./start-form.ts";
+import { START_TITLE } from "./start-form.ts";
+import { renderStartForm } from "./start-or-join.ts";
 
 const GONE = "This run can no longer be found.";
 
@@ -82,7 +83,7 @@ export const stopBlocker = runModalButton(
 /** Opens the form of an offered runbook, for the same cluster. After a dry run or a drill it proposes the same. */
 export const followUp = runModalButton(
   { title: START_TITLE, role: "responder", verb: "start a runbook" },
-  (bot, run, { value, location }) => {
+  async (bot, run, { value, location }) => {
     const { id, inputs: filled } = readPrefill(readValue(value).what);
     const found = bot.catalog().get(id);
     if (found === undefined) return "This runbook is gone. `/vault runbook` lists what can be started.";
@@ -90,7 +91,7 @@ export const followUp = runModalButton(
     const clusterInputs = Object.entries(runbook.inputs).filter(([, { type }]) => type === "cluster");
     const inputs = Object.fromEntries(clusterInputs.map(([name]) => [name, run.cluster]));
     const how = { dryRun: run.dryRun, drill: run.drill };
-    return startRunModal({
+    return await renderStartForm(bot, {
       runbook,
       digest,
       inputs,
@@ -107,7 +108,7 @@ type ModalOptions = { readonly title: string; readonly role: Role; readonly verb
 type View = types.ModalView | string;
 
 /** A button that opens a modal about its run, for people with the role. */
-function runModalButton(
+export function runModalButton(
   { title, role, verb }: ModalOptions,
   render: (bot: Bot, run: AnyRun, click: Click) => Promise<View> | View,
 ): ButtonHandler {

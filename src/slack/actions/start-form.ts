@@ -3,8 +3,10 @@ import { shortList } from "../../lib/short-list.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import { context, section, type Block } from "../render/content.ts";
+import { buttons, context, section, type Block } from "../render/content.ts";
+import { joinButton, openRunText } from "../render/joining.ts";
 import { clean, code, cut, escape } from "../render/mrkdwn.ts";
 import { headerText } from "../render/runbook-text.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
@@ -29,6 +31,8 @@ export type StartRunForm = {
   readonly location: MessageLocation;
   readonly alertGroup: string | undefined;
   readonly how?: RunMode;
+  /** The run that already does this work. */
+  readonly open?: OpenRun | undefined;
   /** Digest of the runbook's text. The start is refused if the runbook has changed since the form was opened. */
   readonly digest?: string | undefined;
 };
@@ -44,20 +48,22 @@ const MAX_NAMED = 10;
 
 /** Shows what the runbook is about, the settled inputs, and a field for every other input. */
 export function startRunModal(form: StartRunForm): types.ModalView {
-  const { runbook, clusters, choices, location, alertGroup, digest } = form;
+  const { runbook, clusters, choices, location, alertGroup, digest, open } = form;
   const fits = JSON.stringify(clean(form.inputs)).length <= LONGEST_INPUTS;
   const inputs = fits ? form.inputs : {};
   const filled = { ...(fits ? {} : form.inputs), ...form.filled };
   const metadata = {
     ...NO_METADATA,
     runbook: runbook.id,
+    runId: open?.id ?? "",
     digest: digest === undefined ? "" : writePlan(digest),
     inputs: { ...inputs },
     alert: alertGroup ?? "",
     ...form.how,
     ...metadataOf(location),
   };
-  return modal(VIEWS.startRun, { title: START_TITLE, submit: "Start" }, metadata, [
+  return modal(VIEWS.startRun, { title: START_TITLE, submit: open ? "Start another" : "Start" }, metadata, [
+    ...(open ? [section(openRunText(open)), buttons(joinButton(open))] : []),
     ...introBlocks(runbook, inputs),
     ...(form.warning === undefined ? [] : [section(`:warning: ${form.warning}`)]),
     ...[...(choices ?? [])].map(([name, choice]) => renderChoice(name, choice)),
@@ -162,7 +168,7 @@ function runModeBlock(how: RunMode = { dryRun: false, drill: false }): Block {
   };
 }
 
-function checkbox(text: string, description: string, value: string): types.PlainTextOption {
+export function checkbox(text: string, description: string, value: string): types.PlainTextOption {
   return { text: { type: "plain_text", text }, description: { type: "plain_text", text: description }, value };
 }
 

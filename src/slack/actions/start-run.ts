@@ -4,18 +4,17 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { missingInputs } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { LoadedRun, RunResponse, StartRequest } from "../../runs/runner/ports.ts";
+import type { RunResponse } from "../../runs/runner/ports.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes } from "../current-fixes.ts";
 import { describeMissingRunbook } from "../render/broken-runbooks.ts";
 import { section } from "../render/content.ts";
-import { code, escape, link } from "../render/mrkdwn.ts";
-import { pageOf } from "../render/run-card.ts";
+import { code } from "../render/mrkdwn.ts";
 import { readPrefill } from "../render/start-button.ts";
 import { BLOCKS, readValue } from "../ids.ts";
 import { secretRefusal } from "../secrets.ts";
-import { needsRole, refusalOf, type ButtonHandler } from "./button.ts";
+import { needsRole, type ButtonHandler } from "./button.ts";
 import { openForm, locationOf, readMetadata, type ModalHandler, type FormMetadata, type Outcome } from "./form.ts";
 import { readChoices, type Inputs } from "./inputs.ts";
 import {
@@ -30,6 +29,7 @@ import {
   type FormInput,
   type StartRunForm,
 } from "./start-form.ts";
+import { originOf, renderStartForm, startOrJoin } from "./start-or-join.ts";
 
 /** Opens the form of a chosen runbook. It never starts the run directly, because the choice may be a slip. */
 export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackId, location }) => {
@@ -45,7 +45,7 @@ export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackI
   return await openStartForm(bot, { triggerId, slackId }, form);
 };
 
-/** Starts the runbook that a run offers, as a dry run or drill if that was one. A second press starts nothing. */
+/** Starts the runbook that a run offers, as a dry run or drill if that was one. */
 export const startFollowUp: ButtonHandler = async (bot, { value, identify }) => {
   const { runId, what } = readValue(value);
   const { id: runbook, inputs } = readPrefill(what);
@@ -54,13 +54,7 @@ export const startFollowUp: ButtonHandler = async (bot, { value, identify }) => 
   const from = (await bot.runs.get(runId))?.run;
   if (from === undefined) return "This run can no longer be found.";
   const how = { dryRun: from.dryRun, drill: from.drill };
-  return await bot.serialize(`follow-up:${runbook}`, async () => {
-    const open = await bot.runs.list({ runbook, open: true, limit: 200 });
-    const same = open.find(({ run }) => run.dryRun === how.dryRun && isSame(run, { runbook, inputs }))?.run;
-    if (same !== undefined) return describeOpenRun(bot, same);
-    const outcome = await bot.runs.start({ runbook, inputs, by, origin: { surface: "slack" }, ...how });
-    return outcome.ok ? describeStartedRun(bot, { ...outcome, cluster: from.cluster, how }) : refusalOf(outcome);
-  });
+  return (await startOrJoin(bot, { runbook, inputs, by, origin: { surface: "slack" }, ...how })).reply;
 };
 
 /** No check for a duplicate delivery is needed: a trigger works only once. */
@@ -74,7 +68,7 @@ export async function openStartForm(
 ): Promise<string | undefined> {
   return await openForm(bot, { triggerId, title: START_TITLE }, async () => {
     const actor = await bot.identify(slackId);
-    return viewFor(bot, actor, covers(actor.role, "viewer") ? await withAffectedNode(bot, form) : form);
+    return await viewFor(bot, actor, covers(actor.role, "viewer") ? await withAffectedNode(bot, form) : form);
   });
 }
 
@@ -89,12 +83,16 @@ async function withAffectedNode(bot: Bot, form: StartRunForm): Promise<StartRunF
   return only === undefined || other !== undefined ? form : { ...form, filled: { ...only.inputs, ...form.filled } };
 }
 
-function viewFor(bot: Bot, { role }: Actor, form: StartRunForm): ReturnType<typeof startRunModal> | string {
+async function viewFor(
+  bot: Bot,
+  { role }: Actor,
+  form: StartRunForm,
+): Promise<ReturnType<typeof startRunModal> | string> {
   if (!covers(role, "viewer")) {
     bot.observer.refused("role");
     return needsRole("viewer", "start a runbook");
   }
-  if (covers(role, "responder")) return startRunModal(form);
+  if (covers(role, "responder")) return await renderStartForm(bot, form);
   // A viewer may only start a dry run; the run service refuses anything else.
   const view = startRunModal({ ...form, how: { dryRun: true, drill: form.how?.drill ?? false } });
   return { ...view, blocks: [...view.blocks, section("With the role viewer you may start a *dry run*.")] };
@@ -107,7 +105,7 @@ export const changeCluster: ButtonHandler = async (bot, { form }) => {
   if (form === undefined || metadata === undefined || found === undefined) return undefined;
   const filled = filledIn(readStartForm(found.runbook, { view: form }, bot.clusters));
   const group = metadata.alert === "" ? undefined : await bot.alerts.find(metadata.alert.replace(/^alert:/u, ""));
-  const view = startRunModal({
+  const view = await renderStartForm(bot, {
     runbook: found.runbook,
     inputs: metadata.inputs,
     filled,
@@ -134,19 +132,17 @@ export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata 
   const errors = formInputs.flatMap((one) => fieldErrors(bot, { runbook: found.runbook, inputs }, one));
   if (errors.length > 0) return { errors: Object.fromEntries(errors) };
   const how = readRunMode(body, metadata);
-  const outcome = await startRun(bot, {
+  const outcome = await startOrJoin(bot, {
     runbook: found.runbook.id,
     inputs,
     by: actor,
     origin: await originOf(bot, metadata.alert),
+    besides: metadata.runId || undefined,
     ...(how.dryRun && { dryRun: true }),
     ...(how.drill && { drill: true }),
   });
-  if ("already" in outcome) return { say: outcome.already };
-  if (!outcome.ok) return wrong(blockIdForRefusal(outcome, formInputs, at), outcome.why);
-  return {
-    say: describeStartedRun(bot, { runId: outcome.runId, cluster: chosenClusters(found.runbook, inputs)[0], how }),
-  };
+  if (outcome.ok || outcome.alreadyOpen) return { say: outcome.reply };
+  return wrong(blockIdForRefusal(outcome, formInputs, at), outcome.why);
 };
 
 const CHANGED =
@@ -206,67 +202,4 @@ function namesFor(
 ): readonly string[] {
   if (type === "cluster") return clusters.map(({ name }) => name);
   return type === "node" ? nodeGroups(runbook, inputs, clusters).flatMap(({ names }) => names) : [];
-}
-
-async function originOf(bot: Bot, alert: string): Promise<{ surface: "slack"; alertGroup?: string }> {
-  const group = alert === "" ? undefined : await bot.alerts.find(alert.replace(/^alert:/u, ""));
-  return group === undefined ? { surface: "slack" } : { surface: "slack", alertGroup: group.key };
-}
-
-type Starter = Pick<Bot, "runs" | "serialize" | "externalUrl">;
-
-/** The run service's result, or a message (mrkdwn) that names the run that is already open. */
-type StartResult = RunResponse | { readonly already: string };
-
-/**
- * Starts a run. For an alert group, starts are serialised and duplicates refused: if two people press at the same time,
- * the second is told about the first one's run.
- */
-export async function startRun(bot: Starter, request: StartRequest): Promise<StartResult> {
-  const { alertGroup } = request.origin;
-  if (alertGroup === undefined) return await bot.runs.start(request);
-  return await bot.serialize(alertGroup, async () => {
-    const already = await describeOpenDuplicate(bot, alertGroup, request);
-    return already === undefined ? await bot.runs.start(request) : { already };
-  });
-}
-
-type RequestedRun = Pick<StartRequest, "runbook" | "inputs">;
-
-/** A message (mrkdwn) if the same runbook is already open for this alert group and target; otherwise undefined. */
-export async function describeOpenDuplicate(
-  bot: Starter,
-  alertGroup: string,
-  requested: RequestedRun,
-): Promise<string | undefined> {
-  const open = await bot.runs.list({ open: true, limit: 200 });
-  const found = open.find(({ run }) => run.origin.alertGroup === alertGroup && isSame(run, requested))?.run;
-  return found && describeOpenRun(bot, found);
-}
-
-function describeOpenRun(bot: Starter, found: LoadedRun["run"]): string {
-  const page = link(pageOf(found, bot.externalUrl), "the web UI") ?? "the web UI";
-  return `This run is already open: started by ${escape(found.startedBy.name)}, see its thread or ${page}.`;
-}
-
-/** Compares only the inputs that can come from labels: those distinguish the alerts of a group. */
-function isSame(run: LoadedRun["run"], { runbook, inputs }: RequestedRun): boolean {
-  if (run.runbook.id !== runbook) return false;
-  return Object.entries(run.runbook.inputs).every(([name, input]) => {
-    const isFromLabel = input.label !== undefined || input.type === "cluster" || input.type === "node";
-    const given = isFromLabel && Object.hasOwn(inputs, name) ? inputs[name] : undefined;
-    const reading = given === undefined ? undefined : readInputText(input, given);
-    return reading?.ok !== true || reading.value === run.inputs[name];
-  });
-}
-
-type StartedRun = {
-  readonly runId: string;
-  readonly cluster: string | undefined;
-  readonly how: { readonly dryRun: boolean; readonly drill: boolean };
-};
-
-export function describeStartedRun({ channelOf }: Pick<Bot, "channelOf">, { runId, cluster, how }: StartedRun): string {
-  const what = how.dryRun ? "dry run" : how.drill ? "drill" : "run";
-  return `Started ${what} ${code(runId)}: its card is in <#${channelOf(cluster)}>.`;
 }

@@ -80,12 +80,6 @@ export const reopenRun: ButtonHandler = async (bot, { identify, value }) => {
   return refusalOf(await bot.runs.request({ type: "reopen", runId, ...readTarget(what), by: await identify() }));
 };
 
-export const takeOver: ButtonHandler = async (bot, { identify, value }) => {
-  const { runId } = readValue(value);
-  const by = await identify();
-  return refusalOf(await bot.runs.request({ type: "assign", runId, by, to: { id: by.id, name: by.name } }));
-};
-
 export const abortRun = askReason("abort", VIEWS.abort, "Abort the run", "Why are you aborting the run?");
 
 export const submitAbort = submitReason(({ actor, metadata }, reason) => ({

@@ -5,7 +5,7 @@ import type { Mistake } from "../../runbook/request/read-inputs.ts";
 import { readRequest, type Candidate, type RunbookRequest } from "../../runbook/request/read-request.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { type StartRunForm, chosenClusters, type RunMode } from "../actions/start-form.ts";
-import { describeStartedRun } from "../actions/start-run.ts";
+import { startOrJoin } from "../actions/start-or-join.ts";
 import type { Bot } from "../bot.ts";
 import { describeMissingRunbook } from "../render/broken-runbooks.ts";
 import { section, textContent, type Content } from "../render/content.ts";
@@ -138,7 +138,7 @@ async function startNow(
   { runbook: found, inputs }: Candidate<Runbook>,
   how: RunMode,
 ): Promise<Content> {
-  const result = await bot.runs.start({
+  const { reply } = await startOrJoin(bot, {
     runbook: found.id,
     inputs,
     by: actor,
@@ -146,6 +146,5 @@ async function startNow(
     ...(how.dryRun && { dryRun: true }),
     ...(how.drill && { drill: true }),
   });
-  if (!result.ok) return textContent(escape(result.why));
-  return textContent(describeStartedRun(bot, { runId: result.runId, cluster: chosenClusters(found, inputs)[0], how }));
+  return typeof reply === "string" ? textContent(reply) : reply;
 }

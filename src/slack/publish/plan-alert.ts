@@ -16,18 +16,20 @@ import { type DesiredMessage } from "../render/content.ts";
 import { earlierCard, firingAgain } from "../render/repeated-alert.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
+import { addedAlertMessages } from "./added-alerts.ts";
 import type { AlertActionReader } from "./alert-actions.ts";
 import type { Rank } from "./lanes.ts";
 import { isInsteadOf, type Records } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
 import { planMessages, type Plan } from "./plan.ts";
+import { clustersOf, readRelatedRuns } from "./related-runs.ts";
 import type { Sender, Thread } from "./sender.ts";
 
 export type AlertPlanner = {
   readonly sender: Sender;
   readonly alerts: AlertStore;
   readonly records: RecordStore;
-  readonly runs: Pick<RunService, "get">;
+  readonly runs: Pick<RunService, "get" | "list">;
   readonly insight?: Pick<Insight, "notices" | "isOfSeal">;
   readonly readAction?: AlertActionReader;
   readonly groups: RunGroups;
@@ -57,7 +59,8 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const [notices, reopens] = await Promise.all([readNotices(planner, group), offersReopening(planner, group)]);
   const { againAt, ...action } = (await planner.readAction?.(group)) ?? {};
-  const current = currentMessages(planner, input, { notices, reopens, ...action });
+  const related = await readRelatedRuns(planner, group, { reopens, ...action });
+  const current = await currentMessages(planner, input, { notices, reopens, related, ...action });
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
@@ -95,11 +98,11 @@ type AlertRenderInput = {
 };
 
 /** The current card also lists open runs of earlier occurrences, to show that someone is working on it. */
-function currentMessages(
-  { offered, externalUrl }: AlertPlanner,
+async function currentMessages(
+  { offered, externalUrl, sender, records: store }: AlertPlanner,
   input: AlertRenderInput,
-  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf">,
-): readonly DesiredMessage[] {
+  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf" | "related">,
+): Promise<readonly DesiredMessage[]> {
   const { group, id, records, silences } = input;
   // "Resolved" from before the alert came back must not stand beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
@@ -110,9 +113,10 @@ function currentMessages(
   if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
   const card = { group, id, ...offered(group), runs, silences, ...intent, externalUrl };
   const again = firingAgainMessages(card, records);
+  const added = await addedAlertMessages(store, sender.ledger, card);
   // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
-  return [...again, ...alertMessages(card)];
+  return [...again, ...alertMessages(card), ...added];
 }
 
 /** Earlier cards are only edited: one that was never sent, or was deleted, is not posted. */
@@ -131,8 +135,7 @@ function earlierCards(
 
 /** A group whose clusters have different channels goes to the default one. */
 function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: SentMessage | undefined): Thread {
-  const named = valuesOf(group, "vault_cluster");
-  const clusters = named.length > 0 ? named : [match(group)?.inputs["cluster"]];
+  const clusters = clustersOf(group, match);
   const [cluster] = new Set(clusters.map((name) => channelOf(name))).size === 1 ? clusters : [];
   const configured = channelOf(cluster);
   return { location: { channel: root?.channel ?? configured, threadTs: root?.ts }, root, configured };

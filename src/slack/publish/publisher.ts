@@ -25,6 +25,7 @@ import { UP_TO_DATE, type Plan } from "./plan.ts";
 import { createRunGroups, planAlert, type AlertPlanner } from "./plan-alert.ts";
 import { createFacts, planRun, type RunRenderOptions, type RunPlanner } from "./plan-run.ts";
 import { planSilenceNotice } from "./plan-silence.ts";
+import { createAlertRefresher } from "./related-runs.ts";
 import { serveTerms, type Term } from "./sender-lock.ts";
 import { planRefusal, watchRefusals } from "./watch-refusals.ts";
 
@@ -55,7 +56,7 @@ export type PublisherStatus = {
 };
 
 export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
-  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
+  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "direct" | "findKeys" | "whoAmI" | "permalink">;
   readonly runs: Pick<RunService, "get" | "list" | "summaries" | "subscribe">;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
@@ -193,14 +194,18 @@ function watchClock(clock: Clock, onSetBack: (milliseconds: number) => void): Cl
   };
 }
 
-type Planner = AlertPlanner & Omit<RunPlanner, "planAlert"> & Pick<PublisherOptions, "updateHome">;
+type Planner = AlertPlanner & Omit<RunPlanner, "planAlert"> & Pick<PublisherOptions, "outbox" | "clock" | "updateHome">;
 
 function createPlanner(planner: Planner): (item: OutboxItem) => Promise<Plan> {
   const planHome = homePlanner(planner);
+  const refreshAlerts = createAlertRefresher(planner);
   const alertOf = async (group: string, at?: number) => await planAlert(planner, group, at);
   return async (item) => {
     const [kind, rest] = split(item.subject);
-    if (kind === "run") return await planRun({ ...planner, planAlert: alertOf }, rest);
+    if (kind === "run") {
+      await refreshAlerts(rest);
+      return await planRun({ ...planner, planAlert: alertOf }, rest);
+    }
     if (kind === "alert") return await alertOf(rest);
     if (kind === "refusal") return await planRefusal(planner, rest);
     if (kind === "silence") return await planSilenceNotice(planner, item.subject);

@@ -1,12 +1,13 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
-import { silenceStatusOf, type GroupSilences, type SilenceStatus } from "../../alerting/records/silences.ts";
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import { silenceStatusOf, type SilenceStatus } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
+import { openButtons } from "./alert-buttons.ts";
+import type { AlertCard } from "./alert-view.ts";
 import { changesButton } from "./changes.ts";
 import { nextActionText } from "./cluster-status.ts";
+import { openRunText } from "./joining.ts";
 import { quoteLines } from "./log-quotes.ts";
 import {
   buttons,
@@ -15,11 +16,11 @@ import {
   textContent,
   section,
   type Block,
-  type Button,
   type Content,
   type DesiredMessage,
 } from "./content.ts";
 import { bold, code, line, link, time } from "./mrkdwn.ts";
+import { allowRenaming } from "./rename-command.ts";
 import { pageOf } from "./run-card.ts";
 import { describeRunStatus, type AnyRun } from "./run-status.ts";
 import { silenceStatusBlocks } from "./silences.ts";
@@ -27,7 +28,6 @@ import { silenceStatusBlocks } from "./silences.ts";
 const SHOWN_NODES = 6;
 const SHOWN_ALERTS = 4;
 export const SHOWN_RUNS = 5;
-const SHOWN_RUNBOOKS = 3;
 const SHOWN_PAGES = 3;
 const SUMMARY = 400;
 const DESCRIPTION = 1000;
@@ -35,38 +35,7 @@ const DESCRIPTION = 1000;
 /** This runbook has no steps for any one alert, so the card must say the alert's own next step. */
 const GENERAL_RUNBOOK = "diagnose";
 
-type OfferedRunbook = {
-  readonly id: string;
-  readonly title: string;
-  /** True if the alert's labels do not supply all of its inputs, so that the button opens a form. */
-  readonly needsInputs?: boolean;
-};
-
-export type AlertCard = {
-  readonly group: AlertOccurrence;
-  /** The group's short id, which the buttons carry. */
-  readonly id: string;
-  /** The runbook for this alert, if any. */
-  readonly runbook: OfferedRunbook | undefined;
-  /** Other runbooks that also list the alert. */
-  readonly others?: readonly OfferedRunbook[];
-  /** Set if the alert has a runbook that cannot be started: why, as mrkdwn. */
-  readonly broken?: string | undefined;
-  /** Notices of intentional operations on its cluster. */
-  readonly notices?: readonly string[];
-  /** An intentional seal explains every firing alert, so the reopening replaces their runbooks. */
-  readonly reopens?: boolean;
-  readonly next?: NextAction | undefined;
-  /** The runbook that leads to `next`, if that is a recovery step. It replaces the alert's own. */
-  readonly recovery?: string | undefined;
-  /** The cluster whose recent changes a button shows. */
-  readonly changesOf?: string | undefined;
-  /** Runs of this group, newest first. */
-  readonly runs: readonly AnyRun[];
-  /** Undefined if silences cannot be made from Slack. */
-  readonly silences?: GroupSilences | undefined;
-  readonly externalUrl: string;
-};
+export type { AlertCard };
 
 /** An alert group's card and, once it is resolved, the reply in its thread that says so. */
 export function alertMessages(card: AlertCard): readonly DesiredMessage[] {
@@ -90,6 +59,7 @@ export function alertCard(card: AlertCard): Content {
     header(alertNames(group)),
     ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
     section(`${describeState(group, state, muting)}\n${describeLocation(group)}`),
+    ...relatedBlocks(card),
     ...nodeBlocks(group, muting),
     ...adviceTexts(card).map(section),
     ...silenceStatusBlocks(muting),
@@ -111,13 +81,22 @@ export function alertCard(card: AlertCard): Content {
   return { text: alertCardText(group, state), blocks };
 }
 
+export function relatedBlocks({ related = [], externalUrl }: AlertCard): readonly Block[] {
+  return related
+    .slice(0, SHOWN_RUNS)
+    .map((run) => section(`:book: ${openRunText(run)} ${link(pageOf(run, externalUrl), "web") ?? ""}`));
+}
+
 function describeSource({ alerts }: AlertOccurrence): string | undefined {
   if (alerts.every(({ own }) => own === undefined)) return undefined;
   return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
 
-function isUnattended({ group, runbook, runs, next, notices = [] }: AlertCard, muting: SilenceStatus): boolean {
-  if (notices.length > 0 || next?.run) return false;
+function isUnattended(
+  { group, runbook, runs, next, notices = [], related = [] }: AlertCard,
+  muting: SilenceStatus,
+): boolean {
+  if (notices.length > 0 || related.length > 0 || next?.run) return false;
   const isPressing = group.status === "firing" && !isInfo(group) && stateOf(group, muting) !== "Silenced";
   return isPressing && runbook !== undefined && !runs.some(({ status }) => status === "open");
 }
@@ -182,28 +161,6 @@ function describeState(group: AlertOccurrence, state: State, { unknown }: Silenc
   if (state === "Firing") return `${firingSign(group)} *Firing* since ${time(startsAt)}${counts}${calm}`;
   const lasted = receivedAt > startsAt ? ` after ${formatDuration(receivedAt - startsAt)}` : "";
   return `:white_check_mark: *Resolved* ${time(receivedAt)}${lasted}`;
-}
-
-/** One row per button, because Slack refuses the same action id twice in a row. */
-export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
-  const value = `alert:${card.id}`;
-  if (card.reopens === true)
-    return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
-  if (isLedElsewhere(card) && card.recovery !== undefined) return [];
-  if (card.recovery !== undefined && card.recovery !== runbook.id) {
-    const recover = { text: "Recover step by step", value: `${value}:${card.recovery}` };
-    return [buttons({ ...recover, action: ACTIONS.openRunbook, style: "primary" })];
-  }
-  const needsInputs = runbook.needsInputs === true;
-  const action = needsInputs ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
-  const text = `Open runbook: ${runbook.title}${needsInputs ? "…" : ""}`;
-  const others = (card.others ?? []).slice(0, SHOWN_RUNBOOKS).map((other): Button => ({
-    action: ACTIONS.openRunbookForm,
-    text: `${other.title}…`,
-    value: `${value}:${other.id}`,
-  }));
-  const style = isInfo(card.group) ? {} : ({ style: "primary" } as const);
-  return [buttons({ action, text, value, ...style }), ...others.map((button) => buttons(button))];
 }
 
 const LOCATION_LABELS: readonly (readonly [label: string, word: string])[] = [
@@ -275,11 +232,6 @@ function adviceTexts(card: AlertCard): readonly string[] {
     : [...quoteLines(next.logQuotes), nextActionText(next, externalUrl)];
 }
 
-/** A run outside the card's thread, such as an upgrade, leads the recovery. */
-function isLedElsewhere({ next, runs }: AlertCard): boolean {
-  return typeof next?.run === "string" && runs.every(({ id }) => id !== next.run);
-}
-
 /** One description for each name of a firing alert; that of the first node stands for the others. */
 function descriptions({ group, runbook }: AlertCard): readonly string[] {
   if (runbook?.id !== GENERAL_RUNBOOK) return [];
@@ -290,7 +242,7 @@ function descriptions({ group, runbook }: AlertCard): readonly string[] {
   return [...byName.values()]
     .flatMap(([first]) => alertText(first?.annotations ?? {}, "description") ?? [])
     .slice(0, SHOWN_ALERTS)
-    .map((description) => line(description, DESCRIPTION));
+    .map((description) => allowRenaming(line(description, DESCRIPTION)));
 }
 
 function alertLine({ sign, annotations, labels }: SignedAlert): string {

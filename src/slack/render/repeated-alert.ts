@@ -1,7 +1,9 @@
+import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
+import { openButtons } from "./alert-buttons.ts";
 import {
   alertNames,
   firingSign,
-  openButtons,
+  relatedBlocks,
   runLine,
   SHOWN_RUNS,
   describeLocation,
@@ -10,18 +12,31 @@ import {
 import { context, header, section, type Content } from "./content.ts";
 import { line, time } from "./mrkdwn.ts";
 
-/** The reply to a card whose alert is back. People read it in the channel, far below the card, so it stands alone. */
+/** The reply to a card whose alert is back. */
 export function firingAgain(card: AlertCard): Content {
-  const { group, runbook, notices = [] } = card;
+  const { group } = card;
   const firing = group.alerts.filter(({ status }) => status === "firing");
-  const shown = firing.length === 0 ? group : { ...group, alerts: firing };
-  const fires = firing.length === 0 ? "may be firing again" : "is firing again";
+  return firing.length === 0
+    ? reply(card, group, "may be firing again")
+    : reply(card, { ...group, alerts: firing }, "is firing again");
+}
+
+/** The reply to a card whose group has got these alerts too. */
+export function alsoFiring(card: AlertCard, alerts: readonly AlertFact[]): Content {
+  const startsAt = Math.min(...alerts.map((alert) => alert.startsAt));
+  return reply(card, { ...card.group, alerts, startsAt }, "is also firing");
+}
+
+/** People read it in the channel, far below the card, so it stands alone. */
+function reply(card: AlertCard, shown: AlertOccurrence, fires: string): Content {
+  const { runbook, notices = [], runs, related = [] } = card;
   const text = [
     ...notices.slice(0, 2).map((notice) => `:mega: *${line(notice, 400)}*`),
-    `${firingSign(group)} *${line(alertNames(shown))}* ${fires} since ${time(group.startsAt)}`,
+    `${firingSign(card.group)} *${line(alertNames(shown))}* ${fires} since ${time(shown.startsAt)}`,
     describeLocation(shown),
   ].join("\n");
-  return { text, blocks: [section(text), ...(runbook === undefined ? [] : openButtons(card, runbook))] };
+  const open = relatedBlocks({ ...card, related: [...runs.filter((run) => run.status === "open"), ...related] });
+  return { text, blocks: [section(text), ...open, ...(runbook === undefined ? [] : openButtons(card, runbook))] };
 }
 
 const NEVER_RESOLVED = "Alertmanager never reported it as resolved, as happens under a silence or an inhibition. ";

@@ -32,11 +32,31 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
     ...remarks,
     section(now),
     ...(screen.phases.length === 0 ? [] : [runContext.steps === "plan" ? planOf(screen) : phaseLine(screen)]),
-    context(screen.checks, ...facts(run), link(pageOf(run, runContext.externalUrl), run.id)),
-    buttons(...reopenButtons(run), detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
+    context(
+      screen.checks,
+      ...facts(run),
+      link(pageOf(run, runContext.externalUrl), run.id),
+      incidentLink(run, runContext),
+    ),
+    buttons(
+      ...reopenButtons(run),
+      detailsButton(run),
+      ...statusUpdateButtons(run),
+      ...(run.status === "open" ? cardButtons(run) : []),
+    ),
   ];
   const text = `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${describeRunStatus(run)}`;
   return { text, blocks };
+}
+
+function incidentLink({ id, dryRun, drill }: AnyRun, { externalUrl }: RunContext): string | undefined {
+  return dryRun || drill
+    ? undefined
+    : link(`${externalUrl.replace(/\/+$/u, "")}/incidents/${encodeURIComponent(id)}`, "Incident");
+}
+
+function statusUpdateButtons({ id, dryRun, drill }: AnyRun): readonly Button[] {
+  return dryRun || drill ? [] : [{ action: ACTIONS.statusUpdate, text: "Status update", value: writeValue(id, "") }];
 }
 
 /** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
@@ -105,6 +125,7 @@ function cardButtons(run: OpenRun): readonly Button[] {
   return [
     ...(choices.includes("reopen") ? choiceButtons(run, "reopen") : []),
     ...(run.phase.name === "waiting" && choices.includes("skip") ? ofWait : []),
+    { action: ACTIONS.getHelp, text: "Get help…", value },
     { action: ACTIONS.takeOver, text: "Take over", value },
     { action: ACTIONS.abort, text: "Abort…", value },
   ];

@@ -6,16 +6,17 @@ import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { isDetailNote } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
+import { helpMessages } from "./help-messages.ts";
 import { assignRemarks, remarkBlocks, withRemarks, type RemarkAssignment } from "./remarks.ts";
 import { textContent, type RenderedMessages, type DesiredMessage } from "./content.ts";
 import { endMessage } from "./end-message.ts";
 import { gateMessage, isAwaitingApproval, countdownTo } from "./gate.ts";
-import { bold, code, escape, line } from "./mrkdwn.ts";
+import { bold, code, escape, isMemberId, line } from "./mrkdwn.ts";
 import { renderCurrentPrompt, gateQuestions } from "./questions.ts";
 import { waitMessages } from "./reminders.ts";
 import { pageOf, runCard, runningFor } from "./run-card.ts";
-import { NO_APPROVERS, type RunContext } from "./run-context.ts";
-import { type AnyRun } from "./run-status.ts";
+import { memberIdOf, NO_APPROVERS, type RunContext } from "./run-context.ts";
+import { stepTitle, type AnyRun } from "./run-status.ts";
 import { stepMessage } from "./step-message.ts";
 
 /** All messages of a run: its card, what people were asked or have said, then what it waits for or how it ended. */
@@ -72,7 +73,9 @@ function historyMessages(
   const notes = run.notes.flatMap((note, index) =>
     isDetailNote(run, note) || noteKind(run, note) === "confirmed"
       ? []
-      : [{ at: note.at, message: noteMessage(run, note, index) }],
+      : (helpMessages(run, note, KEYS.note(run.id, index), runContext) ?? [noteMessage(run, note, index)]).map(
+          (message) => ({ at: note.at, message }),
+        ),
   );
   const evidence = run.evidence.map((each, index) => ({ at: each.at, message: evidenceMessage(run.id, each, index) }));
   return [...steps, ...gates, ...notes, ...evidence]
@@ -81,14 +84,21 @@ function historyMessages(
 }
 
 /** A destructive gate is announced in the channel too. */
-function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now }: RunContext): DesiredMessage {
+function gateOf(run: AnyRun, record: GateRecord, runContext: RunContext): DesiredMessage {
+  const { approversOf, breakGlass, now } = runContext;
   const { gate } = record;
   const approvers = run.status === "open" && isAwaitingApproval(run, record) ? approversOf(run, gate) : NO_APPROVERS;
+  const { first, inGroups = [] } = approvers;
+  const asked = first.every(isMemberId) ? first : [...first, ...inGroups];
   return {
     key: KEYS.gate(run.id, gate.id),
     mode: "live",
     urgent: true,
     broadcast: gate.plan.danger === "destructive",
+    direct: {
+      to: asked.filter((id) => id !== memberIdOf(run.assignee, runContext)),
+      text: `:lock: ${bold(run.assignee.name)} needs your approval: ${line(stepTitle(run, recordIdOf(run, gate)))}`,
+    },
     ...gateMessage({ run, record, approvers, breakGlass, now }),
   };
 }
@@ -103,8 +113,7 @@ function noteMessage(run: AnyRun, note: Note, index: number): DesiredMessage {
 }
 
 /** The evidence itself stays out of Slack: it may be long, and the web page has it. */
-function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, index: number): DesiredMessage {
-  const digest = code(`sha256:${sha256}`);
-  const text = `:paperclip: ${bold(by.name)} attached ${code(name, 200)} (${line(String(bytes))} bytes, ${digest})`;
+function evidenceMessage(runId: string, { by, name, bytes }: Evidence, index: number): DesiredMessage {
+  const text = `:paperclip: ${bold(by.name)} attached ${code(name, 200)} (${line(String(bytes))} bytes)`;
   return { key: KEYS.evidence(runId, index), mode: "once", ...textContent(text) };
 }

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html, type HtmlValue } from "../../lib/html.ts";
-import { covers, type Actor } from "../../people/access/person.ts";
+import { covers, type Actor, type Person } from "../../people/access/person.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import { shownText } from "../../runs/engine/failure-summary.ts";
@@ -11,14 +11,18 @@ import { viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { answerOptions, exitLabels, mayReportDone, skipConsequence } from "../../runs/screen/request.ts";
 import { LONGEST_TEXT } from "../requests.ts";
+import type { SignIn } from "../sign-in/sign-in.ts";
 import { valueField } from "./fields.ts";
 import { inline } from "./text.ts";
 
 /** Why a form was refused, and what was typed into it, without secrets. */
 export type Refusal = { readonly why: string; readonly typed: Readonly<Record<string, string>> };
 
+/** Whom a run can be handed to, and who can be called for help. */
+export type Team = { readonly responders?: readonly Person[]; readonly help?: SignIn["help"] };
+
 /** Decides which forms a run's page offers. This is only a convenience: the engine validates every request itself. */
-export type FormContext = {
+export type FormContext = Team & {
   readonly now: Timestamp;
   /** Undefined if the visitor is not signed in. */
   readonly actor: Actor | undefined;
@@ -133,7 +137,47 @@ export function otherForms(run: OpenRun, formContext: FormContext): Html | undef
   const note = { runId: id, key: "note", button: "Add a note", hidden: { type: "note" } };
   return html`${forms}${breakGlassForm(view, formContext)}
     ${collapsedForm(note, formContext, textField("note-text", "text", "For the timeline. Never paste a token or a key share.", typedIn("note", "text", formContext)))}
-    ${view.assignee !== formContext.actor?.name && form(id, { type: "assign" }, html`<button id="take-over">Take charge</button>`)}`;
+    ${view.assignee !== formContext.actor?.name && form(id, { type: "assign" }, html`<button id="take-over">Take charge</button>`)}
+    ${handOverForm(run, formContext)}${helpForm(run, formContext)}`;
+}
+
+export function joinForm(runId: string): Html {
+  return form(runId, { type: "join" }, html`<button class="go" id="join">Join</button>`);
+}
+
+function handOverForm({ id: runId, assignee }: OpenRun, formContext: FormContext): Html | undefined {
+  const { responders = [], actor, help } = formContext;
+  const others = responders.filter(({ id }) => id !== assignee.id && id !== actor?.id);
+  if (others.length === 0) return undefined;
+  const options = others.map(({ id, name }) => html`<option value="${id}">${name}</option>`);
+  const fields = html`<label>To whom? ${help === undefined && "Without Slack, you must tell them yourself."}<select id="hand-over-person" name="person" required><option value="">Choose…</option>${options}</select></label>`;
+  return collapsedForm(
+    { runId, key: "hand-over", button: "Hand over", hidden: { type: "hand-over" } },
+    formContext,
+    fields,
+  );
+}
+
+function helpForm({ id: runId }: OpenRun, formContext: FormContext): Html | undefined {
+  const { responders = [], actor, help } = formContext;
+  const tick = (name: string, value: string, label: string): Html =>
+    html`<label class="tick"><input type="checkbox" id="help-${name}" name="${name}" value="${value}" ${typedIn("call-help", name, formContext) !== undefined && "checked"} /> ${label}</label>`;
+  const ticks = [
+    ...responders.filter(({ id }) => id !== actor?.id).map(({ id, name }) => tick(`person.${id}`, id, name)),
+    ...(help?.mayEscalate ? [tick("escalates", "yes", "The escalation contact")] : []),
+  ];
+  if (help === undefined || ticks.length === 0) return undefined;
+  const reason = textField(
+    "help-reason",
+    "reason",
+    "What do you need? They get it in Slack.",
+    typedIn("call-help", "reason", formContext),
+  );
+  return collapsedForm(
+    { runId, key: "call-help", button: "Call for help", hidden: { type: "call-help" } },
+    formContext,
+    html`${ticks}${reason}`,
+  );
 }
 
 function breakGlassForm({ id, cluster, gate, choices }: RunView, formContext: FormContext): Html | undefined {

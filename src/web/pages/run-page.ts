@@ -17,22 +17,21 @@ import { stepDepth, stepPosition, viewRun, type RunView } from "../../runs/engin
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { lastingText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
-import { bannersOf, screenOf, type ScreenContext } from "../../runs/screen/screen.ts";
+import { bannersOf, screenOf } from "../../runs/screen/screen.ts";
+import { catchUpPanel, type CatchUpContext } from "./catch-up.ts";
 import { runCharts } from "./measures.ts";
-import type { FormContext } from "./run-forms.ts";
 import { runChip, runTarget } from "./run-list.ts";
 import { offerLinks, remarkList, statusPanel, TONE_MARKS } from "./run-screen.ts";
 import { waitPanels, type FormatStepText } from "./run-waits.ts";
 import { inline, clockTag, formatRelativeTime, prose, templateText, timeTag } from "./text.ts";
 
-type RunPageContext = FormContext &
-  ScreenContext & {
-    /** The person wanted to start it, and was led here instead. */
-    readonly wasOpen?: boolean;
-    readonly slackUrl: string | undefined;
-    /** Those of the run's cluster. */
-    readonly vitals: readonly Vital[];
-  };
+type RunPageContext = CatchUpContext & {
+  /** The person wanted to start it, and was led here instead. */
+  readonly wasOpen?: boolean;
+  readonly slackUrl: string | undefined;
+  /** Those of the run's cluster. */
+  readonly vitals: readonly Vital[];
+};
 
 /** First what the run waits for and from whom, then its steps and timeline. Updates itself while the run is open. */
 export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
@@ -46,10 +45,11 @@ export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
   );
   const said: FormatStepText = (text, step = view.currentStep) => formatRunText(run, text, step);
   const body = html`<h1>${view.title}</h1>
-    <p class="soft">${runTarget(run)} · run <code>${run.id}</code> · in charge: <b>${view.assignee}</b>${slackUrl !== undefined && html` · <a href="${slackUrl}" rel="noreferrer">Open in Slack</a>`}</p>
+    <p class="soft">${runTarget(run)} · run <code>${run.id}</code> · in charge: <b>${view.assignee}</b>${incidentLink(run)}${slackUrl !== undefined && html` · <a href="${slackUrl}" rel="noreferrer">Open in Slack</a>`}</p>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was done: ${refusal.why}</p>`}
     ${wasOpen === true && html`<p class="banner warn">This run was open already, so no second one was started.</p>`}
     ${runBanners(run)}
+    ${catchUpPanel(run, context)}
     ${statusPanel(run, screen)}
     ${remarkList(run, above)}
     ${offerLinks(run, screen, context.actor)}
@@ -71,6 +71,10 @@ export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
   };
 }
 
+function incidentLink({ id, dryRun, drill }: AnyRun): Html | false {
+  return !dryRun && !drill && html` · <a href="/incidents/${encodeURIComponent(id)}">Incident</a>`;
+}
+
 /** For a visitor without a role: nothing that a person, a node or a program wrote. */
 export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
   const { run } = loaded;
@@ -85,7 +89,9 @@ export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
 function latestNote(run: OpenRun): Html | undefined {
   const { notes, startedAt } = run;
   // A confirmation repeats its instruction, which may have been withdrawn since.
-  const note = notes.findLast((each) => each.by !== undefined && noteKind(run, each) !== "confirmed");
+  const note = notes.findLast(
+    (each) => each.by !== undefined && !["confirmed", "joined"].includes(noteKind(run, each) ?? ""),
+  );
   if (note?.by === undefined) return undefined;
   return html`<section><p class="soft">Latest note, by <b>${note.by.name}</b> at ${clockTag(note.at, startedAt)}</p>${prose(note.text)}</section>`;
 }

@@ -1,10 +1,13 @@
 import { html, type Html, type Page } from "../../lib/html.ts";
+import { covers } from "../../people/access/person.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
 import type { Flow } from "../../runs/engine/flow-model.ts";
+import { describeOpenRun } from "../../runs/engine/same-work.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterBrief, isLong } from "./cluster-brief.ts";
 import { actionText, clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
-import { runTarget, runSection } from "./run-list.ts";
+import { joinForm } from "./run-forms.ts";
+import { runSection } from "./run-list.ts";
 import { flowSections } from "./runbook-flow.ts";
 import { shortProcedure } from "./short-procedure.ts";
 import { startSection, type Start } from "./start-form.ts";
@@ -35,7 +38,7 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   const body = html`<h1>${runbook.title}</h1>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was started: ${refusal}.</p>`}
     ${brief.state}
-    ${open.ok && openLine(open.value, start, reader)}
+    ${openLine(start, reader)}
     ${startSection(start)}
     ${brief.next === undefined ? gist(runbook.meaning) : isLong(brief.next) && actionText(brief.next)}
     ${byHand && brief.next?.problem === null ? fold("The usual procedure", byHand) : byHand}
@@ -58,13 +61,10 @@ function fold(summary: string, content: Html): Html {
   return html`<details class="choice"><summary>${summary}</summary>${content}</details>`;
 }
 
-function openLine(open: readonly LoadedRun[], { prepared: { cluster } }: Start, { mayRead }: Reader): Html | undefined {
-  const [first, ...others] = open.filter(
-    ({ run }) => !run.dryRun && (cluster === undefined || run.cluster === cluster.name),
-  );
-  if (first === undefined) return undefined;
-  const { run } = first;
-  return html`<p class="banner warn">Already open: <a href="/runs/${encodeURIComponent(run.id)}">${mayRead ? `${runTarget(run)}, by ${run.startedBy.name}` : run.cluster}</a>${others.length > 0 && ` and ${others.length} more`}</p>`;
+function openLine({ open, actor }: Start, { mayRead, now }: Reader): Html | undefined {
+  if (open === undefined) return undefined;
+  return html`<p class="banner warn"><a href="/runs/${encodeURIComponent(open.id)}">${mayRead ? describeOpenRun(open, now) : `Already open on ${open.cluster}`}</a></p>
+    ${covers(actor?.role, "responder") && joinForm(open.id)}`;
 }
 
 function about({ id, alerts, meaning, impact, verify, escalate }: Start["entry"]["runbook"]): Html {

@@ -2,6 +2,7 @@ import { html, type Html } from "../../lib/html.ts";
 import { covers, explainDenial, type Actor } from "../../people/access/person.ts";
 import { defaultText } from "../../runbook/input-value.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { startCommands, type PreparedStart } from "../prepare-start.ts";
 import type { OfferedRunbook } from "../sources.ts";
@@ -14,7 +15,11 @@ export type Start = {
   /** Undefined if the visitor is not signed in. */
   readonly actor: Actor | undefined;
   readonly signInUrl: string | undefined;
+  readonly slackCommand?: string | undefined;
   readonly slackUrl: string | undefined;
+  /** The run that already does this work, and whether the person was about to start a drill. */
+  readonly open?: OpenRun | undefined;
+  readonly drill?: boolean;
   /** Why the form was refused, if this page is the response to one. */
   readonly refusal: string | undefined;
 };
@@ -31,7 +36,7 @@ export function startSection(start: Start): Html {
     slackUrl,
     refusal,
   } = start;
-  const { slack, terminal } = startCommands(runbook, prepared.inputs);
+  const { slack, terminal } = startCommands(runbook, prepared.inputs, start.slackCommand);
   const problems = refusal === undefined ? prepared.problems : [];
   const hasForm = actor !== undefined && covers(actor.role, "viewer");
   const commands = html`<p>In Slack${slackUrl !== undefined && html` (<a href="${slackUrl}" rel="noreferrer">Open in Slack</a>)`}:</p><pre>${slack}</pre><p>In a terminal:</p><pre>${terminal}</pre>
@@ -44,7 +49,11 @@ export function startSection(start: Start): Html {
 }
 
 /** Only missing inputs are asked for above Start. What a link has set is named there, so that nothing starts unseen. */
-function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, actor: Actor, commands: Html): Html {
+function startForm(
+  { entry: { runbook, digest }, prepared, clusters, open, drill }: Start,
+  actor: Actor,
+  commands: Html,
+): Html {
   const nodes = (prepared.cluster === undefined ? clusters : [prepared.cluster]).flatMap((cluster) =>
     cluster.nodes.map(({ name }) => name),
   );
@@ -74,10 +83,15 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
   const why = explainDenial(actor, { verb: "start runs", role: "responder" });
   return html`<form method="post" action="/runbooks/${encodeURIComponent(runbook.id)}">
     <input type="hidden" name="digest" value="${digest}" /><p>${named}</p>${fields.map(({ value, rendered }) => value === undefined && rendered)}
-    ${why === undefined && html`<button class="go" name="how" value="run">Start here</button>`}<button name="how" value="dry">Dry run</button>
+    ${why === undefined && startButton(open, drill)}<button name="how" value="dry">Dry run</button>
     <p class="soft">${why === undefined ? "Every change waits for an approval. A dry run only reads and plans." : `${why}.`}</p>
     <details class="choice"><summary>More options</summary>${fields.map(({ value, rendered }) => value !== undefined && rendered)}
       ${why === undefined && html`<p>${DRILL_WARNING}</p><button name="how" value="drill">Drill</button>`}${commands}</details></form>`;
+}
+
+function startButton(open: OpenRun | undefined, drill = false): Html {
+  if (open === undefined) return html`<button class="go" name="how" value="run">Start here</button>`;
+  return html`<input type="hidden" name="besides" value="${open.id}" /><button name="how" value="${drill ? "drill" : "run"}">Start another${drill && " drill"}</button>`;
 }
 
 function inputRow({ entry: { runbook }, prepared: { inputs } }: Start, name: string): Html {

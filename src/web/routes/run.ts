@@ -7,7 +7,7 @@ import type { ScreenContext } from "../../runs/screen/screen.ts";
 import { hasSituation } from "../../runs/screen/situation.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
-import type { Refusal } from "../pages/run-forms.ts";
+import type { Refusal, Team } from "../pages/run-forms.ts";
 import { briefRunPage, runPage } from "../pages/run-page.ts";
 import { runsPage, SEARCHED_RUNS } from "../pages/runs-page.ts";
 import { readRequest } from "../requests.ts";
@@ -16,7 +16,7 @@ import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
 import type { ExportFormat } from "../sources.ts";
-import { pollFor, MAX_RUNS, queryText, readerOf, type Web } from "./web.ts";
+import { maySeeLogs, pollFor, MAX_RUNS, queryText, readerOf, type Web } from "./web.ts";
 
 type Params = { readonly id: string };
 
@@ -35,10 +35,14 @@ export function showRuns(web: Web): RequestHandler {
 
 export function showRun(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) =>
-    await sendRun(web, response, { id, wasOpen: "open-already" in query });
+    await sendRun(web, response, { id, wasOpen: "open-already" in query, showsCatchUp: "catch-up" in query });
 }
 
-type RunPageParams = Params & { readonly wasOpen?: boolean; readonly refusal?: Refusal };
+type RunPageParams = Params & {
+  readonly wasOpen?: boolean;
+  readonly showsCatchUp?: boolean;
+  readonly refusal?: Refusal;
+};
 
 async function sendRun(web: Web, response: Response, { id, ...notices }: RunPageParams): Promise<void> {
   const loaded = await web.runs.get(id);
@@ -60,6 +64,7 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
     signInUrl: signInUrl(response),
     breakGlass: signIn?.breakGlass() ?? false,
     onCall: atGate ? ((await signIn?.onCall()) ?? []) : [],
+    ...(await teamOf(response, run)),
     nodes: nodesOf(web, run.cluster),
     slackUrl: web.slackUrl?.(run.cluster),
     vitals: web.vitals?.(run.cluster) ?? [],
@@ -76,6 +81,22 @@ async function surroundingsOf(web: Web, response: Response, run: AnyRun): Promis
   return { facts, blocker: blocker && redactTexts(blocker), findRunbook: (id) => web.catalog().get(id) };
 }
 
+async function teamOf(response: Response, run: AnyRun): Promise<Team> {
+  const { person, signIn } = visitorOf(response);
+  if (signIn === undefined || person === undefined || run.status !== "open") return {};
+  return { responders: await signIn.responders(), help: signIn.help };
+}
+
+/** A form's fields in the shape of the API. */
+function bodyOf(fields: Readonly<Record<string, string>>): object {
+  const { type, reason, person } = fields;
+  if (type === "break-glass") return { ...fields, type: "approve", breakGlass: { reason } };
+  if (type === "hand-over") return { type: "assign", to: { id: person } };
+  if (type !== "call-help") return fields;
+  const to = Object.entries(fields).flatMap(([name, id]) => (name.startsWith("person.") ? { id } : []));
+  return { type, reason, to, escalates: "escalates" in fields };
+}
+
 function nodesOf({ clusters }: Web, cluster: string): readonly string[] {
   const { nodes = [] } = clusters().find(({ name }) => name === cluster) ?? {};
   return nodes.map(({ name }) => name);
@@ -83,14 +104,11 @@ function nodesOf({ clusters }: Web, cluster: string): readonly string[] {
 
 export function handleRunForm(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
   return handleForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
-    const body =
-      fields["type"] === "break-glass"
-        ? { ...fields, type: "approve", breakGlass: { reason: fields["reason"] } }
-        : fields;
-    const request = await readRequest(body, { ...signIn, runId: id, by: actor });
+    const request = await readRequest(bodyOf(fields), { ...signIn, runId: id, by: actor });
     const result =
       typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.request(request);
-    if (result.ok) return redirect(response, `/runs/${encodeURIComponent(id)}`);
+    const arrives = fields["type"] === "join" || fields["type"] === "assign";
+    if (result.ok) return redirect(response, `/runs/${encodeURIComponent(id)}${arrives ? "?catch-up" : ""}`);
     // What was typed for one step must not be offered for another.
     const isOutdated = "code" in result && (result.code === "changed" || result.code === "not-now");
     await sendRun(web, response, {
@@ -124,7 +142,7 @@ export function sendExport({ exportRun }: Web, format: ExportFormat, subject = "
     const refuse = (status: number, why: string): void =>
       void response.status(status).type("text/plain").send(`cannot export the ${subject}: ${why}\n`);
     if (!visitorOf(response).mayRead) return refuse(403, "the role viewer is needed; sign in first");
-    const text = await exportRun(id, format);
+    const text = await exportRun(id, format, { withLogs: maySeeLogs(response) });
     if (text === undefined) return refuse(404, `there is no such ${subject}`);
     const { type, ending } = EXPORTS[format];
     response

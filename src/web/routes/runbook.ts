@@ -1,17 +1,17 @@
 import type { RequestHandler, Response } from "express";
-import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import { redact } from "../../lib/secret.ts";
 import type { Actor } from "../../people/access/person.ts";
 import { whyMissing } from "../../runbook/broken-runbook.ts";
-import { inputDefault, readInputText } from "../../runbook/input-value.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
-import type { LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
+import { findSameWork, type Work } from "../../runs/engine/same-work.ts";
+import type { RunResponse } from "../../runs/runner/ports.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage, unavailablePage } from "../pages/error-pages.ts";
 import { runbookPage } from "../pages/runbook-page.ts";
 import { INPUT_FIELD } from "../pages/start-form.ts";
 import { prepareStart } from "../prepare-start.ts";
-import { redactRun } from "../redact-run.ts";
+import { redactRun, redactTexts } from "../redact-run.ts";
 import { handleForm } from "../sign-in/forms.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { visitorOf } from "../sign-in/visitor.ts";
@@ -26,9 +26,17 @@ export function showRunbook(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) => await sendRunbook(web, response, { id, given: query });
 }
 
-type RunbookPageParams = Params & { readonly given: Readonly<Record<string, unknown>>; readonly refusal?: string };
+type RunbookPageParams = Params & {
+  readonly given: Readonly<Record<string, unknown>>;
+  readonly refusal?: string;
+  readonly drill?: boolean;
+};
 
-async function sendRunbook(web: Web, response: Response, { id, given, refusal }: RunbookPageParams): Promise<void> {
+async function sendRunbook(
+  web: Web,
+  response: Response,
+  { id, given, refusal, drill = false }: RunbookPageParams,
+): Promise<void> {
   const visitor = visitorOf(response);
   const entry = web.catalog().get(id);
   if (entry === undefined) {
@@ -59,8 +67,11 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
     clusters: known,
     actor: visitor.person?.actor,
     signInUrl: signInUrl(response),
+    slackCommand: web.slackCommand,
     slackUrl: web.slackUrl?.(prepared.cluster?.name),
     refusal,
+    drill,
+    open: await findOpen(web, { runbook: id, cluster: prepared.cluster?.name, inputs: prepared.inputs, drill }),
   };
   const flow = flowOf(
     entry,
@@ -74,19 +85,35 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
   );
 }
 
+/** The page reports a store that fails with its lists of runs. */
+async function findOpen({ runs, clusters }: Web, work: Work): Promise<OpenRun | undefined> {
+  const [only, other] = clusters();
+  const cluster = work.cluster ?? (other === undefined ? only?.name : undefined);
+  if (cluster === undefined) return undefined;
+  const open = findSameWork(await runs.list({ open: true, cluster, limit: MAX_RUNS }).catch(() => []), {
+    ...work,
+    cluster,
+  });
+  return open && redactTexts(open);
+}
+
+const DOUBLE_PRESS_MS = 10_000;
+
 const CHANGED = "the runbook has changed since you opened this page; read it again";
 
 export function startRun(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
-  const inTurn = createKeyedMutex().run;
   return handleForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
     const inputs = inputsOf(fields);
     const digest = web.catalog().get(id)?.digest ?? "";
-    const result =
-      fields["digest"] === digest
-        ? await inTurn(id, async () => await start(web, signIn, { runbook: id, inputs, by: actor, how: fields["how"] }))
-        : { ok: false as const, why: CHANGED };
-    if (!result.ok) await sendRunbook(web, response, { id, given: inputs, refusal: redact(result.why) });
-    else redirect(response, `/runs/${encodeURIComponent(result.runId)}${"wasOpen" in result ? "?open-already" : ""}`);
+    if (fields["digest"] !== digest) return await sendRunbook(web, response, { id, given: inputs, refusal: CHANGED });
+    const { how, besides } = fields;
+    const result = await start(web, signIn, { runbook: id, inputs, by: actor, how, besides });
+    if (result.ok) return redirect(response, `/runs/${encodeURIComponent(result.runId)}`);
+    const open = result.alreadyOpen && (await web.runs.get(result.alreadyOpen.runId))?.run;
+    if (open?.startedBy.id === actor.id && open.runbook.id === id && web.clock.now() - open.startedAt < DOUBLE_PRESS_MS)
+      return redirect(response, `/runs/${encodeURIComponent(open.id)}?open-already`);
+    const refusal = open === undefined ? redact(result.why) : "a run is already open";
+    await sendRunbook(web, response, { id, given: inputs, refusal, drill: how === "drill" });
   });
 }
 
@@ -101,22 +128,16 @@ type RequestedRun = {
   readonly inputs: Inputs;
   readonly by: Actor;
   readonly how: string | undefined;
+  readonly besides: string | undefined;
 };
 
 /**
- * A second press, or a second person, is led to the run that is open. A run that matches a firing alert belongs to it,
- * as if it had been started from its card: it appears in that thread, and is notified when the alert is resolved.
+ * A run that matches a firing alert belongs to it, as if it had been started from its card: it appears in that thread,
+ * and is notified when the alert is resolved.
  */
-async function start(
-  web: Web,
-  signIn: SignIn,
-  { how, ...wanted }: RequestedRun,
-): Promise<RunResponse | (RunResponse & { wasOpen: true })> {
+async function start(web: Web, signIn: SignIn, { how, ...wanted }: RequestedRun): Promise<RunResponse> {
   const { runbook, inputs } = wanted;
   const kind = { dryRun: how !== "run" && how !== "drill", drill: how === "drill" };
-  const open = await web.runs.list({ runbook, open: true, limit: MAX_RUNS });
-  const same = open.find(({ run }) => run.dryRun === kind.dryRun && run.drill === kind.drill && hasInputs(run, inputs));
-  if (same !== undefined) return { ok: true, runId: same.run.id, wasOpen: true };
   const alert = (how === "run" ? ((await web.alerts?.()) ?? []) : []).find(
     ({ answer }) =>
       answer?.runbook === runbook && Object.entries(answer.inputs).every(([name, value]) => inputs[name] === value),
@@ -124,15 +145,7 @@ async function start(
   return await signIn.runs.start({
     ...wanted,
     ...kind,
+    unlessOpen: true,
     origin: { surface: "web", ...(alert && { alertGroup: alert.group }) },
-  });
-}
-
-function hasInputs({ runbook, inputs }: LoadedRun["run"], given: Inputs): boolean {
-  return Object.entries(runbook.inputs).every(([name, input]) => {
-    const text = Object.hasOwn(given, name) ? given[name] : undefined;
-    if (text === undefined) return inputs[name] === inputDefault(input);
-    const reading = readInputText(input, text);
-    return reading.ok && reading.value === inputs[name];
   });
 }

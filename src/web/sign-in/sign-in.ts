@@ -22,6 +22,10 @@ export type SignIn = {
   readonly actorOf: (identity: Identity) => Promise<Actor>;
   /** A string says why this person cannot be put in charge of a run. */
   readonly findResponder: (name: string) => Promise<Person | string>;
+  /** The listed people whom it finds. */
+  readonly responders: () => Promise<readonly Person[]>;
+  /** Undefined without Slack, through which calls for help go. */
+  readonly help: { readonly mayEscalate: boolean } | undefined;
   /** The people who are on call now. */
   readonly onCall: () => Promise<readonly Actor[]>;
   readonly anonymous: "summary" | "everything";

@@ -59,13 +59,17 @@ async function withTown(stores: Stores, work: (town: Town, runId: string) => Pro
   await left.begin();
   await right.begin();
   try {
-    const started = await left.start({
+    const request = {
       runbook: runbook.id,
       inputs: { cluster: "prod" },
       by: alice,
       origin: { surface: "cli" },
-    });
-    if (!started.ok) throw new Error(started.why);
+      unlessOpen: true,
+    } as const;
+    const starts = await Promise.all([left, right, left, right].map(async (replica) => await replica.start(request)));
+    const started = starts.find(({ ok }) => ok);
+    if (!started?.ok) throw new Error("no run was started");
+    expect(starts.flatMap((each) => (each.ok ? [] : each.alreadyOpen?.runId))).toEqual(Array(3).fill(started.runId));
     const { runId } = started;
     await work(townOf(stores[0], { left, right, runId, callLeft, answerCall: finishCall }), runId);
     expect(await stores[0].runs.verify(runId)).toBeUndefined();

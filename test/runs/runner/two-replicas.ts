@@ -7,7 +7,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { cluster, registriesOf, type ExternalSystem } from "./runner-fixture.ts";
 
 /** The parts of a store that a run service needs; both kinds of stores have them. */
-export type RunParts = Pick<Store, "runs" | "locks" | "holders">;
+export type RunParts = Pick<Store, "runs" | "locks" | "holders" | "timedLock">;
 
 /** Creates the run service of one replica on a real store with real time; it carries runs once `begin` was called. */
 export function createReplica(
@@ -20,6 +20,7 @@ export function createReplica(
     ...registries,
     store: store.runs,
     locks: store.locks,
+    timedLock: store.timedLock,
     services: {},
     holders: store.holders,
     holder,

@@ -33,7 +33,7 @@ describe("opening the runbook of an alert", () => {
   it("names the run that is open already, and starts no second one", async () => {
     const bot = await fires();
     bot.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...gateOpened());
-    expect(await openRunbook(bot, bot.click(VALUE))).toContain("This run is already open: started by alice");
+    expect(JSON.stringify(await openRunbook(bot, bot.click(VALUE)))).toMatch(/alice.*"Join".*"Start another"/u);
     expect(bot.runs.started).toEqual([]);
   });
 
@@ -81,8 +81,8 @@ describe("the form of an alert's runbook", () => {
     const bot = await fires(true);
     bot.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...gateOpened());
     await openRunbookForm(bot, bot.click(VALUE));
-    expect(bot.shown()).toContain("This run is already open: started by alice");
-    expect(bot.form()).toBeUndefined();
+    expect(bot.shown()).toMatch(/alice.*"Join"/u);
+    expect([bot.views.at(-1)?.submit?.text, bot.memory()]).toMatchObject(["Start another", { runId: "R1" }]);
   });
 
   it("starts the run when nothing is missing any more, and says so", async () => {

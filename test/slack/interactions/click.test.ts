@@ -220,9 +220,7 @@ describe("opening a runbook from an alert's card", () => {
     fixture.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }));
     await fixture.bot.idle();
     await fixture.slack.as("U0ALICE").click(isCard, ACTIONS.openRunbook);
-    expect((await fixture.slack.waitForEphemeral("U0ALICE", () => true)).text).toContain(
-      "already open: started by alice",
-    );
+    expect((await fixture.slack.waitForEphemeral("U0ALICE", () => true)).text).toContain("*alice* is on this");
     expect(fixture.runs.started).toEqual([]);
   });
 

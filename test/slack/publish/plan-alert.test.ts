@@ -198,3 +198,76 @@ describe("a group of several clusters", () => {
     expect(fixture.slack.messages().map(({ channel }) => channel)).toEqual([CHANNEL]);
   });
 });
+
+describe("an alert beside a run that began elsewhere", () => {
+  const cardOf = (fixture: PublisherFixture) => fixture.slack.messages().find(({ text }) => text.startsWith("Firing"));
+
+  it("follows the run as it starts, changes hands and ends, also over a restart", async () => {
+    await using fixture = await openPublisherFixture();
+    const bob = { id: "bob", name: "bob" };
+    await publish(fixture);
+    const seen = [];
+    for (const event of [started("R1"), { type: "Assigned", at: T0, by: bob, to: bob } as const, finished()]) {
+      if (event.type === "RunFinished") await fixture.restart();
+      fixture.runs.append("R1", event);
+      await fixture.idle();
+      seen.push([
+        textOf(cardOf(fixture))
+          .match(/alice|bob|nobody/gu)
+          ?.join(),
+        buttonsOf(cardOf(fixture))[0],
+      ]);
+    }
+    expect(seen).toEqual([
+      ["alice", ACTIONS.join],
+      ["bob", ACTIONS.join],
+      ["nobody", ACTIONS.openRunbook],
+    ]);
+  });
+
+  it("does not name a dry run", async () => {
+    await using fixture = await openPublisherFixture();
+    fixture.runs.append("R1", Object.assign(started("R1"), { dryRun: true }));
+    await publish(fixture);
+    expect(textOf(cardOf(fixture))).toContain("nobody");
+  });
+});
+
+describe("new alerts in a firing group", () => {
+  const sealed = (minute: number, ...nodes: readonly number[]) =>
+    alertGroup("firing", {
+      receivedAt: T0 + minute * 60_000,
+      alerts: nodes.map((n) => ({
+        ...ALERT,
+        fingerprint: `f${n}`,
+        labels: { ...ALERT.labels, vault_node: `vault-${n}` },
+      })),
+    });
+
+  it.each([
+    {
+      name: "once each",
+      groups: [sealed(1, 2, 1), sealed(2, 2, 1), sealed(3, 2, 1, 0)],
+      replies: ["vault-1", "vault-0"],
+    },
+    { name: "together", groups: [sealed(1, 2, 1, 3)], replies: ["vault-1,vault-3"] },
+    {
+      name: "once if they flap",
+      groups: [sealed(1, 2, 1), sealed(2, 2), sealed(3, 1), sealed(4, 2, 1)],
+      replies: ["vault-1"],
+    },
+    {
+      name: "again after an hour",
+      groups: [sealed(1, 2, 1), sealed(2, 2), sealed(62, 2, 1)],
+      replies: ["vault-1", "vault-1"],
+    },
+  ])("notify the channel $name", async ({ groups, replies }) => {
+    await using fixture = await openPublisherFixture();
+    for (const group of [sealed(0, 2), ...groups]) {
+      await publish(fixture, group);
+      await fixture.restart();
+    }
+    const sent = fixture.slack.messages().filter(({ broadcast }) => broadcast);
+    expect(sent.map(({ text }) => text.match(/vault-\d/gu)?.join())).toEqual(replies);
+  });
+});

@@ -194,7 +194,12 @@ describe("a run in slack", () => {
     expect(textOf(end)).toContain("vault-2 serves again.");
     expect(textOf(end)).toContain("after 1m 30s");
     expect(textOf(end)).toContain(`sha256:${"5f".repeat(32)}`);
-    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
+    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([
+      ACTIONS.details,
+      ACTIONS.statusUpdate,
+      ACTIONS.details,
+      ACTIONS.postmortem,
+    ]);
   });
 });
 
@@ -220,7 +225,12 @@ describe("a restart", () => {
     fixture.runs.append("R1", finished("aborted"));
     await fixture.restart();
     await fixture.idle();
-    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
+    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([
+      ACTIONS.details,
+      ACTIONS.statusUpdate,
+      ACTIONS.details,
+      ACTIONS.postmortem,
+    ]);
     expect(textOf(fixture.slack.messages().find(byKey("run:R1/stuck:step_down:1")))).toContain("the run ended");
   });
 

@@ -149,27 +149,35 @@ describe("the card says whose run it is", () => {
 
 describe("the card's buttons", () => {
   const cases: readonly { name: string; events: readonly RunEvent[]; offers: readonly string[] }[] = [
-    { name: "an open run: take over, abort", events: checked(), offers: [ACTIONS.takeOver, ACTIONS.abort] },
+    {
+      name: "an open run: take over, abort",
+      events: checked(),
+      offers: [ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
+    },
     {
       name: "a wait has no message of its own to press Skip at",
       events: waiting(),
-      offers: [ACTIONS.help, ACTIONS.skip, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.help, ACTIONS.skip, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     {
       name: "a held run may be re-opened here too",
       events: held(),
-      offers: [ACTIONS.reopen, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.reopen, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     {
       name: "a gate is approved at the gate, with all that it rests on",
       events: gateOpened(),
-      offers: [ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
-    { name: "a run that ended: only Details", events: [finished()], offers: [] },
+    { name: "a run that ended: no button that steers it", events: [finished()], offers: [] },
   ];
 
   it.each(cases)("$name", ({ events, offers }) => {
-    expect(actionsOf(messageOf(CARD, [started("R1"), ...events]))).toEqual([ACTIONS.details, ...offers]);
+    expect(actionsOf(messageOf(CARD, [started("R1"), ...events]))).toEqual([
+      ACTIONS.details,
+      ACTIONS.statusUpdate,
+      ...offers,
+    ]);
   });
 });
 
@@ -192,7 +200,13 @@ describe("the card's phases as Slack's plan", () => {
       const card = fitMessage(messageOf(CARD, deepRun("A step with words ".repeat(8)), { steps }));
       expect(JSON.stringify(card.blocks).length).toBeLessThanOrEqual(14_000);
       if (steps === "classic") expect(checkMessage(card, "update")).toBeUndefined();
-      expect(actionsOf(card)).toEqual([ACTIONS.details, ACTIONS.takeOver, ACTIONS.abort]);
+      expect(actionsOf(card)).toEqual([
+        ACTIONS.details,
+        ACTIONS.statusUpdate,
+        ACTIONS.getHelp,
+        ACTIONS.takeOver,
+        ACTIONS.abort,
+      ]);
     },
   );
 });

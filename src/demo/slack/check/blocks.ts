@@ -77,6 +77,7 @@ const initialValueFits: Check = (value, at, { report }) => {
 const choices = list(1, LIMITS.checkboxes.options, option);
 const inputElement = kinds("element", {
   ...SELECTS,
+  multi_users_select: object({ ...element, max_selected_items: int(1, 100) }),
   checkboxes: object({ ...element, options: required(choices), initial_options: choices }, optionsFit),
   plain_text_input: object(
     {
@@ -131,7 +132,12 @@ function unique(key: string, id: string, problem: string): Check {
 }
 
 export const anyBlock: Check = kinds("block", {
-  section: object({ ...block, text: required(eitherText(LIMITS.section.text)), accessory: actionElement }),
+  section: object({
+    ...block,
+    text: required(eitherText(LIMITS.section.text)),
+    accessory: actionElement,
+    expand: bool,
+  }),
   header: object({ ...block, text: required(plain(LIMITS.header.text)) }),
   divider: object(block),
   context: object({ ...block, elements: required(list(1, LIMITS.context.elements, eitherText(LIMITS.context.text))) }),

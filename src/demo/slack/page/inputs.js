@@ -45,6 +45,11 @@ function inputNode(part, context) {
   if (part.type === "external_select") return searchNode(part, context);
   if (part.type === "static_select") return selectNode(part, context);
   if (part.type === "checkboxes") return checkboxesNode(part);
+  if (part.type === "multi_users_select")
+    return checkboxesNode({
+      ...part,
+      options: context.users.map(({ id, name }) => ({ value: id, text: { type: "plain_text", text: name } })),
+    });
   return fieldNode(part);
 }
 

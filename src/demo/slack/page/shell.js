@@ -43,6 +43,7 @@ export function createShell({ render, toast, openThread }) {
     toast,
     state: () => here.state,
     contextOf: (target, errors) => ({
+      users: here.state.users,
       names: names(),
       state: here.state.chosen[target],
       errors,

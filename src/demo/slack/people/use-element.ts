@@ -131,6 +131,7 @@ function isChoice(type: string): boolean {
 /** Builds an element's state as Slack sends it. Throws for a value that is not among `options`. */
 export function stateOf(element: JsonObject, options: readonly JsonObject[], given: InputValue): JsonObject {
   const type = textAt(element, "type") ?? "";
+  if (type === "multi_users_select") return { type, selected_users: [given ?? []].flat() };
   if (type === "checkboxes") return { type, selected_options: severalOf(element, options, given) };
   if (isChoice(type))
     return {

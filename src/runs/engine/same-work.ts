@@ -1,0 +1,85 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
+import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { readInputText } from "../../runbook/input-value.ts";
+import { allSteps, stepAtPath } from "../../runbook/steps.ts";
+import type { FinishedRun, OpenRun } from "./run.ts";
+
+/** What someone is about to start. An input that is not given yet matches any value. */
+export type Work = {
+  readonly runbook: string;
+  readonly cluster: string | undefined;
+  readonly inputs: Readonly<Record<string, string>>;
+  readonly dryRun?: boolean;
+  readonly drill?: boolean;
+};
+
+/** The one definition of "already open": the first of these runs that does the work. */
+export function findSameWork(
+  runs: readonly { readonly run: OpenRun | FinishedRun }[],
+  work: Work,
+): OpenRun | undefined {
+  return runs.map(({ run }) => run).find((run): run is OpenRun => run.status === "open" && doesWork(run, work));
+}
+
+export function doesWork(run: OpenRun, work: Work): boolean {
+  if (run.cluster !== work.cluster || work.dryRun === true || !isAtWork(run)) return false;
+  // A real emergency must not be led into an exercise.
+  if (run.drill && work.drill !== true) return false;
+  if (RECOVERY_RUNBOOKS.has(work.runbook) && leadsRecovery(run)) return true;
+  return run.runbook.id === work.runbook ? hasSameTargets(run, work) : isInside(run, work.runbook);
+}
+
+function isAtWork({ dryRun, readOnly, cancelling }: OpenRun): boolean {
+  return !dryRun && readOnly === undefined && cancelling === undefined;
+}
+
+/** The recovery loop brings back every node, whichever the run began with. In a scheduled run it only names the step. */
+function leadsRecovery(run: OpenRun): boolean {
+  return (
+    run.origin.surface !== "schedule" &&
+    allSteps(run).some(({ step }) => "check" in step && step.check === NEXT_STEP_CHECK && "session" in step.with)
+  );
+}
+
+/** Their node is only where the work on the whole cluster begins. */
+const WHOLE_CLUSTER: ReadonlySet<string> = new Set(["rebuild-from-snapshot", "rollback-upgrade"]);
+
+/** A target is a node, or what an alert's label names, such as a mount. Another reason or version is no other work. */
+function hasSameTargets({ runbook, inputs }: OpenRun, work: Work): boolean {
+  if (WHOLE_CLUSTER.has(runbook.id)) return true;
+  return Object.entries(runbook.inputs).every(([name, input]) => {
+    const isTarget = input.type === "node" || (input.label !== undefined && input.label !== "alertname");
+    const given = Object.hasOwn(work.inputs, name) ? work.inputs[name] : undefined;
+    if (!isTarget || !given || inputs[name] === "") return true;
+    const reading = readInputText(input, given);
+    return reading.ok && reading.value === inputs[name];
+  });
+}
+
+function isInside(run: OpenRun, runbook: string): boolean {
+  return run.steps.some(({ id, status }) => {
+    const step = status === "running" ? stepAtPath(run, id) : undefined;
+    return step !== undefined && "include" in step && step.include === runbook;
+  });
+}
+
+export function inChargeSince({ notes, startedAt }: OpenRun): Timestamp {
+  return notes.findLast(({ kind }) => kind === "assigned")?.at ?? startedAt;
+}
+
+/** Such as "Sealed node (vault-2) on prod". */
+export function describeWork({ runbook, inputs, cluster, drill }: OpenRun): string {
+  const nodes = Object.entries(inputs).flatMap(([name, value]) =>
+    runbook.inputs[name]?.type === "node" && typeof value === "string" && value !== "" ? value : [],
+  );
+  return `${drill ? "Drill: " : ""}${runbook.title}${nodes.length === 0 ? "" : ` (${nodes.join(", ")})`} on ${cluster}`;
+}
+
+/** Such as "alice is on this since 18:40 UTC: Leader loss on prod". Another day has its date. */
+export function describeOpenRun(run: OpenRun, now: Timestamp): string {
+  const [today] = formatMinute(now).split(" ");
+  const since = formatMinute(inChargeSince(run)).replace(`${today} `, "");
+  return `${run.assignee.name} is on this since ${since} UTC: ${describeWork(run)}`;
+}

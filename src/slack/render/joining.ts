@@ -1,0 +1,23 @@
+import type { OpenRun } from "../../runs/engine/run.ts";
+import { describeWork, inChargeSince } from "../../runs/engine/same-work.ts";
+import { catchUpOf } from "../../runs/screen/catch-up.ts";
+import type { ScreenContext } from "../../runs/screen/screen.ts";
+import { ACTIONS, writeValue } from "../ids.ts";
+import type { Button } from "./content.ts";
+import { bold, code, line, time } from "./mrkdwn.ts";
+
+export function openRunText(run: OpenRun): string {
+  return `${bold(run.assignee.name)} is on this since ${time(inChargeSince(run))}: ${line(describeWork(run))}`;
+}
+
+export function joinButton({ id }: Pick<OpenRun, "id">): Button {
+  return { action: ACTIONS.join, text: "Join", value: writeValue(id, ""), style: "primary" };
+}
+
+export function catchUpText(run: OpenRun, screenContext: ScreenContext): string {
+  return catchUpOf(run, screenContext)
+    .map(
+      ({ label, text, quote }) => `*${label}:* ${line(text, 600)}${quote === undefined ? "" : ` ${code(quote, 320)}`}`,
+    )
+    .join("\n");
+}

@@ -1,0 +1,47 @@
+import { describe, expect, it } from "@jest/globals";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import { replay } from "../../../src/runs/engine/evolve.ts";
+import type { OpenRun, StepRecord } from "../../../src/runs/engine/run.ts";
+import { catchUpOf } from "../../../src/runs/screen/catch-up.ts";
+import { SEALED } from "../../slack/status-views.ts";
+import { gateOpened, started, T0 } from "../../slack/timeline.ts";
+
+const now = T0 + 60_000;
+const text = `${"failed to start: ".repeat(30)}permission denied`;
+const run = replay([
+  started("R1"),
+  { type: "Said", at: T0, kind: "log", text, by: undefined },
+  ...gateOpened(),
+]) as OpenRun;
+const withoutLogs = { ...SEALED, at: now };
+const withLogs = {
+  ...withoutLogs,
+  next: { logQuotes: [{ caption: "vault-2 exited", text }] },
+} as unknown as ClusterStatusView;
+
+function read(of: OpenRun, facts?: ClusterStatusView): string {
+  return catchUpOf(of, { facts, now })
+    .flatMap((line) => [line.text, line.quote ?? []].flat())
+    .join(" ");
+}
+
+describe("a catch-up", () => {
+  it("stays short after a long run, with the latest task and the end of the error", () => {
+    const task = { kind: "manual", status: "done", attempts: 1, endedAt: T0 };
+    const tasks = Array.from(
+      { length: 50 },
+      (_, n) => ({ ...task, id: `t${n}`, title: `Start node-${n}` }) as StepRecord,
+    );
+    const shown = read({ ...run, steps: [...tasks, ...run.steps] }, withLogs);
+    expect(shown).toMatch(/Degraded.*permission denied.*node-49.*Approve/u);
+    expect(shown.split(" ").length).toBeLessThan(70);
+  });
+
+  it("takes no log text from the run's record", () => {
+    expect(read(run, withoutLogs)).not.toContain("denied");
+  });
+
+  it("does not give an old reading as the state", () => {
+    expect(read(run, { ...withoutLogs, condition: "Healthy", at: T0 - 1 })).toMatch(/^Unknown/u);
+  });
+});
