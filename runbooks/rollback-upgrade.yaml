@@ -30,7 +30,7 @@ inputs:
   version:
     type: string
     pattern: '\d{1,4}\.\d{1,4}\.\d{1,4}(-[0-9A-Za-z.]{1,20})?(\+[0-9A-Za-z.]{1,30})?'
-    description: The old version, which ran when the snapshot was taken, like 2.6.2.
+    description: The old version, which ran when the snapshot was taken, like 1.20.4 for Vault or 2.6.2 for OpenBao.
   snapshot:
     type: string
     pattern: '[A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap'

@@ -34,7 +34,7 @@ inputs:
   version:
     type: string
     pattern: '\d{1,4}\.\d{1,4}\.\d{1,4}(-[0-9A-Za-z.]{1,20})?(\+[0-9A-Za-z.]{1,30})?'
-    description: The version to install, like 2.7.2 or 1.21.2+ent.
+    description: The version to install, like 1.21.4 or 1.21.4+ent for Vault, or 2.7.2 for OpenBao.
   snapshot:
     type: string
     pattern: '[A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap'

@@ -1,7 +1,8 @@
 import { formatDuration, parseDuration } from "../lib/duration.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { fitsPattern, patternExamples } from "./pattern-example.ts";
+import { describePattern } from "./describe-pattern.ts";
+import { fitsPattern } from "./pattern-example.ts";
 import type { AnswerSpec, Input } from "./input-schema.ts";
 
 /** The type and limits of an input or an answer. */
@@ -81,24 +82,21 @@ function readName(spec: Spec<"string" | "enum" | "node" | "cluster">, value: str
   if (spec.type === "enum" && !spec.options.includes(value))
     return invalid(`must be one of ${spec.options.join(", ")}${optionHint(value, spec.options)}`);
   if (spec.type === "string" && spec.pattern !== undefined && !fitsPattern(spec.pattern, value))
-    return invalid(`must ${describePattern(spec.pattern) ?? "have the form that the runbook describes"}`);
+    return invalid(`must be ${describePattern(spec.pattern) ?? "in the form that the runbook describes"}`);
   return spec.type !== "string" && value === "" ? invalid("must not be empty") : { ok: true, value };
 }
 
-/** A description with an example of its own needs no second one. */
-function textHint({ pattern, description = "" }: Spec<"string"> & Pick<Input, "description">): string | undefined {
+/** A default, or an example in the description, already shows the form. */
+function textHint({
+  pattern,
+  description = "",
+  default: preset = "",
+}: Spec<"string"> & Pick<Input, "description">): string | undefined {
   const form =
-    pattern === undefined || /\b(?:like|such as|example)\b/u.test(description) ? undefined : describePattern(pattern);
-  return form === undefined ? undefined : `Must ${form}`;
-}
-
-/** People are never shown the regular expression. */
-function describePattern(pattern: string): string | undefined {
-  const examples = patternExamples(pattern)
-    .map((text) => `"${text}"`)
-    .join(" or ");
-  if (examples === "") return undefined;
-  return /^[\w |-]+$/u.test(pattern) ? `be ${examples}` : `look like ${examples}`;
+    pattern === undefined || preset !== "" || /\b(?:like|such as|example)\b/u.test(description)
+      ? undefined
+      : describePattern(pattern);
+  return form === undefined ? undefined : `Must be ${form}`;
 }
 
 /** Release notes write `v2.8.0` where Vault reports `2.8.0`. */

@@ -41,7 +41,8 @@ const SIGNS: ReadonlyMap<string, string> = new Map([
   ["+", "{1,}"],
 ]);
 
-function takeCount(tokens: string[]): { readonly least: number; readonly most: number } {
+/** Consumes the quantifier at the front, if there is one. */
+export function takeCount(tokens: string[]): { readonly least: number; readonly most: number } {
   const [next = ""] = tokens;
   const [, least, most = least] = /^\{(\d+)(?:,(\d*))?\}/u.exec(SIGNS.get(next) ?? next) ?? [];
   if (least === undefined) return { least: 1, most: 1 };

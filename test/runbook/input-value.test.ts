@@ -32,7 +32,7 @@ describe("readInputText", () => {
   });
 
   it.each<{ name: Name; text: string; why: string }>([
-    { name: "text", text: "x", why: 'must look like "ABC-1"' },
+    { name: "text", text: "x", why: 'must be text like "ABC-1"' },
     { name: "plain", text: "x".repeat(201), why: "is longer than 200 characters" },
     { name: "node", text: " ", why: "must not be empty" },
     { name: "choice", text: "fats", why: 'must be one of fast, slow; did you mean "fast"?' },

@@ -1,4 +1,5 @@
 import { formatDuration } from "../../lib/duration.ts";
+import { describePattern } from "../../runbook/describe-pattern.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
@@ -317,7 +318,7 @@ export function describeValidAnswers(answer: AnswerSpec): string {
     case "duration":
       return `a time like 30s or 5m${bounds(durationText(answer.min), durationText(answer.max))}`;
     default:
-      return answer.pattern === undefined ? "text" : `text that fits ${answer.pattern}`;
+      return describePattern(answer.pattern ?? "") ?? "text";
   }
 }
 

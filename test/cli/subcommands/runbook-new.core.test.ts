@@ -107,7 +107,7 @@ describe("sealwatch runbook new", () => {
       expect((await own("a", "--action", "rotate-key")).err).toContain("--example key=VALUE is missing");
       const flags = ["a", "--title", "t", "--action", "rotate-key", "--config", config];
       const { code, err } = await converse(["orders", "k-7", "", ""], ...flags);
-      expect([code, err]).toEqual([0, 'The answer must look like "k-1".']);
+      expect([code, err]).toEqual([0, 'The answer must be text like "k-1".']);
       expect(await read("a.test.yaml")).toMatchObject({ config: "sealwatch.conf", inputs: { key: "k-7" } });
     });
 

@@ -11,7 +11,7 @@ const cases: readonly { answer: AnswerSpec; words: string }[] = [
   { answer: { type: "int", min: 0 }, words: "a whole number of at least 0" },
   { answer: { type: "duration", max: 3_600_000 }, words: "a time like 30s or 5m of at most 1h" },
   { answer: { type: "string" }, words: "text" },
-  { answer: { type: "string", pattern: "[a-z]+" }, words: "text that fits [a-z]+" },
+  { answer: { type: "string", pattern: "[a-z]+" }, words: "only lowercase letters" },
 ];
 
 describe("describeValidAnswers", () => {

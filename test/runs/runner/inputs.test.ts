@@ -47,7 +47,7 @@ describe("resolveInputs", () => {
     {
       name: "a text that does not fit",
       given: { cluster: "prod", node: "vault-1", ticket: "x" },
-      why: 'input "ticket" must look like "ABC-1"',
+      why: 'input "ticket" must be text like "ABC-1"',
     },
   ])("refuses $name", ({ given, why }) => {
     expect(resolveInputs(runbook, given, clusters)).toEqual({ ok: false, why });
@@ -94,7 +94,7 @@ describe("resolveInputs", () => {
 
   it("says everything that is wrong at once", () => {
     expect(resolveInputs(runbook, { ticket: "x" }, clusters)).toMatchObject({
-      why: 'input "cluster" is missing (which cluster); input "node" is missing; input "ticket" must look like "ABC-1"',
+      why: 'input "cluster" is missing (which cluster); input "node" is missing; input "ticket" must be text like "ABC-1"',
     });
   });
 });
