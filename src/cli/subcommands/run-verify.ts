@@ -10,7 +10,7 @@ import { chainHash } from "../../runs/store/chain.ts";
 import { EXIT, type Io } from "../io.ts";
 import { noSuchRun, withCore, type RunTerminal } from "../run/run-terminal.ts";
 
-/** `head` is a head hash that the user noted earlier, or a prefix of it. */
+/** `head` is a head hash that the user noted earlier, a prefix of it, or a link that ends with it. */
 export type VerifyOptions = { readonly json: boolean; readonly head: string | undefined };
 
 /** Recomputes the hash chain of a stored run; exit code 1 if an entry does not match. */
@@ -70,7 +70,7 @@ function report(io: Io, { name, result, hashes, checked }: Finding, { json, head
   const noted = head
     ?.trim()
     .toLowerCase()
-    .replace(/^sha256:/u, "");
+    .replace(/^(?:.*#)?sha256(?::|%3a)/u, "");
   // Any entry may match: a head that was noted while the run was open belongs to an earlier entry.
   const notedEntry = noted === undefined ? undefined : hashes.findIndex((hash) => hash.startsWith(digest(noted))) + 1;
   const why = result.why ?? strayHead(noted, notedEntry);
@@ -93,7 +93,7 @@ function report(io: Io, { name, result, hashes, checked }: Finding, { json, head
 /** An attacker who rewrites the entries and all hashes leaves a valid chain. Only a head kept elsewhere shows that. */
 function comparison(notedEntry: number | undefined, entries: number): string {
   if (notedEntry === undefined)
-    return "compare the head with the one at the end of the run's Slack thread and on its page: someone who rewrote this whole timeline could not change those (--head compares one that you noted)";
+    return "compare the head with one kept elsewhere, which someone who rewrote this whole timeline could not change: give --head the link at the end of the run's Slack thread, or a head that you noted";
   const rest = notedEntry < entries ? `, at entry ${notedEntry}; it says nothing of the later entries` : "";
   return `the head that you noted is in it${rest}`;
 }

@@ -3,13 +3,13 @@ import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { chartsOfRemarks, remarkBlocks } from "./remarks.ts";
 import { buttons, context, section, type DesiredMessage } from "./content.ts";
-import { code, line } from "./mrkdwn.ts";
+import { line, link } from "./mrkdwn.ts";
 import { detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { formatModePrefix, outcomeSign, took } from "./run-status.ts";
+import { formatModePrefix, outcomeSign, pageOf, took } from "./run-status.ts";
 import { runLine, runText } from "./runbook-text.ts";
 
-/** How a run ended, and the head of its hash chain to compare with `sealwatch run verify`. */
+/** How a run ended. Its link holds the head of the hash chain, out of reach of someone who rewrites the store. */
 export function endMessage(
   run: FinishedRun,
   head: string,
@@ -32,7 +32,10 @@ export function endMessage(
         detailsButton(run),
         ...(run.dryRun ? [] : [postmortem]),
       ),
-      context(`after ${took(run)}`, `chain head ${code(`sha256:${head}`)}`),
+      context(
+        `after ${took(run)}`,
+        link(`${pageOf(run, runContext.externalUrl)}#sha256:${head}`, "Record of this run"),
+      ),
     ],
     ...chartsOfRemarks(run, remarks),
   };

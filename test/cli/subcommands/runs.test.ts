@@ -87,7 +87,12 @@ describe("sealwatch run verify", () => {
     const [listed] = JSON.parse((await call(["runs", "--json", "--config", files.config])).out) as { head: string }[];
     const verify = async (head: string) => await call(["run", "verify", "R1", "--head", head, "-c", files.config]);
     const noted = (listed?.head ?? "").slice("sha256:".length);
-    for (const head of [listed?.head ?? "", noted, noted.slice(0, 12)])
+    for (const head of [
+      listed?.head ?? "",
+      noted,
+      noted.slice(0, 12),
+      `https://sealwatch.example/runs/R1#${listed?.head}`,
+    ])
       expect(await verify(head)).toMatchObject({ code: 0, out: expect.stringContaining("that you noted is in it") });
     expect(await verify("0".repeat(64))).toMatchObject({ code: 1, out: "" });
     expect((await verify("0".repeat(64))).err).toMatch(/rewritten.*another run/u);
