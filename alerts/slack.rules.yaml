@@ -37,5 +37,5 @@ groups:
           description: >-
             Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal
             and the web UI work.
-            Next: type /vault status, which names a channel or a token that Slack refuses, or run sealwatch slack check.
+            Next: type `/vault status`, which names a channel or a token that Slack refuses, or run sealwatch slack check.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

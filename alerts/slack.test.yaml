@@ -17,7 +17,7 @@ tests:
               summary: "sealwatch cannot bring its messages in Slack up to date"
               description: >-
                 Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal and the web UI work.
-                Next: type /vault status, which names a channel or a token that Slack refuses, or run sealwatch slack check.
+                Next: type `/vault status`, which names a channel or a token that Slack refuses, or run sealwatch slack check.
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for two replicas, of which one sees only the last repeat of the alert that waits"

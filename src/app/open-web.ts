@@ -61,6 +61,7 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
       exportRun,
       signIn,
       slackUrl,
+      slackCommand: slack?.command,
       site,
       leftOut: reloadable.leftOut,
       errors,

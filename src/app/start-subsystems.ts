@@ -214,6 +214,7 @@ async function readSlackConfig(slack: Slack, environment: SecretEnvironment): Pr
     proxies: environment.env,
     steps,
     escalateTo,
+    command: slack.command,
     remindAfterMs: slack.remindAfter,
     escalateAfterMs: slack.escalateAfter,
     botToken: await readSecret(slack.botToken, environment),

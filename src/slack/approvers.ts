@@ -19,13 +19,16 @@ export function approversOf({
     const able = allowed.filter(({ slackId }) => !barred.has(slackId));
     const missing = gate.approvals - gate.votes.length;
     const drivers = idsOf(able.filter(drives));
-    const others = userGroups.length > 0 && able.length > 0 ? userGroups : idsOf(preferApprovers(able, missing));
+    const preferred = idsOf(preferApprovers(able, missing));
+    const byGroup = userGroups.length > 0 && able.length > 0;
+    const others = byGroup ? userGroups : preferred;
     const onCall = idsOf(able).filter((slackId) => askFirst.includes(slackId));
     const all = [...new Set([...drivers, ...onCall, ...others])].slice(0, MAX_MENTIONS);
     const isShort = people.length > 0 && able.length < missing;
     return {
       first: [drivers, onCall.slice(0, MAX_MENTIONS)].find(({ length }) => length >= missing) ?? all,
       all,
+      ...(byGroup && { inGroups: preferred.slice(0, MAX_MENTIONS) }),
       ...(isShort && { shortage: { able: able.length, barred: [...barred.values()] } }),
     };
   };

@@ -48,25 +48,21 @@ function isOurs(
   return where === channel || clusters.some(({ name }) => channelOf(name) === where);
 }
 
+/** Only the direct message counts as a warning, because Slack does not promise to deliver an ephemeral one. */
 async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
-  const content = warning(kind, await deletionOf(bot, message));
-  const ways = [
-    async () => await bot.outgoing.postEphemeral({ channel, threadTs }, author, content),
-    async () => await bot.outgoing.direct(author, content),
-  ];
-  for (const way of ways) {
-    try {
-      await way();
-      return true;
-    } catch (error) {
+  const content = warning(kind, channel, await deletionOf(bot, message));
+  const results = await Promise.allSettled([
+    bot.outgoing.direct(author, content),
+    bot.outgoing.postEphemeral({ channel, threadTs }, author, content),
+  ]);
+  for (const result of results)
+    if (result.status === "rejected")
       bot.logger.warn("cannot tell a person that they pasted a secret", {
         kind,
-        error: redact(toFailure(error).message),
+        error: redact(toFailure(result.reason).message),
       });
-    }
-  }
-  return false;
+  return results[0].status === "fulfilled";
 }
 
 /** The value for the delete button; undefined if the author must delete the message by hand. */
@@ -81,8 +77,9 @@ async function deletionOf(bot: ScanDependencies, message: PersonMessage): Promis
   }
 }
 
-function warning(kind: string, deletion: string | undefined): Content {
-  const head = `:rotating_light: *Your message seems to contain a ${kind}.* Everybody in this channel can read it, and Slack keeps it.`;
+/** It does not link to the message, because a preview of the link would repeat the secret. */
+function warning(kind: string, channel: string, deletion: string | undefined): Content {
+  const head = `:rotating_light: *Your message seems to contain a ${kind}.* Everybody in <#${channel}> can read it, and Slack keeps it.`;
   const remove =
     deletion === undefined ? `Delete the message: ${DELETE_YOURSELF}.` : "Delete the message with the button below.";
   const steps = `*1.* Invalidate it: ${rotation(kind)}.\n*2.* ${remove} Deleting is not enough: it may have been read, sent in notifications or exported.`;

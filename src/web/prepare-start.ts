@@ -1,6 +1,7 @@
 import { suggestion } from "../lib/nearest.ts";
 import { findSecret } from "../lib/secret.ts";
 import { shellWord } from "../lib/shell-word.ts";
+import { DEFAULT_COMMAND } from "../lib/slash-command.ts";
 import { defaultText, readInputText } from "../runbook/input-value.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { Input } from "../runbook/input-schema.ts";
@@ -13,12 +14,12 @@ type StartCommands = { readonly slack: string; readonly terminal: string };
  * Missing values appear as `<name>`, and an empty default is left out. Values come from a link, so they MUST be quoted
  * for the shell.
  */
-export function startCommands({ id, inputs }: Runbook, known: KnownInputs): StartCommands {
+export function startCommands({ id, inputs }: Runbook, known: KnownInputs, command = DEFAULT_COMMAND): StartCommands {
   const args = Object.keys(inputs)
     .filter((name) => known[name] !== "")
     .map((name) => `${name}=${Object.hasOwn(known, name) ? shellWord(known[name] ?? "") : `<${name}>`}`);
   const rest = [id, ...args].join(" ");
-  return { slack: `/vault runbook ${rest}`, terminal: `sealwatch run ${rest}` };
+  return { slack: `${command} runbook ${rest}`, terminal: `sealwatch run ${rest}` };
 }
 
 /** The valid inputs from a link to a runbook, and what is wrong with the others. */

@@ -20,6 +20,7 @@ export const PEOPLE = [
 
 type Parts = {
   readonly slack?: object;
+  readonly cluster?: object;
   readonly access?: object;
   readonly externalUrl?: string;
   readonly standIn?: Partial<Parameters<typeof startSlackStandIn>[0]>;
@@ -27,7 +28,7 @@ type Parts = {
 };
 
 /** A stand-in for Slack and a configuration that names it; no cluster is contacted. */
-export async function startSlackFiles({ slack = {}, access = {}, externalUrl, standIn, env }: Parts = {}) {
+export async function startSlackFiles({ slack = {}, access = {}, cluster, externalUrl, standIn, env }: Parts = {}) {
   const directory = await temporaryDirectory();
   const workspace = await startSlackStandIn({
     users: [
@@ -45,7 +46,7 @@ export async function startSlackFiles({ slack = {}, access = {}, externalUrl, st
     config,
     stringify({
       ...(externalUrl === undefined ? {} : { externalUrl }),
-      clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:9" }] }],
+      clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:9" }], ...cluster }],
       slack: {
         botToken: { env: "BOT" },
         appToken: { env: "APP" },

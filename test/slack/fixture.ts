@@ -9,6 +9,7 @@ import { scopesFor } from "../../src/slack/setup/needs.ts";
 import { startSlackBot, type SlackBot } from "../../src/slack/start-bot.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { fakeClusterOf, fakeNode, leader, sealStatus } from "../vault/fake-node.ts";
+import { buttonLabels, longLabels } from "./button-labels.ts";
 import { identify, memoryAlerts, memoryMessages, memoryRuns, USERS } from "./memory.ts";
 import { runbook, T0 } from "./timeline.ts";
 import { until } from "./until.ts";
@@ -142,6 +143,8 @@ export async function openBotFixture(
     [Symbol.asyncDispose]: async () => {
       await fixture.bot.stop();
       await slack[Symbol.asyncDispose]();
+      const tooLong = longLabels(buttonLabels(slack.payloads()));
+      if (tooLong.length > 0) throw new Error(`Slack may cut these buttons: ${tooLong.join(", ")}`);
     },
   };
   return fixture;

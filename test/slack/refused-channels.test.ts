@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { openPublisherFixture, type PublisherFixture } from "./publish/publisher-fixture.ts";
-import { alertGroup, gateOpened, started, T0 } from "./timeline.ts";
-import { CHANNEL, openBotFixture, textOf, until, type BotFixture } from "./fixture.ts";
+import { keysOf, openPublisherFixture, type PublisherFixture } from "./publish/publisher-fixture.ts";
+import { alertGroup, gateOpened, manualBegun, started, T0 } from "./timeline.ts";
+import { buttonsOf, CHANNEL, openBotFixture, textOf, until, type BotFixture } from "./fixture.ts";
 
 const OTHER = "C0OTHER";
 const waits = { remindAfterMs: 3_600_000, escalateAfterMs: 3_600_000, escalateTo: undefined };
@@ -44,6 +44,9 @@ describe("a channel that Slack refuses", () => {
   it.each([
     { error: "not_in_channel", kind: "channel" },
     { error: "restricted_action", kind: "channel" },
+    { error: "restricted_action_read_only_channel", kind: "channel" },
+    { error: "restricted_action_thread_only_channel", kind: "channel" },
+    { error: "restricted_action_not_yet_invented", kind: "channel" },
     { error: "token_revoked", kind: "token" },
     { error: "missing_scope", kind: "token" },
   ])("is stored for every replica when Slack returns $error", async ({ error, kind }) => {
@@ -67,7 +70,7 @@ describe("a channel that Slack refuses", () => {
     await until(() => [...press.messages.all.values()].some(({ ts }) => ts !== undefined));
     await press.restart();
     await untilRetried(press, 3);
-    const [notice, ...others] = press.slack.messages();
+    const [notice, ...others] = [...press.slack.messages(), ...press.slack.directMessages(escalateTo)];
     expect(others).toEqual([]);
     expect(notice?.text).toContain(`${begins} *sealwatch cannot post in <#${CHANNEL}>*`);
     expect(textOf(notice)).toContain("Firing: VaultNodeSealed");
@@ -100,5 +103,34 @@ describe("a channel that Slack refuses", () => {
     const cards = moved.filter(({ threadTs }) => threadTs === undefined);
     expect(cards.map(({ text }) => text.slice(0, 9)).toSorted()).toEqual(["A node is", "Resolved:"]);
     expect(moved.filter(({ threadTs }) => cards.some(({ ts }) => ts === threadTs))).toHaveLength(2);
+  });
+});
+
+describe.each(["locked", "non-threadable"])("a %s thread", (kind) => {
+  it.each([
+    { name: "gate", events: gateOpened() },
+    { name: "task", events: manualBegun() },
+  ])("has its $name in the channel, once and with the cluster's name", async ({ events }) => {
+    await using press = await openPublisherFixture();
+    press.runs.append("R1", started("R1"));
+    await press.idle();
+    const lockedThreads = press.slack.messages().map(({ ts }) => ts);
+    press.slack.setChannel({
+      id: CHANNEL,
+      name: "ops",
+      ...(kind === "locked" ? { lockedThreads } : { nonThreadable: true }),
+    });
+    press.runs.append("R1", ...events);
+    await press.idle();
+    await press.restart();
+    await press.time.pass(20_000);
+    await press.idle();
+    const last = press.slack.messages().at(-1);
+    expect(last).toMatchObject({ channel: CHANNEL, threadTs: undefined });
+    expect(buttonsOf(last)).not.toEqual([]);
+    expect(JSON.stringify(last?.blocks[0])).toContain("on `prod`");
+    expect(keysOf(press.slack).at(-1)).toMatch(/\/(?:gate|manual):/u);
+    expect(keysOf(press.slack)).toEqual([...new Set(keysOf(press.slack))]);
+    expect(press.slack.calls().filter(({ ok }) => !ok)).toHaveLength(1);
   });
 });

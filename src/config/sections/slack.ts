@@ -25,6 +25,13 @@ export const Slack = z.strictObject({
     .record(z.string(), Channel)
     .default({})
     .describe("Channel ids by cluster name, for clusters whose cards go elsewhere."),
+  command: z
+    .string()
+    .regex(/^\/[a-z0-9_-]{1,31}$/u, "a slash and up to 31 lowercase letters, digits, - or _, like /vault-staging")
+    .optional()
+    .describe(
+      "The slash command in the manifest and in texts, one for each installation in a workspace; default: `/vault`.",
+    ),
   postProblems: z
     .boolean()
     .optional()
@@ -37,7 +44,7 @@ export const Slack = z.strictObject({
     .default("classic")
     .describe("How a card shows its phases: `plan` is Slack's plan block, which old clients cannot show."),
   remindAfter: Interval.prefault("5m").describe(
-    "Time without an answer after which a reminder is posted in the thread.",
+    "Time without an answer after which people are reminded, in the thread and by direct message.",
   ),
   escalateAfter: Interval.prefault("15m").describe(
     "Time without an answer after which `escalateTo` is notified, once.",

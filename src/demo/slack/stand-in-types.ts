@@ -61,8 +61,9 @@ type StateReaders = {
   /** The base URL of the Web API, with a trailing slash: pass it to the bot as `apiUrl`. */
   readonly apiUrl: string;
   readonly pageUrl: string;
-  /** Every message in its current form, oldest first. */
+  /** Every message of the channels in its current form, oldest first. */
   readonly messages: () => readonly StandInMessage[];
+  readonly directMessages: (userId: string) => readonly StandInMessage[];
   readonly deleted: () => readonly DeletedMessage[];
   readonly ephemerals: (userId: string) => readonly StandInEphemeral[];
   readonly views: (userId: string) => readonly StandInView[];

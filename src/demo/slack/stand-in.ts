@@ -126,11 +126,13 @@ function createControls(internals: Internals): Omit<SlackStandIn, DirectMembers>
   return { ...reads(workspace), ...waits(workspace), ...connectionControls(internals), ...administration(workspace) };
 }
 
-type StateReaders = "messages" | "deleted" | "ephemerals" | "views" | "homes" | "files" | "calls" | "payloads";
+type StateReaders =
+  "messages" | "directMessages" | "deleted" | "ephemerals" | "views" | "homes" | "files" | "calls" | "payloads";
 
 function reads(workspace: Workspace): Pick<SlackStandIn, StateReaders> {
   return {
-    messages: () => [...workspace.messages],
+    messages: () => messagesWith(workspace, undefined),
+    directMessages: (userId) => messagesWith(workspace, userId),
     deleted: () => [...workspace.deleted],
     ephemerals: (userId) => workspace.ephemerals.filter((ephemeral) => ephemeral.userId === userId),
     views: (userId) => workspace.views.filter((view) => view.userId === userId),
@@ -141,14 +143,19 @@ function reads(workspace: Workspace): Pick<SlackStandIn, StateReaders> {
   };
 }
 
+/** The direct messages with a person or, without one, the messages of all channels. */
+function messagesWith({ messages, channels }: Workspace, userId: string | undefined): Workspace["messages"] {
+  return messages.filter(({ channel }) => channels.find(({ id }) => id === channel)?.im === userId);
+}
+
 type Waiters = "waitForMessage" | "waitForEphemeral" | "waitForView" | "waitForHome";
 const WAIT_MS = 10_000;
 
 function waits(workspace: Workspace): Pick<SlackStandIn, Waiters> {
-  const { messages, ephemerals, views, homes } = workspace;
+  const { ephemerals, views, homes } = workspace;
   return {
     waitForMessage: async (fits, timeoutMs = WAIT_MS) =>
-      await waitFor(workspace, () => messages.findLast(fits), timeoutMs),
+      await waitFor(workspace, () => messagesWith(workspace, undefined).findLast(fits), timeoutMs),
     waitForEphemeral: async (userId, fits, timeoutMs = WAIT_MS) =>
       await waitFor(workspace, () => ephemerals.findLast((held) => held.userId === userId && fits(held)), timeoutMs),
     waitForView: async (userId, callbackId, timeoutMs = WAIT_MS) =>

@@ -52,6 +52,10 @@ export type StandInChannel = {
   readonly members?: readonly string[];
   readonly private?: boolean;
   readonly archived?: boolean;
+  readonly readOnly?: boolean;
+  readonly nonThreadable?: boolean;
+  /** The ts of each locked thread's root. */
+  readonly lockedThreads?: readonly string[];
   /** For direct messages: the person's id. */
   readonly im?: string;
 };

@@ -19,7 +19,7 @@ export function helpContent(subcommands: Readonly<Record<string, Subcommand>>, {
   const usable = Object.values(subcommands).filter(({ open }) => open || role !== undefined);
   const lines = usable.map(({ usage, summary }) => `${code(`/vault ${usage}`)} ${summary}`);
   return {
-    text: "What /vault can do",
+    text: "What sealwatch can do",
     blocks: [
       section(lines.join("\n")),
       section(

@@ -3,9 +3,11 @@ import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Secret } from "../../lib/secret.ts";
+import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
 import type { Block, Content } from "../render/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../render/limits.ts";
 import { clean, cut } from "../render/mrkdwn.ts";
+import { renameCommand } from "../render/rename-command.ts";
 import { noopObserver, type CallResult, type SlackObserver } from "../observer.ts";
 import type { OutgoingClient, MessageLocation, Upload } from "../outgoing.ts";
 import {
@@ -22,6 +24,8 @@ export type OutgoingOptions = SlackRoute & {
   readonly botToken: Secret;
   /** An admin's user token, which can delete anyone's message. */
   readonly deletionToken?: Secret | undefined;
+  /** The slash command as texts name it; default: `/vault`. */
+  readonly command?: string | undefined;
   readonly clock: Clock;
   readonly observer?: SlackObserver;
   readonly logger: Logger;
@@ -42,12 +46,19 @@ export function createOutgoing(options: OutgoingOptions): OutgoingClient {
   const interactive = client(botToken, INTERACTIVE_MS);
   const background = client(botToken, backgroundMs);
   const admin = deletionToken === undefined ? undefined : client(deletionToken, INTERACTIVE_MS);
-  const withFallback = createBlockFallback(options.logger);
+  const { command = DEFAULT_COMMAND } = options;
+  const fallback = createBlockFallback(options.logger);
+  const withFallback: WithFallback = async (wanted, call) => await fallback(renameCommand(wanted, command), call);
   return {
     ...messageCalls(background, instrumented, withFallback, clock),
     ...replyCalls(interactive, instrumented, fetch, withFallback),
     ...viewCalls({ interactive, background, counted: instrumented, withFallback }),
     ...fileCalls(background, instrumented, fetch),
+    viewErrors: (errors) => {
+      const fit = (text: string): string => cut(clean(renameCommand({ text }, command).text), MAX.errorText);
+      const entries = Object.entries(errors).map(([block, text]) => [block, fit(text)] as const);
+      return { response_action: "errors", errors: Object.fromEntries(entries) };
+    },
     findKeys: async (location, since) => await findKeys(pagesOf(background, instrumented, location), location, since),
     deleteAsUser:
       admin &&
@@ -133,7 +144,7 @@ function replyCalls(
   instrumented: InstrumentedCall,
   fetch: SlackFetch,
   withFallback: WithFallback,
-): Pick<OutgoingClient, "postEphemeral" | "respond" | "permalink" | "viewErrors"> {
+): Pick<OutgoingClient, "postEphemeral" | "respond" | "permalink"> {
   return {
     postEphemeral: async ({ channel, threadTs }, user, content) => {
       const thread = threadTs === undefined ? {} : { thread_ts: threadTs };
@@ -153,10 +164,6 @@ function replyCalls(
         async () => await client.chat.getPermalink({ channel, message_ts }),
       );
       return response.permalink ?? "";
-    },
-    viewErrors: (errors) => {
-      const cutErrors = Object.entries(errors).map(([block, text]) => [block, cut(clean(text), MAX.errorText)]);
-      return { response_action: "errors", errors: Object.fromEntries(cutErrors) as Record<string, string> };
     },
   };
 }

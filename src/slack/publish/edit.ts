@@ -1,7 +1,15 @@
 import type { SentMessage } from "../../runs/runner/ports.ts";
 import type { Content, DesiredMessage } from "../render/content.ts";
 import { CLOSED_UNSEEN, closedDigest, digestOf, isInsteadOf, partial } from "./ledger.ts";
-import { isFormerChannel, lookUp, refusalOf, sendWithFallback, type Sender, type Thread } from "./sender.ts";
+import {
+  isFormerChannel,
+  lookUp,
+  refusalOf,
+  sendWithFallback,
+  writableThread,
+  type Sender,
+  type Thread,
+} from "./sender.ts";
 
 export type PostedMessage = SentMessage & { readonly ts: string };
 
@@ -38,7 +46,8 @@ type CloseRequest = { readonly record: SentMessage; readonly content: Content; r
  */
 export async function close(sender: Sender, closing: CloseRequest): Promise<void> {
   const { record, content, thread } = closing;
-  if (record.ts === undefined) return await closeUnseen(sender, closing);
+  if (record.ts === undefined)
+    return await closeUnseen(sender, { ...closing, thread: await writableThread(sender, thread) });
   const { outgoing, ledger } = sender;
   const { channel, ts } = record;
   try {

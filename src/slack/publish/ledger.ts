@@ -68,6 +68,11 @@ export function createLedger(messages: MessageStore, recent: Recent, clock: Cloc
   };
 }
 
+/** A ts is the time at which Slack accepted the message, in seconds. */
+export function postedAt(record: SentMessage | undefined): Timestamp | undefined {
+  return record?.ts === undefined ? undefined : Math.floor(Number(record.ts) * 1000);
+}
+
 /** True if the record's message was given up and has not been replaced yet. */
 export function isInsteadOf({ ts, digest }: SentMessage): boolean {
   return ts === undefined && INSTEAD_OF.test(digest);

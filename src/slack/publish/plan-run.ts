@@ -9,6 +9,7 @@ import { hasSituation, isOutdated } from "../../runs/screen/situation.ts";
 import { assignRemarks, withRemarks } from "../render/remarks.ts";
 import { closedMessage } from "../render/closed-request.ts";
 import type { RenderedMessages, DesiredMessage } from "../render/content.ts";
+import { directContent, withRunName } from "../render/outside-thread.ts";
 import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../render/run-context.ts";
 import { runMessages } from "../render/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
@@ -17,10 +18,11 @@ import type { Delay } from "../timing.ts";
 import { classifySlackError } from "../web-client.ts";
 import { close } from "./edit.ts";
 import { EDIT_LANE, type Rank } from "./lanes.ts";
-import { isClosed, isClosedButPartial, type Records } from "./ledger.ts";
+import { isClosed, isClosedButPartial, postedAt, type Records } from "./ledger.ts";
 import { planMessages, UP_TO_DATE, type Plan, type SlackCall } from "./plan.ts";
 import type { AlertPlan, RunGroups } from "./plan-alert.ts";
-import type { Sender, Thread } from "./sender.ts";
+import { planDirect } from "./plan-direct.ts";
+import { takesNoReplies, type Sender, type Thread } from "./sender.ts";
 
 export type RunPlanner = {
   readonly sender: Sender;
@@ -42,8 +44,7 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   if (loaded === undefined) return UP_TO_DATE;
   const { run } = loaded;
   const records = await sender.ledger.records(KEYS.run(runId));
-  if (records.size === 0 && run.status === "finished" && run.finishedAt < rendering.clock.now() - OLD_MS)
-    return UP_TO_DATE;
+  if (records.size === 0 && isOld(run, rendering.clock.now())) return UP_TO_DATE;
   const { alertGroup } = run.origin;
   if (alertGroup !== undefined) groups.note(runId, alertGroup);
   const alert = alertGroup === undefined ? undefined : await planner.planAlert(alertGroup, run.startedAt);
@@ -51,16 +52,31 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   if (alert?.root === "missing") return { calls: alert.calls, againAt: undefined };
   const rendered = await renderRun({ ...rendering, blocker: await findBlocker(runs, run) }, loaded, records);
   const location = createThreadResolver(planner, { run, records, root: alert?.root });
+  const cardKey = KEYS.runCard(runId);
+  const wanted = (await takesNoReplies(sender, alert?.root ?? records.get(cardKey)))
+    ? rendered.messages.map((message) => (message.key === cardKey ? message : withRunName(run, message)))
+    : rendered.messages;
   const calls = await planMessages(sender, {
     subject: KEYS.run(runId),
-    wanted: rendered.messages,
+    wanted,
     records,
     threadOf: location,
     order: 0,
     rankOf: rankOfRunMessage,
   });
-  const closings = closingCalls(planner, loaded, { wanted: rendered.messages, records, location });
-  return { calls: [...(alert?.calls ?? []), ...closings, ...calls], againAt: rendered.againAt };
+  const closings = closingCalls(planner, loaded, { wanted, records, location });
+  const direct = planDirect(sender, {
+    wanted,
+    records,
+    now: rendering.clock.now(),
+    render: async (text, about) =>
+      directContent(run, text, { permalink: await readLink(rendering, about), externalUrl: rendering.externalUrl }),
+  });
+  return { calls: [...(alert?.calls ?? []), ...closings, ...calls, ...direct], againAt: rendered.againAt };
+}
+
+function isOld(run: LoadedRun["run"], now: Timestamp): boolean {
+  return run.status === "finished" && run.finishedAt < now - OLD_MS;
 }
 
 /** Questions to people come first, then the card, then the reports of what happened. */
@@ -147,7 +163,6 @@ export async function renderRun(
 ): Promise<RenderedMessages> {
   const { run } = loaded;
   const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
-  const postedAt = (key: string): number | undefined => timeOf(records.get(key)?.ts);
   const render = (linkOf: (key: string) => string | undefined): RenderedMessages =>
     runMessages(loaded, {
       externalUrl: rendering.externalUrl,
@@ -159,7 +174,7 @@ export async function renderRun(
       ...(rendering.memberOf !== undefined && { memberOf: rendering.memberOf }),
       breakGlass: rendering.breakGlass?.() ?? false,
       approversOf: (_run, { id }) => approvers.get(id) ?? NO_APPROVERS,
-      waits: { ...rendering.waits, postedAt, linkOf },
+      waits: { ...rendering.waits, postedAt: (key) => postedAt(records.get(key)), linkOf },
     });
   const rendered = await withLinks(rendering, records, render);
   const now = rendering.clock.now();
@@ -178,27 +193,34 @@ const RERENDER_MS = 10_000;
 
 /** Permalinks are rarely needed. So it renders once to learn which are, fetches those, and renders again. */
 async function withLinks(
-  { permalink, logger }: RunRenderOptions,
+  rendering: RunRenderOptions,
   records: Records,
   render: (linkOf: (key: string) => string | undefined) => RenderedMessages,
 ): Promise<RenderedMessages> {
   const wanted = new Set<string>();
   const rendered = render((key) => void wanted.add(key));
   if (wanted.size === 0) return rendered;
-  const links = new Map<string, string>();
-  for (const key of wanted) {
-    const { channel = "", ts } = records.get(key) ?? {};
-    if (ts === undefined || records.get(KEYS.escalation(key))?.ts !== undefined) continue;
-    try {
-      links.set(key, await permalink(channel, ts));
-    } catch (error) {
-      logger.warn("cannot get a message's permalink; escalating without it", {
-        key,
-        error: classifySlackError(error).kind,
-      });
-    }
-  }
+  const links = new Map<string, string | undefined>();
+  for (const key of wanted)
+    if (records.get(KEYS.escalation(key))?.ts === undefined)
+      links.set(key, await readLink(rendering, records.get(key)));
   return render((key) => links.get(key));
+}
+
+async function readLink(
+  { permalink, logger }: RunRenderOptions,
+  record: SentMessage | undefined,
+): Promise<string | undefined> {
+  if (record?.ts === undefined) return undefined;
+  try {
+    return await permalink(record.channel, record.ts);
+  } catch (error) {
+    logger.warn("cannot get a message's permalink; notifying without it", {
+      key: record.key,
+      error: classifySlackError(error).kind,
+    });
+    return undefined;
+  }
 }
 
 /** If the approvers cannot be found, the gate is still posted, without mentions. */
@@ -217,11 +239,6 @@ async function approversByGate(
       logger.warn("cannot tell who may approve a gate; posting it without mentions", { run: run.id, error: name });
     }
   return found;
-}
-
-/** A ts is the time at which Slack accepted the message, in seconds. */
-function timeOf(ts: string | undefined): number | undefined {
-  return ts === undefined ? undefined : Math.floor(Number(ts) * 1000);
 }
 
 /** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not respond. */

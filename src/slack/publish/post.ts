@@ -1,6 +1,7 @@
 import { bytesOf } from "../render/mrkdwn.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
 import type { Content, DesiredMessage } from "../render/content.ts";
+import { KEYS } from "../ids.ts";
 import { MAX, textSum } from "../render/limits.ts";
 import { classifySlackError } from "../web-client.ts";
 import { digestOf, partial } from "./ledger.ts";
@@ -9,6 +10,7 @@ import {
   lookUp,
   refusalOf,
   sendWithFallback,
+  writableThread,
   type Sender,
   type SentForm,
   type Thread,
@@ -21,8 +23,9 @@ type PostRequest = { readonly batch: readonly DesiredMessage[]; readonly thread:
  * that an earlier attempt may have succeeded; such a message is looked up in Slack first. Does nothing if one of them
  * has been posted since it was planned, as several plans may contain it. Throws what the Web API client throws.
  */
-export async function post(sender: Sender, posting: PostRequest): Promise<void> {
+export async function post(sender: Sender, request: PostRequest): Promise<void> {
   const { ledger } = sender;
+  const posting = { ...request, thread: await writableThread(sender, request.thread) };
   const { batch, thread } = posting;
   const known = await Promise.all(batch.map(async ({ key }) => await ledger.get(key)));
   if (known.some((record) => record?.ts !== undefined)) return;
@@ -77,26 +80,37 @@ async function findSome(
   return found.size > 0;
 }
 
-/** Undefined if the thread is gone. Its root is then recorded as missing, so that it is posted again. */
+/** Undefined if the thread is gone or takes no replies, and the plan must be made again. */
 async function attempt(sender: Sender, { batch, thread }: PostRequest): Promise<SentForm<string> | undefined> {
-  const { outgoing, ledger, logger } = sender;
+  const { outgoing, ledger } = sender;
   const keys = batch.map(({ key }) => key);
   const [head] = batch;
   const wanted = batch.length === 1 && head !== undefined ? head : merged(batch);
   const broadcast = head?.broadcast === true;
-  const { location, root } = thread;
+  const { location } = thread;
   try {
     const send = async (content: typeof wanted): Promise<string> =>
       await outgoing.post(location, keys, content, broadcast);
     return await sendWithFallback(sender, { wanted, location, send });
   } catch (error) {
     if (classifySlackError(error).kind !== "uncertain") for (const key of keys) ledger.absent.add(key);
-    const isGone = refusalOf(error) === "no-thread" || isFormerChannel(error, location.channel, thread);
-    if (!isGone || root === undefined) throw error;
-    logger.warn("a thread is gone from slack; its first message is posted again", { key: root.key });
-    await ledger.giveUp(root);
+    await leaveThread(sender, thread, error);
     return undefined;
   }
+}
+
+/** Records that the thread cannot be used any more. Rethrows an error that is not about the thread. */
+async function leaveThread({ ledger, logger }: Sender, thread: Thread, error: unknown): Promise<void> {
+  const { root } = thread;
+  const { channel, threadTs } = thread.location;
+  if (root === undefined) throw error;
+  if (refusalOf(error) === "no-replies" && threadTs !== undefined) {
+    logger.warn("slack refuses replies in a thread; posting them in the channel", { key: root.key });
+    return await ledger.remember({ key: KEYS.noReplies(root.key), channel, ts: undefined, digest: threadTs });
+  }
+  if (refusalOf(error) !== "no-thread" && !isFormerChannel(error, channel, thread)) throw error;
+  logger.warn("a thread is gone from slack; its first message is posted again", { key: root.key });
+  await ledger.giveUp(root);
 }
 
 /** At most this many messages are combined into one post; people would not read a longer one. */

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
+import { KEYS } from "../ids.ts";
 import { section, type Content, type DesiredMessage } from "../render/content.ts";
 import { cut } from "../render/mrkdwn.ts";
 import type { OutgoingClient, MessageLocation } from "../outgoing.ts";
@@ -9,7 +10,7 @@ import type { Attachments } from "./attachments.ts";
 import { isGivenUp, postedIn, type Ledger, type Recent } from "./ledger.ts";
 
 export type Sender = {
-  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "findKeys">;
+  readonly outgoing: Pick<OutgoingClient, "post" | "update" | "direct" | "findKeys">;
   readonly ledger: Ledger;
   readonly recent: Recent;
   readonly attachments: Attachments | undefined;
@@ -26,6 +27,17 @@ export type Thread = {
   /** The channel in the current configuration; the thread may have begun in another. */
   readonly configured?: string;
 };
+
+/** True if Slack has refused a reply because the thread is locked, or the channel has no threads. */
+export async function takesNoReplies({ ledger }: Sender, root: SentMessage | undefined): Promise<boolean> {
+  return root?.ts !== undefined && (await ledger.get(KEYS.noReplies(root.key)))?.digest === root.ts;
+}
+
+/** The thread itself, or its channel if it takes no replies. */
+export async function writableThread(sender: Sender, thread: Thread): Promise<Thread> {
+  const location = { ...thread.location, threadTs: undefined };
+  return (await takesNoReplies(sender, thread.root)) ? { ...thread, location } : thread;
+}
 
 type SendRequest<T> = {
   readonly wanted: Content | DesiredMessage;
@@ -139,6 +151,10 @@ async function findKeys(
 
 const GONE: ReadonlySet<string> = new Set(["message_not_found"]);
 const NO_THREAD: ReadonlySet<string> = new Set(["thread_not_found", "cannot_reply_to_message"]);
+const NO_REPLIES: ReadonlySet<string> = new Set([
+  "restricted_action_thread_locked",
+  "restricted_action_non_threadable_channel",
+]);
 /** The message is too large or malformed; a simpler form is sent instead. */
 const INVALID_MESSAGE_ERRORS: ReadonlySet<string> = new Set([
   "msg_blocks_too_long",
@@ -155,8 +171,6 @@ const CHANNEL_ERRORS: ReadonlySet<string> = new Set([
   "not_in_channel",
   "is_archived",
   "is_inactive",
-  "restricted_action",
-  "restricted_action_thread_only_channel",
 ]);
 /** Every other call of the method would be refused too. */
 const TOKEN_ERRORS: ReadonlySet<string> = new Set([
@@ -169,7 +183,7 @@ const TOKEN_ERRORS: ReadonlySet<string> = new Set([
   "ekm_access_denied",
 ]);
 
-type Refusal = "gone" | "no-thread" | "too-much" | "final" | "channel" | "token" | "other";
+type Refusal = "gone" | "no-thread" | "no-replies" | "too-much" | "final" | "channel" | "token" | "other";
 
 /** Classifies Slack's error code; undefined if the error is not a refusal. */
 export function refusalOf(error: unknown): Refusal | undefined {
@@ -179,7 +193,8 @@ export function refusalOf(error: unknown): Refusal | undefined {
   if (NO_THREAD.has(failure.error)) return "no-thread";
   if (INVALID_MESSAGE_ERRORS.has(failure.error)) return "too-much";
   if (UNEDITABLE_ERRORS.has(failure.error)) return "final";
-  if (CHANNEL_ERRORS.has(failure.error)) return "channel";
+  if (NO_REPLIES.has(failure.error)) return "no-replies";
+  if (CHANNEL_ERRORS.has(failure.error) || failure.error.startsWith("restricted_action")) return "channel";
   return TOKEN_ERRORS.has(failure.error) ? "token" : "other";
 }
 

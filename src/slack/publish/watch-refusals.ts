@@ -41,6 +41,7 @@ export function watchRefusals(dependencies: Dependencies): Sender["outgoing"] {
   };
   return {
     findKeys: outgoing.findKeys,
+    direct: outgoing.direct,
     post: async (location, ...rest) =>
       await watched({ channel: location.channel, method: "post" }, outgoing.post(location, ...rest)),
     update: async (channel, ...rest) => await watched({ channel, method: "update" }, outgoing.update(channel, ...rest)),

@@ -29,6 +29,17 @@ export type DesiredMessage = Content & {
   readonly charts?: readonly Chart[];
   /** Text that is too long for a message; it is uploaded to the thread. */
   readonly file?: { readonly name: string; readonly text: string };
+  /** Sent once this message of a run is posted, because a mention does not notify people outside the channel. */
+  readonly direct?: DirectMessage;
+};
+
+export type DirectMessage = {
+  /** Member ids. Other ids are ignored. */
+  readonly to: readonly string[];
+  /** One sentence of mrkdwn. The runbook, the cluster and the links are added. */
+  readonly text: string;
+  /** The key of the message to link to; default: the one that has this. */
+  readonly about?: string;
 };
 
 /** `againAt` is when time alone changes the messages: a countdown, a reminder. */
@@ -41,8 +52,9 @@ export function header(text: string): Block {
   return { type: "header", text: { type: "plain_text", text, emoji: true } };
 }
 
+/** Without `expand`, Slack may hide the end of a task or a warning behind "see more". */
 export function section(text: string): Block {
-  return { type: "section", text: { type: "mrkdwn", text } };
+  return { type: "section", text: { type: "mrkdwn", text }, expand: true };
 }
 
 /** A line of small grey mrkdwn. Undefined and empty parts are left out. */
@@ -60,6 +72,14 @@ export type Button = {
   /** A dialog that Slack's client shows before it sends the click. It prevents slips, but is NOT a security check. */
   readonly confirm?: { readonly title: string; readonly text: string; readonly yes: string };
 };
+
+/** Slack may cut a longer label. */
+const LONGEST_LABEL = 30;
+
+/** The first of these labels that fits on a button, or else the best. */
+export function fittingLabel(best: string, ...shorter: readonly string[]): string {
+  return [best, ...shorter].find(({ length }) => length <= LONGEST_LABEL) ?? best;
+}
 
 export function buttons(...row: readonly Button[]): Block {
   return {

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
 import { isWebAddress } from "../../runbook/formatting.ts";
+import { keepCommand } from "./rename-command.ts";
 
 const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 
@@ -11,7 +12,7 @@ export function escape(text: string): string {
 }
 
 export function entities(text: string): string {
-  return text.replaceAll(/[&<>]/gu, (character) => ENTITIES[character] ?? character);
+  return keepCommand(text).replaceAll(/[&<>]/gu, (character) => ENTITIES[character] ?? character);
 }
 
 export function withoutFences(mrkdwn: string): string {
@@ -63,9 +64,13 @@ export function time(
   return `<!date^${seconds}^${format}|${new Date(seconds * 1000).toISOString().replace(".000Z", "Z")}>`;
 }
 
+export function isMemberId(id: string): boolean {
+  return /^[UW][A-Z0-9]+$/u.test(id);
+}
+
 /** Mentions members (`U…`, `W…`) and user groups (`S…`), and ignores any other id. */
 export function mentions(slackIds: readonly string[]): string {
-  const people = slackIds.filter((id) => /^[UW][A-Z0-9]+$/u.test(id)).map((id) => `<@${id}>`);
+  const people = slackIds.filter(isMemberId).map((id) => `<@${id}>`);
   const groups = slackIds.filter((id) => /^S[A-Z0-9]+$/u.test(id)).map((id) => `<!subteam^${id}>`);
   return [...new Set([...groups, ...people])].join(" ");
 }

@@ -18,7 +18,7 @@ import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { programOutputBlocks } from "./program-output.ts";
 import type { Question } from "./reminders.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, offerButtons } from "./run-buttons.ts";
-import type { RunContext } from "./run-context.ts";
+import { memberIdOf, type RunContext } from "./run-context.ts";
 import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
@@ -31,19 +31,21 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
   const { phase } = run;
   // A run that is being aborted asks no more questions.
   if (run.cancelling !== undefined) return undefined;
-  const mention = [...new Set([mentionAssignee(run, runContext), ...mentionKeyHolders(run, runContext)])]
-    .join(" ")
-    .trim();
+  const keyHolders = neededKeyHolders(run).flatMap((id) => memberIdOf({ id, name: id }, runContext) ?? []);
+  const asked = [...assigneeIds(run, runContext), ...keyHolders];
+  const mention = mentions(asked);
   const quotes = quoteBlocks(situationOf(run, runContext.facts, runContext.now)?.logQuotes);
   const toPrompt = (kind: PromptKind, which: string, { blocks, ...content }: Content): PromptMessage =>
     buildPrompt(
-      { run, kind, which, mention },
+      { run, kind, which, asked },
       { ...content, blocks: [...blocks.toSpliced(1, 0, ...quotes), choices(run, runContext)] },
     );
   switch (phase.name) {
     case "manual": {
       const { message, question } = toPrompt("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
-      return { message: { ...message, urgent: isWithdrawn(phase) }, question };
+      const to = keyHolders.filter((id) => id !== memberIdOf(run.assignee, runContext));
+      const direct = { to, text: `:key: *You are needed as a key holder:* ${line(currentTitle(run))}` };
+      return { message: { ...message, urgent: isWithdrawn(phase), direct }, question };
     }
     case "stuck":
       return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, mention));
@@ -93,7 +95,8 @@ export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readon
     .map(({ gate }) => ({
       key: KEYS.gate(run.id, gate.id),
       asks: `*approval needed:* ${line(stepTitle(run, gate.step))}`,
-      mention: mentions(approversOf(run, gate).all),
+      asked: approversOf(run, gate).all,
+      inGroups: approversOf(run, gate).inGroups,
       shortage: describeShortage(gate, approversOf(run, gate)),
       expiresAt: gate.expiresAt,
     }));
@@ -104,7 +107,7 @@ type QuestionParts = {
   readonly run: OpenRun;
   readonly kind: PromptKind;
   readonly which: string;
-  readonly mention: string;
+  readonly asked: readonly string[];
 };
 
 const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
@@ -116,32 +119,28 @@ const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
   held: "*held back, the alert is resolved:*",
 };
 
-function buildPrompt({ run, kind, which, mention }: QuestionParts, content: Content): PromptMessage {
+function buildPrompt({ run, kind, which, asked }: QuestionParts, content: Content): PromptMessage {
   const step = stepOf(run.phase);
   const key = KEYS.open(run.id, kind, step, which);
   const asks = `${KIND_LABELS[kind]} ${line(currentTitle(run))}`;
-  return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, mention } };
+  return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, asked } };
 }
 
 function stepOf(phase: Phase): string {
   return "step" in phase ? phase.step : "";
 }
 
-/** Mentions the person in charge. A person who is not in the configuration has the id `slack:<member id>`. */
-function mentionAssignee({ assignee, startedBy, origin }: OpenRun, { memberOf }: RunContext): string {
-  if (origin.mention !== undefined && assignee.id === startedBy.id) return mentions(origin.mention);
-  const unlisted = /^slack:(?<member>.+)$/u.exec(assignee.id)?.groups?.["member"];
-  const member = memberOf?.(assignee) ?? unlisted;
-  return member === undefined ? "" : mentions([member]);
+/** The person in charge, or those whom the run's schedule names. */
+function assigneeIds({ assignee, startedBy, origin }: OpenRun, runContext: RunContext): readonly string[] {
+  if (origin.mention !== undefined && assignee.id === startedBy.id) return origin.mention;
+  const member = memberIdOf(assignee, runContext);
+  return member === undefined ? [] : [member];
 }
 
-/** Those who are listed under `access.people` with a Slack id. A withdrawn task has no commands, and wakes none. */
-function mentionKeyHolders(run: OpenRun, { memberOf }: RunContext): readonly string[] {
+/** The key holders' names, if the current task is for them. A withdrawn task has no commands, and wakes none. */
+export function neededKeyHolders(run: OpenRun): readonly string[] {
   const { phase, site } = run;
-  if (phase.name !== "manual" || !taskAnnotations(run, phase.step).keyHolders) return [];
-  return (site?.keyHolders ?? [])
-    .flatMap((id) => memberOf?.({ id, name: id }) ?? [])
-    .map((member) => mentions([member]));
+  return phase.name === "manual" && taskAnnotations(run, phase.step).keyHolders ? (site?.keyHolders ?? []) : [];
 }
 
 function attemptOf(run: OpenRun, step: string): string {
@@ -208,7 +207,7 @@ function askMessage(run: OpenRun, { step, text }: AskingPhase, mention: Mention)
 /** Another run holds the cluster's lock. */
 function lockedMessage(run: OpenRun, step: string, { runId, since }: LockHolder, runContext: RunContext): Content {
   const title = head(
-    mentionAssignee(run, runContext),
+    mentions(assigneeIds(run, runContext)),
     `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`,
   );
   const blocks: Block[] = [

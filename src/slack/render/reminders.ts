@@ -11,8 +11,10 @@ export type Question = {
   readonly key: string;
   /** The question's summary, as mrkdwn: `*approval needed:* Restart vault-2`. */
   readonly asks: string;
-  /** The mentions (mrkdwn) of those who should answer; may be empty. */
-  readonly mention: string;
+  /** The ids of the members and user groups who should answer; may be empty. */
+  readonly asked: readonly string[];
+  /** The members for whom those user groups stand. */
+  readonly inGroups?: readonly string[] | undefined;
   /** Set if too few approvers can answer: why, as mrkdwn. The question is then escalated at once. */
   readonly shortage?: string | undefined;
   readonly expiresAt?: Timestamp;
@@ -40,17 +42,19 @@ export function waitMessages(run: OpenRun, questions: readonly Question[], runCo
   return { messages, againAt: later.length === 0 ? undefined : Math.min(...later) };
 }
 
-function reminder({ key, asks, mention, expiresAt }: Question, since: Timestamp): DesiredMessage {
-  const text = `${mention} :bell: *Still waiting* since ${time(since, "{time}")}: ${asks}`.trim();
+function reminder({ key, asks, asked, inGroups = [], expiresAt }: Question, since: Timestamp): DesiredMessage {
+  const sentence = `:bell: *Still waiting* since ${time(since, "{time}")}: ${asks}`;
+  const text = `${mentions(asked)} ${sentence}`.trim();
   return {
     key: KEYS.reminder(key),
     mode: "once",
     urgent: true,
+    direct: { to: [...asked, ...inGroups], text: sentence, about: key },
     text,
     blocks: [
       section(text),
       context(
-        "the buttons are on the original message, further up in this thread",
+        "the buttons are on the original message, further up",
         expiresAt === undefined ? undefined : `it expires ${time(expiresAt)}`,
       ),
     ],
@@ -75,6 +79,7 @@ function escalation({ run, question, since, to }: Escalation, runContext: RunCon
     mode: "once",
     urgent: true,
     ...(isChannel ? { channel: to } : {}),
+    direct: { to: [to], text: `:mega: ${why} ${question.asks}`, about: question.key },
     text,
     blocks: [
       section(text),

@@ -8,7 +8,7 @@ import { offerLabel, type RunbookOffer } from "../../runs/screen/offers.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { answerOptions, exitLabels, mayReportDone, skipConsequence } from "../../runs/screen/request.ts";
 import { ACTIONS, numbered, writeTarget, writeValue } from "../ids.ts";
-import { buttons, section, type Block, type Button } from "./content.ts";
+import { buttons, fittingLabel, section, type Block, type Button } from "./content.ts";
 import { cut, line, link } from "./mrkdwn.ts";
 import type { RunContext } from "./run-context.ts";
 import { pageOf } from "./run-status.ts";
@@ -87,9 +87,10 @@ export function offerButtons(run: AnyRun, offers: readonly RunbookOffer[]): read
     const prefill = writePrefill(offer);
     // Inputs that do not fit into a button are left out, and the form asks for them.
     const isReady = offer.isReady && prefill !== offer.id;
+    const label = (title: string, nodes = offer.nodes): string => offerLabel({ ...offer, isReady, title, nodes });
     return {
       action: numbered(isReady ? ACTIONS.startFollowUp : ACTIONS.followUp, index),
-      text: offerLabel({ ...offer, isReady }),
+      text: fittingLabel(label(offer.title), label(offer.id), label(offer.title, []), label(offer.id, [])),
       value: writeValue(run.id, prefill),
     };
   });
@@ -108,6 +109,10 @@ export function blockerBlocks(run: AnyRun, { blocker, externalUrl }: RunContext)
   const { runId, owner, says } = blocker;
   return [
     section(`:no_entry_sign: ${line(says, 600)} ${link(pageOf({ id: runId }, externalUrl), "See that run") ?? ""}`),
-    buttons({ action: ACTIONS.stopBlocker, text: `Stop ${owner}'s run…`, value: writeValue(run.id, runId) }),
+    buttons({
+      action: ACTIONS.stopBlocker,
+      text: fittingLabel(`Stop ${owner}'s run…`, "Stop that run…"),
+      value: writeValue(run.id, runId),
+    }),
   ];
 }

@@ -15,12 +15,19 @@ export type RunContext = ScreenContext & {
   readonly waits: ReminderSettings;
 };
 
+/** A person who is not in the configuration has the id `slack:<member id>`. */
+export function memberIdOf(person: Person, { memberOf }: Pick<RunContext, "memberOf">): string | undefined {
+  return memberOf?.(person) ?? /^slack:(?<member>.+)$/u.exec(person.id)?.groups?.["member"];
+}
+
 /** Who is asked at a gate, as ids of members (`U…`) or user groups (`S…`). */
 export type Approvers = {
   /** Mentioned by the gate's message: only the starter or those on call, if their approval is enough. */
   readonly first: readonly string[];
   /** Mentioned by its reminder. */
   readonly all: readonly string[];
+  /** The members for whom the user groups stand. */
+  readonly inGroups?: readonly string[];
   /** Set if too few approvers can answer in Slack: how many still can, and which accounts cannot. */
   readonly shortage?: { readonly able: number; readonly barred: readonly BarredAccount[] };
 };

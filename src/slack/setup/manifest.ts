@@ -1,4 +1,4 @@
-import { COMMAND } from "../ids.ts";
+import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
 import { EVENTS, scopesFor, type SlackRequirements } from "./needs.ts";
 
 /** A Slack app manifest, version 2, for Slack's page "From a manifest", as YAML or JSON. */
@@ -29,7 +29,7 @@ export function manifestFor(needs: SlackRequirements, url: string | undefined): 
       bot_user: { display_name: "sealwatch", always_online: true },
       slash_commands: [
         {
-          command: COMMAND,
+          command: needs.command ?? DEFAULT_COMMAND,
           ...(url === undefined ? {} : { url }),
           description: "Vault: status, runbooks, backups, leases, silences",
           usage_hint: "status | changes | runbook [id] [target] | runs | backup | leases | silence | help",

@@ -12,6 +12,7 @@ export type SlackRequirements = {
   readonly channels: ChannelKinds;
   /** `slack.deletionToken` is set. */
   readonly deletion: boolean;
+  readonly command?: string | undefined;
 };
 
 export function requirementsOf(
@@ -22,6 +23,7 @@ export function requirementsOf(
     mode: slack?.mode ?? "socket",
     userGroups: access.groups.some(({ slackUserGroup }) => slackUserGroup !== undefined),
     channels,
+    command: slack?.command,
     deletion: slack?.deletionToken !== undefined,
   };
 }
@@ -72,6 +74,8 @@ export type ScopeRequirement = {
   readonly without: string;
   /** True if sealwatch can work without it. */
   readonly spare: boolean;
+  /** Only `slack check` uses it, so the manifest leaves it out, and its absence is no warning. */
+  readonly isForCheck?: true;
   /** The cases in which it is required although it is `spare`. */
   readonly isEssential?: (needs: SlackRequirements, isGrid: boolean) => boolean;
   /** When it is needed, for the manual. */
@@ -124,6 +128,26 @@ export const SCOPES: readonly ScopeRequirement[] = [
     without: "such a message may appear twice, and pasted secrets are not noticed",
     spare: true,
     when: "private channels",
+    isNeeded: ({ channels }) => channels !== "public",
+  },
+  {
+    scope: "channels:read",
+    token: "bot",
+    why: "`slack check` names people outside a public channel",
+    without: "that is not checked",
+    spare: true,
+    isForCheck: true,
+    when: "optional, added by hand",
+    isNeeded: ({ channels }) => channels !== "private",
+  },
+  {
+    scope: "groups:read",
+    token: "bot",
+    why: "`slack check` names people outside a private channel",
+    without: "that is not checked",
+    spare: true,
+    isForCheck: true,
+    when: "optional, added by hand",
     isNeeded: ({ channels }) => channels !== "public",
   },
   {
@@ -196,5 +220,7 @@ export const EVENTS: readonly EventRequirement[] = [
 ];
 
 export function scopesFor(needs: SlackRequirements, token: SlackTokenKind): readonly string[] {
-  return SCOPES.filter((each) => each.token === token && each.isNeeded(needs)).map(({ scope }) => scope);
+  return SCOPES.filter((each) => each.token === token && each.isNeeded(needs) && !each.isForCheck).map(
+    ({ scope }) => scope,
+  );
 }

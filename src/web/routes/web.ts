@@ -22,6 +22,7 @@ export type WebOptions = Sources & {
   readonly exportRun: ExportRun;
   /** Without it, the pages are read-only. */
   readonly signIn?: SignIn | undefined;
+  readonly slackCommand?: string | undefined;
   /** Where a cluster's cards are in Slack; missing without Slack. */
   readonly slackUrl?: ((cluster: string | undefined) => string) | undefined;
   readonly site?: (cluster: string | undefined) => Site | undefined;

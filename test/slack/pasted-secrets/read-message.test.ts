@@ -41,11 +41,14 @@ const unread = [
 const channelOf = (cluster?: string): string => (cluster === "staging" ? "C0STAGING" : "C0INCIDENTS");
 
 describe("reading people's messages", () => {
-  it("tells the author alone, in the thread, what it is, how to rotate it and how to delete it, and repeats nothing", async () => {
+  it("tells the author alone, directly and in the thread, what it is, how to rotate it and how to delete it, and repeats nothing", async () => {
     const bot = fakeBot();
     const { privateMessages, refusals, logs } = bot;
     await readMessage(bot, reply);
-    expect(privateMessages).toMatchObject([{ how: "whisper", to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
+    expect(privateMessages).toMatchObject([
+      { how: "direct", to: "U0ALICE" },
+      { how: "whisper", to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` },
+    ]);
     const said = JSON.stringify(privateMessages[0]?.content);
     expect(said).toContain("key share");
     expect(said).toContain("vault operator rekey");
@@ -79,14 +82,17 @@ describe("reading people's messages", () => {
     const bot = fakeBot();
     const { privateMessages } = bot;
     await readMessage(bot, edited);
-    expect(privateMessages).toMatchObject([{ to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
+    expect(privateMessages).toMatchObject([
+      { how: "direct", to: "U0ALICE" },
+      { to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` },
+    ]);
   });
 
   it("scans a cluster's own channel, and messages outside threads", async () => {
     const bot = fakeBot({ channelOf });
     const { privateMessages } = bot;
     await readMessage(bot, { ...reply, channel: "C0STAGING", thread_ts: undefined });
-    expect(privateMessages).toMatchObject([{ where: "C0STAGING/" }]);
+    expect(privateMessages).toMatchObject([{ how: "direct", to: "U0ALICE" }, { where: "C0STAGING/" }]);
   });
 
   it.each(unread)("says nothing about $name", async ({ event }) => {
@@ -144,9 +150,9 @@ describe("the timeline of the run whose thread it is", () => {
     expect(runs.asked).toMatchObject([{ runId: "R1", text: NOTE }]);
   });
 
-  it("says that the author could not be warned, when nothing reached them", async () => {
+  it("says that the author could not be warned, when the direct message failed", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
-    const bot = fakeBot({ outgoing: { postEphemeral: broken, direct: broken } });
+    const bot = fakeBot({ outgoing: { direct: broken } });
     const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.answer = ({ runId }) => ({ ok: true, runId });

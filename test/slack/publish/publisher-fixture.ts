@@ -17,7 +17,7 @@ import { APP_TOKEN, BOT_TOKEN, CHANNEL, littleInsight, until } from "../fixture.
 
 /** A call of the Web API as it was made: which, about what (keys of a post, ts of an edit), and when by the one clock. */
 export type Call = {
-  readonly method: "post" | "update" | "findKeys" | "whoAmI" | "permalink";
+  readonly method: "post" | "update" | "direct" | "findKeys" | "whoAmI" | "permalink";
   readonly about: string;
   readonly at: Timestamp;
 };
@@ -63,7 +63,7 @@ export async function openPublisherFixture(change: PressOptions = {}): Promise<P
     clock,
     ...change.slack,
   });
-  const { outbox, timedLock: lock } = createMemoryStore();
+  const { outbox, records, timedLock: lock } = createMemoryStore();
   const noting = { outbox, clock };
   const stores = { runs: memoryRuns(noting), messages: memoryMessages(), alerts: memoryAlerts(noting), outbox, lock };
   const logs: string[] = [];
@@ -92,13 +92,14 @@ export async function openPublisherFixture(change: PressOptions = {}): Promise<P
   const outgoing: Pick<OutgoingClient, Call["method"]> = {
     post: counted("post", real.post),
     update: counted("update", real.update),
+    direct: counted("direct", real.direct),
     findKeys: counted("findKeys", real.findKeys),
     whoAmI: counted("whoAmI", real.whoAmI),
     permalink: counted("permalink", real.permalink),
   };
   const another = (options: Partial<PublisherOptions> = {}): Publisher =>
     createPublisher({
-      records: createMemoryStore().records,
+      records,
       ...stores,
       outgoing,
       insight: { ...littleInsight, alertActionSelector },

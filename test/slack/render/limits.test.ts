@@ -136,7 +136,11 @@ describe("making a message fit", () => {
 
   it("makes mrkdwn verbatim: Slack makes no links of bare addresses and names", () => {
     expect(fitMessage({ text: "t", blocks: [section("see https://evil.example, @here")] }).blocks).toEqual([
-      { type: "section", text: { type: "mrkdwn", text: "see https://evil.example, @here", verbatim: true } },
+      {
+        type: "section",
+        text: { type: "mrkdwn", text: "see https://evil.example, @here", verbatim: true },
+        expand: true,
+      },
     ]);
   });
 

@@ -139,7 +139,7 @@ describe("what happened in a run", () => {
 
   it("names what was attached, never its text", () => {
     const text = textOf("run:R1/evidence:0", [started("R1"), ...attached("proof.txt")]);
-    expect(text).toContain("*bob* attached `proof.txt` (7 bytes, `sha256:abab");
+    expect(text).toContain("*bob* attached `proof.txt` (7 bytes)");
     expect(text).not.toContain("secret-free");
   });
 });

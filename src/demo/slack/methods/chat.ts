@@ -32,6 +32,8 @@ export const postMessage: Method = (context, args) => {
   const threadTs = textAt(args, "thread_ts");
   const root = findRoot(workspace, channel, threadTs);
   if (threadTs !== undefined && root === undefined) return refuse("cannot_reply_to_message");
+  const restriction = restrictionOf(channel, root);
+  if (restriction !== undefined) return refuse(restriction);
   const message = addMessage(workspace, {
     channel: channel.id,
     threadTs: root?.ts,
@@ -47,6 +49,13 @@ export const postMessage: Method = (context, args) => {
     ...warning(args),
   });
 };
+
+function restrictionOf(channel: StandInChannel, root: StandInMessage | undefined): string | undefined {
+  if (channel.readOnly === true) return "restricted_action_read_only_channel";
+  if (root === undefined) return undefined;
+  if (channel.nonThreadable === true) return "restricted_action_non_threadable_channel";
+  return channel.lockedThreads?.includes(root.ts) === true ? "restricted_action_thread_locked" : undefined;
+}
 
 export function addMessage(workspace: Workspace, content: Omit<StandInMessage, "ts" | "edits">): StandInMessage {
   const message: StandInMessage = { ...content, ts: workspace.nextTs(), edits: 0 };

@@ -1,0 +1,2 @@
+/** The default of `slack.command`. */
+export const DEFAULT_COMMAND = "/vault";

@@ -1,0 +1,58 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import type { SentMessage } from "../../runs/runner/ports.ts";
+import { KEYS } from "../ids.ts";
+import type { Content, DesiredMessage } from "../render/content.ts";
+import { isMemberId } from "../render/mrkdwn.ts";
+import { classifySlackError, TRANSIENT_ERRORS } from "../web-client.ts";
+import { postLane } from "./lanes.ts";
+import { postedAt, type Records } from "./ledger.ts";
+import type { SlackCall } from "./plan.ts";
+import { LaterError, LostLockError, refusalOf, type Sender } from "./sender.ts";
+
+/** An older message is not announced, so that an upgrade or a new approver causes no flood. */
+const RECENT_MS = 5 * 60_000;
+const RETRY_MS = 10_000;
+
+type DirectMessages = {
+  readonly wanted: readonly DesiredMessage[];
+  readonly records: Records;
+  readonly now: Timestamp;
+  readonly render: (text: string, about: SentMessage | undefined) => Promise<Content>;
+};
+
+/** One call for each person who has not had the direct message of a recent post. Each has a lane of their own. */
+export function planDirect(sender: Sender, { wanted, records, now, render }: DirectMessages): readonly SlackCall[] {
+  return wanted.flatMap(({ key, direct }) => {
+    const at = postedAt(records.get(key));
+    if (direct === undefined || at === undefined || now - at > RECENT_MS) return [];
+    return [...new Set(direct.to)]
+      .filter((member) => isMemberId(member) && !records.has(KEYS.direct(key, member)))
+      .map((member): SlackCall => {
+        const id = KEYS.direct(key, member);
+        const send = async (): Promise<void> =>
+          await sendDirect(sender, id, member, await render(direct.text, records.get(direct.about ?? key)));
+        return { id, lane: postLane(member), rank: 0, order: 0, notBefore: 0, send };
+      });
+  });
+}
+
+/**
+ * A person whom Slack refuses is given up. If Slack's response is lost, the message is sent again: looking for it would
+ * need the scope `im:history`, and a duplicate is better than no message.
+ */
+async function sendDirect(sender: Sender, key: string, member: string, content: Content): Promise<void> {
+  const { outgoing, ledger, logger } = sender;
+  if ((await ledger.get(key)) !== undefined) return;
+  if (!sender.isOurs()) throw new LostLockError();
+  let digest = "sent";
+  try {
+    await outgoing.direct(member, content);
+  } catch (error) {
+    const failure = classifySlackError(error);
+    if (failure.kind !== "refused" || refusalOf(error) === "token") throw error;
+    if (TRANSIENT_ERRORS.has(failure.error)) throw new LaterError(RETRY_MS);
+    logger.warn("slack refuses a direct message; run sealwatch slack check", { key, error: failure.error });
+    digest = `refused:${failure.error}`;
+  }
+  await ledger.remember({ key, channel: member, ts: undefined, digest });
+}
