@@ -3,6 +3,7 @@ import type { Config } from "../../config/schema.ts";
 import type { SecretSource } from "../../config/sections/values.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
+import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
 import type { ApiResult, SlackCheckResults, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
 import { requestUrl } from "../../slack/setup/manifest.ts";
@@ -21,14 +22,17 @@ import {
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
+import { evaluateMembers } from "./slack-check-members.ts";
 
 export type SlackCheckOptions = { readonly env: Env; readonly json: boolean; readonly timeoutMs?: number };
 
-export type Configured = Pick<Config, "access" | "externalUrl"> & { readonly slack: NonNullable<Config["slack"]> };
+export type Configured = Pick<Config, "access" | "clusters" | "externalUrl"> & {
+  readonly slack: NonNullable<Config["slack"]>;
+};
 
 /** A row of `sealwatch slack check --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type CheckRow = {
-  readonly check: "token" | "scope" | "connection" | "channel" | "user-group" | "person" | "deletion";
+  readonly check: "token" | "scope" | "connection" | "channel" | "members" | "user-group" | "person" | "deletion";
   readonly level: Level;
   /** A scope, a channel id or a person's name; null for the app as a whole. */
   readonly about: string | null;
@@ -106,6 +110,7 @@ function evaluate(config: Configured, exam: SlackCheckResults): readonly CheckRo
     ...evaluateScopes(needs, "bot", exam.bot),
     ...evaluateConnection(config, exam),
     ...evaluateChannels(config, exam),
+    ...[...evaluateMembers(config, exam)].map(([channel, verdict]) => checkRow("members", channel, verdict)),
     ...evaluateUserGroups(config, exam),
     ...evaluatePeople(config, exam),
     ...evaluateDeletionToken(exam),
@@ -164,13 +169,13 @@ export function evaluateScopes(
   const { scopes, enterpriseId } = holder.value;
   if (scopes === undefined)
     return [checkRow("scope", undefined, warning("Slack did not say which scopes the token has", "ask again later"))];
-  const wanted = SCOPES.filter((each) => each.token === token && each.isNeeded(needs)).map((each) =>
-    each.isEssential?.(needs, enterpriseId !== undefined) === true ? { ...each, spare: false } : each,
+  const wanted = SCOPES.filter((each) => each.token === token && each.isNeeded(needs) && !each.isForCheck).map(
+    (each) => (each.isEssential?.(needs, enterpriseId !== undefined) === true ? { ...each, spare: false } : each),
   );
   const known = new Set(SCOPES.filter((each) => each.token === token).map(({ scope }) => scope));
   const unneeded = scopes.filter((scope) => !known.has(scope));
   return [
-    ...wanted.map((each) => checkRow("scope", each.scope, evaluateScope(each, scopes))),
+    ...wanted.map((each) => checkRow("scope", each.scope, evaluateScope(each, scopes, needs.command))),
     ...(unneeded.length === 0
       ? []
       : [
@@ -186,15 +191,16 @@ export function evaluateScopes(
   ];
 }
 
-function evaluateScope({ scope, why, without, spare }: ScopeRequirement, scopes: readonly string[]): Verdict {
+function evaluateScope(
+  { scope, why, without, spare }: ScopeRequirement,
+  scopes: readonly string[],
+  command = DEFAULT_COMMAND,
+): Verdict {
+  // A terminal does not render backticks.
+  const plain = (text: string): string => text.replaceAll("`", "").replace(DEFAULT_COMMAND, command);
   if (scopes.includes(scope)) return ok(plain(why));
   const fix = `add the scope ${scope} (OAuth & Permissions) and install the app again`;
   return spare ? warning(`missing: ${plain(without)}`, fix) : problem(`missing: ${plain(without)}`, fix);
-}
-
-/** Removes backticks, which a terminal does not render. */
-function plain(text: string): string {
-  return text.replaceAll("`", "");
 }
 
 export function evaluateConnection(
@@ -260,12 +266,13 @@ export function evaluateUserGroups(config: Configured, { userGroups }: SlackChec
   );
 }
 
-function evaluateGroup(group: string, response: DirectoryResult<number> | undefined): Verdict {
+function evaluateGroup(group: string, response: DirectoryResult<readonly string[]> | undefined): Verdict {
   if (response === undefined) return problem(`${group}: not checked`, "correct the bot token first");
   if ("failure" in response)
     return problem(`${group}: ${response.failure.message}`, "until it can be read, this group grants no role");
-  if (response.value === 0) return warning(`${group}: nobody is in it`, "add people to the group, or name another");
-  return ok(`${group}: ${response.value} ${response.value === 1 ? "person" : "people"}`);
+  const { length } = response.value;
+  if (length === 0) return warning(`${group}: nobody is in it`, "add people to the group, or name another");
+  return ok(`${group}: ${length} ${length === 1 ? "person" : "people"}`);
 }
 
 export function evaluatePeople(config: Configured, { bot, people }: SlackCheckResults): readonly CheckRow[] {

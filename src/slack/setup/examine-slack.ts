@@ -33,7 +33,9 @@ export type SlackCheckResults = {
   /** Undefined in HTTP mode. */
   readonly connection: ApiResult<undefined> | undefined;
   readonly channels: ReadonlyMap<string, ApiResult<undefined>>;
-  readonly userGroups: ReadonlyMap<string, DirectoryResult<number>>;
+  /** Member ids, by channel. */
+  readonly members: ReadonlyMap<string, ApiResult<readonly string[]>>;
+  readonly userGroups: ReadonlyMap<string, DirectoryResult<readonly string[]>>;
   readonly people: ReadonlyMap<string, DirectoryResult<SlackAccount>>;
   /** Undefined without a deletion token. */
   readonly deletion: ApiResult<TokenHolder> | undefined;
@@ -61,18 +63,16 @@ export async function examineSlack(options: SlackCheckOptions): Promise<SlackChe
     createWebClient(token, { ...options, timeoutMs, logger: silentLogger });
   const directory = createSlackDirectory({ ...options, timeoutMs, logger: silentLogger });
   const client = open(botToken);
-  const [bot, connection, deletion, channels, userGroups, people] = await Promise.all([
+  const [bot, connection, deletion, channels, members, userGroups, people] = await Promise.all([
     readHolder(client),
     appToken === undefined ? undefined : openConnection(open(appToken)),
     deletionToken === undefined ? undefined : readHolder(open(deletionToken)),
     eachOf(options.channels, async (id) => await readChannel(client, id)),
-    eachOf(
-      options.userGroups,
-      async (group) => await tryDirectory(async () => (await directory.members(group)).length),
-    ),
+    eachOf(options.channels, async (id) => await readMembers(client, id)),
+    eachOf(options.userGroups, async (group) => await tryDirectory(async () => await directory.members(group))),
     eachOf(options.people, async (id) => await tryDirectory(async () => await directory.account(id))),
   ]);
-  return { bot, connection, deletion, channels, userGroups, people };
+  return { bot, connection, deletion, channels, members, userGroups, people };
 }
 
 const Holder = z.object({
@@ -113,6 +113,15 @@ async function readChannel(client: webApi.WebClient, channel: string): Promise<A
   return await tryApi(async () => {
     await client.conversations.history({ channel, latest: "1", limit: 1 });
     return undefined;
+  });
+}
+
+async function readMembers(client: webApi.WebClient, channel: string): Promise<ApiResult<readonly string[]>> {
+  return await tryApi(async () => {
+    const members: string[] = [];
+    for await (const page of client.paginate("conversations.members", { channel, limit: 500 }))
+      members.push(...z.object({ members: z.array(z.string()) }).parse(page).members);
+    return members;
   });
 }
 

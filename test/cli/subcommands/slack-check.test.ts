@@ -40,7 +40,13 @@ describe("sealwatch slack check", () => {
     await using files = await startSlackFiles({ slack: { escalateTo: "C0OTHER" } });
     await files.run("check");
     const methods = new Set(files.workspace.calls().map(({ method }) => method));
-    expect([...methods].sort()).toEqual(["apps.connections.open", "auth.test", "conversations.history", "users.info"]);
+    expect([...methods].sort()).toEqual([
+      "apps.connections.open",
+      "auth.test",
+      "conversations.history",
+      "conversations.members",
+      "users.info",
+    ]);
     expect(files.workspace.connections()).toBe(0);
     const history = files.workspace.payloads().filter(({ via }) => via === "conversations.history");
     expect(history.map(({ body }) => (body as { latest: unknown }).latest)).toEqual(["1", "1"]);

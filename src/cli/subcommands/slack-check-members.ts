@@ -1,0 +1,75 @@
+import type { Config } from "../../config/schema.ts";
+import { channelOf, type Slack } from "../../config/sections/slack.ts";
+import { covers, NOBODY } from "../../people/access/person.ts";
+import type { SlackCheckResults } from "../../slack/setup/examine-slack.ts";
+import { ok, warning, type Verdict } from "../verdict.ts";
+
+type Settings = Pick<Config, "access" | "clusters"> & { readonly slack: Slack };
+
+/** By each channel with cards: whether the people whom its threads mention are in it. */
+export function evaluateMembers(config: Settings, exam: SlackCheckResults): ReadonlyMap<string, Verdict> {
+  const byChannel = Map.groupBy(config.clusters, ({ name }) => channelOf(config.slack, name));
+  return new Map([...byChannel].map(([id, clusters]) => [id, evaluateChannel(id, { ...config, clusters }, exam)]));
+}
+
+function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResults): Verdict {
+  const members = exam.members.get(channel) ?? { error: "no response" };
+  if (!("value" in members))
+    return ok(
+      `not checked: ${"needed" in members ? `to see who is outside the channel, add the optional scope ${members.needed}` : members.error}`,
+    );
+  const { needed, unknown } = neededPeople(config, exam);
+  const absent = needed.filter(({ id }) => !members.value.includes(id));
+  const outside = [...Map.groupBy(absent, ({ id }) => id)].map(([id, entries]) => {
+    const name = config.access.people.find(({ slack }) => slack === id)?.name ?? id;
+    return `${name} (${[...new Set(entries.map(({ duty }) => duty))].join(", ")})`;
+  });
+  const rest = unknown.length === 0 ? "" : `; not checked, because no member id is known: ${unknown.join(", ")}`;
+  return outside.length === 0
+    ? ok(`no approver, key holder or escalation contact is outside the channel${rest}`)
+    : warning(
+        `outside the channel: ${outside.join(", ")}${rest}`,
+        "invite them: Slack does not notify them of mentions there",
+      );
+}
+
+type Needed = {
+  readonly needed: readonly { readonly id: string; readonly duty: string }[];
+  /** People without a member id, and user groups that could not be read. */
+  readonly unknown: readonly string[];
+};
+
+function neededPeople({ access, clusters, slack }: Settings, { userGroups }: SlackCheckResults): Needed {
+  const person = (name: string) => {
+    const id = access.people.find((each) => each.name === name)?.slack;
+    return { name, ids: id === undefined || id === NOBODY ? undefined : [id] };
+  };
+  const group = (name: string) => {
+    const read = userGroups.get(name);
+    return { name, ids: read !== undefined && "value" in read ? read.value : undefined };
+  };
+  const groups = access.groups.filter(({ role }) => covers(role, "approver"));
+  const approvers = access.people.filter(
+    (each) =>
+      covers(each.role, "approver") ||
+      groups.some(
+        ({ name, people, onCall }) =>
+          people.includes(each.name) ||
+          each.groups.includes(name) ||
+          (onCall !== undefined && each.email !== undefined),
+      ),
+  );
+  const to = slack.escalateTo ?? "";
+  const duties = Object.entries({
+    approver: [
+      ...approvers.map(({ name }) => person(name)),
+      ...groups.flatMap(({ slackUserGroup }) => slackUserGroup ?? []).map(group),
+    ],
+    "key holder": clusters.flatMap(({ keyHolders = [] }) => keyHolders).map(person),
+    "slack.escalateTo": to.startsWith("S") ? [group(to)] : [{ name: to, ids: /^[UW]/u.test(to) ? [to] : [] }],
+  }).flatMap(([duty, entries]) => entries.map((entry) => ({ ...entry, duty })));
+  return {
+    needed: duties.flatMap(({ ids = [], duty }) => ids.map((id) => ({ id, duty }))),
+    unknown: [...new Set(duties.filter(({ ids }) => ids === undefined).map(({ name }) => name))],
+  };
+}
