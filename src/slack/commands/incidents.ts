@@ -36,18 +36,23 @@ const STATES = {
   unconfirmed: ":grey_question: Recovery not confirmed",
 } as const;
 
-function incidentBlocks(incident: Incident, bot: Bot): readonly Block[] {
+/** Its state, duration and cause as mrkdwn, here and on Home. */
+export function incidentText(incident: Incident, bot: Pick<Bot, "externalUrl">, now: number): string {
   const { id, cluster, state, title, startedAt, cause } = incident;
-  const value = writeValue(id, "");
   const page = link(`${listPage(bot)}/${encodeURIComponent(id)}`, "Timeline") ?? code(id);
   const lines = [
-    `${STATES[state]} · ${bold(cluster)} · ${formatSpan(incident, bot.clock.now())}`,
+    `${STATES[state]} · ${bold(cluster)} · ${formatSpan(incident, now)}`,
     line(title),
     ...(cause === undefined ? [] : [`:page_facing_up: ${logText(cause)}`]),
     `${time(startedAt)} · ${page}`,
   ];
+  return lines.join("\n");
+}
+
+function incidentBlocks(incident: Incident, bot: Bot): readonly Block[] {
+  const value = writeValue(incident.id, "");
   return [
-    section(lines.join("\n")),
+    section(incidentText(incident, bot, bot.clock.now())),
     buttons(
       { action: ACTIONS.statusUpdate, text: "Status update", value },
       { action: ACTIONS.postmortem, text: "Draft the post-mortem", value },
@@ -61,6 +66,6 @@ function logText(text: string): string {
   return cut.split("`").length % 2 === 0 ? `${cut}\`` : cut;
 }
 
-function listPage({ externalUrl }: Bot): string {
+function listPage({ externalUrl }: Pick<Bot, "externalUrl">): string {
   return `${externalUrl.replace(/\/+$/u, "")}/incidents`;
 }

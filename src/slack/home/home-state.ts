@@ -1,7 +1,9 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { Incident } from "../../incidents/incident.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";
+import { isOnRun } from "../../runs/engine/decide-join.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
@@ -10,6 +12,7 @@ import type { Bot } from "../bot.ts";
 import { KEYS } from "../ids.ts";
 import type { DrillFacts } from "../insight.ts";
 import { refusalLines } from "../refused-channels.ts";
+import { neededKeyHolders } from "../render/questions.ts";
 
 export type WaitingRun = {
   readonly run: OpenRun;
@@ -25,13 +28,15 @@ export type HomeState = {
   /** The open runs that wait for people: those at a gate first, and within each kind the oldest first. */
   readonly waiting: readonly WaitingRun[];
   readonly clusters: readonly { readonly name: string; readonly view: ClusterStatusView | undefined }[];
+  /** Newest first; undefined if they cannot be read. */
+  readonly incidents: readonly Incident[] | undefined;
   readonly backups: readonly BackupFacts[];
   readonly drills: readonly DrillFacts[];
   /** One line (mrkdwn) for each channel in which Slack refuses our messages. */
   readonly refusals: readonly string[];
 };
 
-type HomeReader = Pick<Bot, "runs" | "insight" | "clusters" | "messages" | "clock"> & {
+type HomeReader = Pick<Bot, "runs" | "insight" | "incidents" | "clusters" | "messages" | "clock"> & {
   readonly linkOf: (messageKey: string) => Promise<string | undefined>;
 };
 
@@ -42,18 +47,27 @@ const LIMITS = { gates: 60, others: 30 } as const;
 /** Rejects if the store fails. A cluster that cannot be read is only marked as unknown. */
 export async function readHomeState(reader: HomeReader): Promise<HomeState> {
   const { runs, insight, clusters } = reader;
-  const [open, facts, backups, drills, refusals] = await Promise.all([
+  const [open, facts, backups, drills, refusals, incidents] = await Promise.all([
     runs.summaries({ open: true, limit: OPEN_RUNS }),
     Promise.all(clusters.map(async ({ name }) => ({ name, view: await insight.cluster(name) }))),
     insight.backups(),
     insight.drills(),
     refusalLines(reader.messages, reader.clock.now()),
+    reader.incidents?.list({ withLogs: true }).catch(() => undefined) ?? [],
   ]);
   const oldest = open.filter(({ summary }) => summary.state === "waiting").toReversed();
   const [gates, others] = [oldest.filter(isAtGate), oldest.filter((run) => !isAtGate(run))];
   const chosen = [...gates.slice(0, LIMITS.gates), ...others.slice(0, LIMITS.others)];
   const waiting = await Promise.all(chosen.map(async ({ id }) => await readWaiting(reader, id)));
-  return { open, clusters: facts, backups, drills, refusals, waiting: waiting.filter((held) => held !== undefined) };
+  return {
+    open,
+    clusters: facts,
+    incidents,
+    backups,
+    drills,
+    refusals,
+    waiting: waiting.filter((held) => held !== undefined),
+  };
 }
 
 function isAtGate({ summary }: ListedRun): boolean {
@@ -95,4 +109,11 @@ export function couldMoveOn(actor: Actor, run: OpenRun): boolean {
     const role = ROLES[choice];
     return role !== undefined && covers(actor.role, role);
   });
+}
+
+/** Others may answer too, but the run does not wait for them. */
+export function isTurnOf(actor: Actor, run: OpenRun): boolean {
+  if (run.cancelling === undefined && neededKeyHolders(run).includes(actor.id)) return true;
+  const hasNoOwner = run.origin.surface === "schedule" && run.assignee.id === run.startedBy.id;
+  return couldMoveOn(actor, run) && (isOnRun(run, actor) || hasNoOwner || run.phase.name === "unknown");
 }

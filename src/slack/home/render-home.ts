@@ -6,10 +6,12 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import type { RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { usualRunbooks } from "../../runbook/request/search.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { Gate } from "../../runs/engine/run.ts";
+import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewGate, type GateView } from "../../runs/engine/view.ts";
-import { stateSentence } from "../../runs/screen/screen.ts";
+import { currentTitle } from "../../runs/screen/request.ts";
+import { nextOf } from "../../runs/screen/screen.ts";
 import type { Catalog } from "../bot.ts";
+import { incidentText } from "../commands/incidents.ts";
 import { nextFix } from "../current-fixes.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
 import { clusterState, firingLines, nextActionText, problemLine, upgradeLines } from "../render/cluster-status.ts";
@@ -21,7 +23,7 @@ import { headerLine } from "../render/runbook-text.ts";
 import { startRow } from "../render/start-button.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { isBackupJobFailing, worstFirst, type DrillFacts } from "../insight.ts";
-import { couldApprove, couldMoveOn, type HomeState, type WaitingRun } from "./home-state.ts";
+import { couldApprove, isTurnOf, type HomeState, type WaitingRun } from "./home-state.ts";
 
 type HomePage = {
   readonly actor: Actor;
@@ -38,6 +40,7 @@ const LIMITS = {
   gates: 6,
   waiting: 10,
   open: 20,
+  incidents: 5,
   clusters: 20,
   actions: 3,
   backups: 12,
@@ -54,8 +57,10 @@ export function renderHome(page: HomePage): readonly Block[] {
     ...state.refusals.slice(0, LIMITS.refusals).map(section),
     ...mine,
     ...titled("Your turn", waiting, LIMITS.waiting),
+    ...incidentBlocks(page, "Open incidents", true),
     ...titled("Open runs", openLines(state, { catalog, externalUrl }), LIMITS.open),
     ...clusterBlocks(page),
+    ...incidentBlocks(page, "Recent incidents", false),
     ...titled("Backups", backupLines(state.backups), LIMITS.backups),
     ...titled("Drills due", drillLines(state.drills, now), LIMITS.drills),
     ...(covers(actor.role, "responder") ? runbookBlocks(catalog) : []),
@@ -139,16 +144,38 @@ const TEXT = 200;
 
 function waitingLines(waiting: readonly WaitingRun[], actor: Actor): readonly string[] {
   return waiting
-    .filter(({ run }) => couldMoveOn(actor, run))
+    .filter(({ run }) => isTurnOf(actor, run))
     .map(({ run, cardLink }) => {
-      const open = link(cardLink, "open");
-      const stateText = line(stateSentence(run), TEXT);
-      return `:raised_hand: ${bold(run.runbook.title)} on ${code(run.cluster)}: ${stateText}${open === undefined ? "" : ` · ${open}`}`;
+      const open = link(cardLink, "Open the thread");
+      return `:raised_hand: *${line(nextOf(run).action, TEXT)}*\n${formatModePrefix(run)}${line(run.runbook.title)} on ${targetOf(run)}${open === undefined ? "" : ` · ${open}`}`;
     });
 }
 
+/** The run's cluster and the nodes that it was started for. A task about another node names that in its title. */
+function targetOf({ cluster, inputs, runbook }: OpenRun): string {
+  const nodes = Object.entries(inputs).flatMap(([name, value]) =>
+    runbook.inputs[name]?.type === "node" && typeof value === "string" && value !== "" ? [value] : [],
+  );
+  return [cluster, ...nodes].map((name) => code(name, 100)).join(" / ");
+}
+
+function incidentBlocks(page: HomePage, title: string, isOpen: boolean): readonly Block[] {
+  const { incidents } = page.state;
+  if (incidents === undefined)
+    return isOpen ? [section(":grey_question: The incidents cannot be read right now.")] : [];
+  const found = incidents.filter(({ state }) => (state === "open") === isOpen);
+  if (found.length === 0) return [];
+  const more = found.length - LIMITS.incidents;
+  return [
+    { type: "divider" },
+    section(`*${title}*`),
+    ...found.slice(0, LIMITS.incidents).map((incident) => section(incidentText(incident, page, page.now))),
+    ...(more > 0 ? [context(link(`${page.externalUrl.replace(/\/$/u, "")}/incidents`, `${more} more`))] : []),
+  ];
+}
+
 function openLines(
-  { open }: Pick<HomeState, "open">,
+  { open, waiting }: HomeState,
   { catalog, externalUrl }: { readonly catalog: Catalog; readonly externalUrl: string },
 ): readonly string[] {
   return open.map(({ id, summary }) => {
@@ -156,7 +183,9 @@ function openLines(
     const page = link(`${externalUrl.replace(/\/$/u, "")}/runs/${encodeURIComponent(id)}`, id) ?? code(id);
     const sign = summary.state === "waiting" ? ":hourglass_flowing_sand:" : ":large_blue_circle:";
     const mark = summary.drill ? "DRILL · " : "";
-    return `${sign} ${page} ${bold(`${mark}${title}`)} on ${code(summary.cluster)}: ${describePhase(summary.phase)}, ${line(summary.startedBy, 80)} ${time(summary.startedAt)}`;
+    const run = waiting.find((each) => each.run.id === id)?.run;
+    const task = `${describePhase(summary.phase)}${run === undefined ? "" : `: ${line(currentTitle(run), TEXT)}`}`;
+    return `${sign} ${page} ${bold(`${mark}${title}`)} on ${run === undefined ? code(summary.cluster) : targetOf(run)} ${task} · ${line(run?.assignee.name ?? summary.startedBy, 80)} ${time(summary.startedAt)}`;
   });
 }
 
@@ -165,14 +194,14 @@ const PHASES: Readonly<Record<string, string>> = {
   gate: "waits for approval",
   manual: "waits for a manual step",
   asking: "waits for an answer",
-  stuck: "stuck",
-  unknown: "did it happen?",
+  stuck: "is stuck",
+  unknown: "waits for a decision",
   locking: "waits for the cluster",
-  held: "held: its alert is resolved",
+  held: "is held, as its alert is resolved",
 };
 
 function describePhase(phase: string): string {
-  return PHASES[phase] ?? "running";
+  return PHASES[phase] ?? "is running";
 }
 
 /** Clusters with problems come first, each with its worst problem. The first few have their next action. */

@@ -83,6 +83,7 @@ export type HomeDependencies = Pick<
   | "messages"
   | "runs"
   | "insight"
+  | "incidents"
   | "catalog"
   | "files"
   | "clusters"

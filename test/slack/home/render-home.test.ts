@@ -120,20 +120,19 @@ describe("many gates", () => {
 });
 
 describe("what else waits", () => {
-  it("is offered to a responder: work, and a step that failed", async () => {
+  it("is offered to the person in charge: work, and a step that failed", async () => {
     const blocks = await shown(({ fixture, happen }) => {
-      fixture.actor = actorOf("carol", "responder");
+      fixture.actor = actorOf("alice", "responder");
       happen("R1", started("R1"), ...manualBegun());
       happen("R2", started("R2"), ...stuck());
     });
-    expect(pageOf(blocks)).toContain("*Your turn*");
-    expect(pageOf(blocks)).toContain("waiting for a manual step");
-    expect(pageOf(blocks)).toContain("no answer in 5s");
+    const turn = pageOf(blocks.filter((block) => pageOf([block]).includes("*Your turn*")));
+    expect(turn).toMatch(/Unseal.*vault-2.*Failed: /u);
   });
 
-  it("is only seen by a viewer", async () => {
+  it.each(["viewer", "responder", "admin"] as const)("is only seen by another %s", async (role) => {
     const blocks = await shown(({ fixture, happen }) => {
-      fixture.actor = actorOf("carol", "viewer");
+      fixture.actor = actorOf("carol", role);
       happen("R1", started("R1"), ...manualBegun());
     });
     expect(pageOf(blocks)).not.toContain("*Your turn*");

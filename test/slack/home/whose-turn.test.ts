@@ -3,7 +3,7 @@ import type { Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
-import { couldApprove, couldMoveOn } from "../../../src/slack/home/home-state.ts";
+import { couldApprove, couldMoveOn, isTurnOf } from "../../../src/slack/home/home-state.ts";
 import {
   asked,
   cancelled,
@@ -44,6 +44,16 @@ describe("whose turn it is to move a run on", () => {
     const run = runOf(...events);
     const allowedRoles = ROLES.filter((role) => couldMoveOn(actorOf("bob", role), run));
     expect(allowedRoles).toEqual(least === undefined ? [] : ROLES.slice(ROLES.indexOf(least)));
+  });
+
+  it("is the turn of whoever is in charge, has joined, or holds a key that the task needs", () => {
+    const joined = { type: "Said", at: T0, kind: "joined", text: "", by: { id: "bob", name: "bob" } } as const;
+    const task = manualBegun().map((event) =>
+      event.type === "ManualBegun" ? { ...event, commands: ["vault operator unseal"] } : event,
+    );
+    const run = { ...runOf(...task, joined), site: { keyHolders: ["dana"] } };
+    const names = ["alice", "bob", "carol", "dana"].filter((name) => isTurnOf(actorOf(name, "responder"), run));
+    expect(names).toEqual(["alice", "bob", "dana"]);
   });
 
   it("offers a responder to skip a wait", () => {
