@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { terminalUser } from "../../src/app/system.ts";
 import { main } from "../../src/cli/main.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { ACTIONS, BLOCKS, COMMAND, KEYS, VIEWS } from "../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS, KEYS, VIEWS } from "../../src/slack/ids.ts";
 import { call, captureIo } from "../cli/captured-io.ts";
 import { buttonsOf, byKey, textOf } from "../slack/fixture.ts";
 import { PEOPLE } from "../support/slack-people.ts";
@@ -51,7 +51,7 @@ describe("a second person", () => {
     const erin = fixture.slack.as(PEOPLE.erin);
     const reply = async (pattern: RegExp) =>
       await fixture.slack.waitForEphemeral(PEOPLE.erin, ({ text }) => pattern.test(text), PATIENCE_MS);
-    await erin.slash(COMMAND, "runbook hand-over prod");
+    await erin.slash("/vault", "runbook hand-over prod");
     const offer = await reply(/alice. is on this/u);
     expect(buttonsOf(offer)).toEqual([ACTIONS.join, ACTIONS.startAnother]);
     await erin.click(offer.ts, ACTIONS.join);

@@ -28,7 +28,7 @@ export async function begin(fixture: SlackFixture, beginning: StartOptions): Pro
     await fixture.alert("firing", { alertname: beginning.alert, ...beginning.labels });
     return await openRunbook(fixture, by, [beginning.alert]);
   }
-  return await newRunOf(fixture, async () => {
+  return await newRunOf(fixture, by, async () => {
     const { outcome } = await fixture.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
     if (outcome !== "acked") throw new Error(`cannot type "${beginning.command}": Slack says ${outcome}`);
   });
@@ -49,19 +49,31 @@ export async function openRunbook(
     PATIENCE_MS,
   );
   const action = actionOf(card) ?? ACTIONS.openRunbook;
-  return await newRunOf(fixture, async () => {
+  return await newRunOf(fixture, person, async () => {
     await press(fixture, person, card, action);
     if (action === ACTIONS.openRunbook) return;
     await submit(fixture, person, VIEWS.startRun, Object.fromEntries(values), "started");
   });
 }
 
-async function newRunOf({ app }: Pick<SlackFixture, "app">, action: () => Promise<unknown>): Promise<string> {
+/** Beside an open run, the person presses "Start another". */
+async function newRunOf(
+  { app, slack }: Pick<SlackFixture, "app" | "slack">,
+  person: PersonName,
+  action: () => Promise<unknown>,
+): Promise<string> {
   const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
+  let seen = slack.ephemerals(PEOPLE[person]).length;
   await action();
   return await waitFor(
     "a new run",
-    async () => (await app.core.runs.list({ limit: 100 })).find(({ run }) => !before.has(run.id))?.run.id,
+    async () => {
+      const replies = slack.ephemerals(PEOPLE[person]).slice(seen);
+      seen += replies.length;
+      const offer = replies.find(({ blocks }) => JSON.stringify(blocks).includes(ACTIONS.startAnother));
+      if (offer !== undefined) await slack.as(PEOPLE[person]).click(offer.ts, ACTIONS.startAnother);
+      return (await app.core.runs.list({ limit: 100 })).find(({ run }) => !before.has(run.id))?.run.id;
+    },
     { timeoutMs: PATIENCE_MS },
   );
 }

@@ -179,7 +179,11 @@ describe("the run service", () => {
     });
     if (!broken.ok) throw new Error(broken.why);
     // The first run has the cluster.
-    await until(service, broken.runId, ({ run }) => phaseOf(run) === "locking");
+    await until(
+      service,
+      broken.runId,
+      ({ run }) => run.status === "open" && run.phase.name === "locking" && run.phase.heldBy !== undefined,
+    );
     await store.runs.append(broken.runId, (await store.runs.read(broken.runId)).length, [unreadable], {
       ...(await summaryOf(store, broken.runId)),
       phase: "gate",

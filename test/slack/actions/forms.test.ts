@@ -232,7 +232,9 @@ describe("a button that calls the run service at once", () => {
     const bot = fakeBot();
     bot.runs.append("R1", started("R1"), ...events);
     bot.runs.answer = ({ runId }) => ({ ok: true, runId });
-    expect(await press(bot, action, value)).toBeUndefined();
+    expect(await press(bot, action, value)).toEqual(
+      action === ACTIONS.takeOver ? expect.stringMatching(/Degraded.*step down/su) : undefined,
+    );
     expect(bot.runs.asked).toEqual([expect.objectContaining({ ...asks, by: expect.objectContaining({ id: "bob" }) })]);
     expect(bot.views).toEqual([]);
   });

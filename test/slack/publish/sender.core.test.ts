@@ -54,7 +54,12 @@ describe("sending", () => {
       fixture.slack.failNext("chat.update", fault);
     fixture.runs.append("R1", { type: "GateExpired", at: T0 + 9000, gate: "step_down.1" }, finished("aborted"));
     await fixture.idle();
-    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
+    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([
+      ACTIONS.details,
+      ACTIONS.statusUpdate,
+      ACTIONS.details,
+      ACTIONS.postmortem,
+    ]);
   });
 
   it("sends the simplest form when slack finds a message too much, so that buttons go", async () => {
@@ -65,7 +70,12 @@ describe("sending", () => {
     fixture.slack.failNext("chat.update", { error: "msg_blocks_too_long" });
     fixture.runs.append("R1", { type: "GateExpired", at: T0 + 9000, gate: "step_down.1" }, finished("aborted"));
     await fixture.idle();
-    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
+    expect(fixture.slack.messages().flatMap(buttonsOf)).toEqual([
+      ACTIONS.details,
+      ACTIONS.statusUpdate,
+      ACTIONS.details,
+      ACTIONS.postmortem,
+    ]);
     expect(textOf(fixture.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain("Expired");
   });
 
