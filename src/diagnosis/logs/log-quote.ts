@@ -63,18 +63,6 @@ export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly st
   return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);
 }
 
-/** The two quotes on the first failure behind a client problem; none if the audit log shows none. */
-export function clientQuotes(quotes: readonly LogQuote[], problem: string | null, mount = ""): readonly LogQuote[] {
-  // The metrics may page for what the log alone takes as a warning.
-  const isAny = problem === "mount-failing";
-  return quotes.filter((quote) => (isAny || quote.problem === problem) && quote.mount === mount).slice(0, FIRST);
-}
-
-/** For a screen that has room for one finding. */
-export function briefQuotes(shown: readonly LogQuote[] = []): readonly LogQuote[] {
-  return shown.filter(({ relevance }, index) => index === 0 || relevance === "client");
-}
-
 /** What is one click away. */
 export function moreQuotes(quotes: readonly LogQuote[] = [], shown: readonly LogQuote[] = []): readonly LogQuote[] {
   return quotes.filter((quote) => !shown.includes(quote)).slice(0, MORE);
