@@ -29,14 +29,24 @@ function withSteps(run: AnyRun, events: readonly RunEvent[]): readonly EventAtSt
   });
 }
 
+/** A recovery withdraws a task whose effect its own reading sees first. That task was done. */
+export function withSeenEffects(events: readonly RunEvent[]): readonly RunEvent[] {
+  return events.map((event, index) => {
+    if (event.type !== "StepSkipped" || event.withdrawn !== true) return event;
+    const reading = events.slice(index).find(({ type }) => type !== "StepSkipped");
+    const isDone = reading?.type === "StepSucceeded" && reading.result["progress"] === "done";
+    return isDone ? { ...event, type: "StepSucceeded", result: {} } : event;
+  });
+}
+
 /** What a run adds to the timeline. It quotes titles and people, but no result or error: those may have log text. */
 export function runEntries(runId: string, events: readonly RunEvent[]): readonly TimelineEntry[] {
   const run = replay(events);
   if (run.status === "none") return [];
-  return withSteps(run, events).flatMap(({ event, step, title }) => {
+  return withSteps(run, withSeenEffects(events)).flatMap(({ event, step, title }, index) => {
     // TypeScript cannot see that the describer and the event have the same type.
     const describe = DESCRIBERS[event.type] as Describe<RunEvent["type"]> | undefined;
-    const entry = describe?.(event, { run, step, title: quote(title) });
+    const entry = describe?.(event, { run, step, title: quote(title), previous: events[index - 1] });
     if (entry === undefined) return [];
     const text = cleanText(entry[1]).replaceAll(/\s+/gu, " ");
     return [{ at: event.at, kind: entry[0], runId, text: /[.?!]"?$/u.test(text) ? text : `${text}.` }];
@@ -55,7 +65,12 @@ export function reasonOf({ inputs, blocks, results }: AnyRun): string | undefine
 type Entry = readonly [kind: "run" | "decision" | "note", text: string] | undefined;
 
 /** `title` is in quotes. */
-type Context = { readonly run: AnyRun; readonly step: Step | undefined; readonly title: string };
+type Context = {
+  readonly run: AnyRun;
+  readonly step: Step | undefined;
+  readonly title: string;
+  readonly previous: RunEvent | undefined;
+};
 
 type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
 type Describe<T extends RunEvent["type"]> = (event: EventOf<T>, context: Context) => Entry;
@@ -75,6 +90,10 @@ const DESCRIBERS: { readonly [T in RunEvent["type"]]?: Describe<T> } = {
     `${by.name} used break-glass to approve ${title} alone${because(reason)}`,
   ],
   GateExpired: (_event, { title }) => ["run", `${title} was not approved in time`],
+  GateVoided: (event, { run, title }) =>
+    run.gates.some(({ gate }) => gate.id === event.gate && gate.votes.length > 0)
+      ? ["run", `The approval of ${title} became void, because the situation had changed`]
+      : undefined,
   LockLost: ({ by, reason }) => ["decision", `${by.name} broke the cluster's lock${because(reason)}`],
   Said: describeNote,
   EvidenceAttached: ({ evidence: { by, name } }) => ["note", `${by.name} attached ${quote(name)}`],
@@ -99,7 +118,7 @@ function describeStart({ by, inputs }: EventOf<"RunStarted">, { run }: Context):
 
 function describeSuccess({ by, result, text }: EventOf<"StepSucceeded">, { step, title }: Context): Entry {
   if (step === undefined) return undefined;
-  if (by === undefined) return "do" in step || "manual" in step ? ["run", `${title} was done`] : undefined;
+  if (by === undefined) return isWork(step) ? ["run", `${title} was done`] : undefined;
   if ("ask" in step)
     return ["decision", `${by.name} answered ${title} with ${quote(answerLabel(step, result["answer"] ?? ""))}`];
   if ("manual" in step) return ["run", `${by.name} completed ${title}${because(step.labels?.done)}`];
@@ -112,8 +131,8 @@ function answerLabel({ labels = {}, answer }: Extract<Step, { ask: unknown }>, v
   return label ?? (answer.type === "duration" ? `${option}s` : option);
 }
 
-function describeSkip({ by, text }: EventOf<"StepSkipped">, { step, title }: Context): Entry {
-  if (by === undefined) return undefined;
+function describeSkip({ by, text, withdrawn }: EventOf<"StepSkipped">, { step, title }: Context): Entry {
+  if (by === undefined) return withdrawn && isWork(step) ? ["run", `sealwatch withdrew ${title}`] : undefined;
   const reason = typedReason(text, by.name);
   return step !== undefined && "manual" in step && step.labels?.skip === reason
     ? ["decision", `${by.name} chose ${quote(reason)} at ${title}`]
@@ -125,8 +144,13 @@ function typedReason(text: string, name: string): string {
   return text.split(`${name}: `).slice(1).join(`${name}: `);
 }
 
-function describeFailure(_event: RunEvent, { step, title }: Context): Entry {
-  return step !== undefined && ("do" in step || "manual" in step) ? ["run", `${title} did not succeed`] : undefined;
+function describeFailure(_event: RunEvent, { step, title, previous }: Context): Entry {
+  if (previous?.type === "GateRejected" || previous?.type === "GateExpired") return undefined;
+  return isWork(step) ? ["run", `${title} did not succeed`] : undefined;
+}
+
+function isWork(step: Step | undefined): boolean {
+  return step !== undefined && ("do" in step || "manual" in step);
 }
 
 function describeNote(note: EventOf<"Said">, { run, title }: Context): Entry {
@@ -139,12 +163,10 @@ function describeNote(note: EventOf<"Said">, { run, title }: Context): Entry {
   return kind === "help" ? ["run", text] : ["note", `${by.name} noted${because(text)}`];
 }
 
-function describeEnd({ result, by }: EventOf<"RunFinished">, { run, step, title }: Context): Entry {
+function describeEnd({ result }: EventOf<"RunFinished">, { run, step, title }: Context): Entry {
   const name = nameOf(run);
   if (sealedOutcome(run) !== undefined) return ["run", `${name} ended, and ${run.cluster} stayed sealed`];
-  if (result === "aborted")
-    // Version 0.1 had no `CancelBegun`.
-    return run.cancelling === undefined ? ["decision", `${by?.name ?? "sealwatch"} aborted ${name}`] : undefined;
+  if (result === "aborted" && run.cancelling !== undefined) return undefined;
   if (result === "resolved") return ["run", `${name} ended as resolved`];
   if (result === "planned") return ["run", `The dry run of ${name} ended`];
   const isConclusion = step !== undefined && "say" in step && step.finish === result;

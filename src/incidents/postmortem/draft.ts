@@ -4,6 +4,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { cleanText, type Line } from "../../runbook/formatting.ts";
+import { plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import type { Impact, Window } from "../../runs/export/impact.ts";
@@ -15,7 +16,7 @@ import { conditionsDuring } from "../conditions.ts";
 import type { Audience, ConditionPeriod, IncidentDetails, Period, TimelineEntry } from "../incident.ts";
 import { formatTotal } from "../listing.ts";
 import { reasonOf, runEntries } from "../run-entries.ts";
-import { findFollowUps, type RunRecord } from "./follow-ups.ts";
+import { findFollowUps, findLockout, type RunRecord } from "./follow-ups.ts";
 
 /** An incident, or a run that belongs to none. */
 type PostmortemSubject = Period & {
@@ -79,7 +80,7 @@ export function draftPostmortem(facts: PostmortemFacts): string {
     ...section("Charts", chartSection(facts)),
     ...section(
       "Runs",
-      runs.flatMap((run) => runSection(run, from)),
+      runs.flatMap((run) => runSection(run, from, run === runs.at(-1))),
     ),
     ...section("For the team to write", [checklist(QUESTIONS)]),
   ];
@@ -101,7 +102,7 @@ const ENDINGS = {
   open: "",
   resolved: "",
   monitoring: " It is still being monitored.",
-  unconfirmed: " **sealwatch has not seen the cluster recover.**",
+  unconfirmed: " **Monitoring has not confirmed the recovery.**",
 } as const;
 
 function summary({ cluster, from, to, incident, runs, now }: PostmortemFacts): readonly string[] {
@@ -146,6 +147,11 @@ function impactSection(facts: PostmortemFacts): readonly string[] {
       ? []
       : `- **${name}:** ${formatTotal(periods, now)}, ${times}from ${clock(periods[0].from, from)}. ${meaning}`;
   });
+  const lockout = findLockout(facts.runs);
+  if (lockout !== undefined) {
+    const end = lockout.to === undefined ? "with no recorded end" : `until ${clock(lockout.to, from)}`;
+    lines.push(`- **Clients kept out:** from ${clock(lockout.from, from)} ${end}, during the reopening.`);
+  }
   return [lines.join("\n"), ...measured(impact, from)];
 }
 
@@ -180,25 +186,31 @@ function causeSection({ incident, runs, withLogs }: PostmortemFacts): readonly s
   const problems = (incident?.problems ?? []).map(({ name, says }) =>
     name === SEALED_ON_PURPOSE ? "The seal was intentional." : says,
   );
-  const quotes = [
-    ...(incident?.cause === undefined ? [] : [incident.cause]),
-    ...runs.flatMap(({ run }) => run.notes.filter(({ kind }) => kind === "log").map(({ text }) => text)),
-  ];
-  const verdicts = runs.flatMap(({ run }) => {
-    const step = run.steps.find(({ kind, status }) => kind === "causes" && status === "done");
-    if (step?.text === undefined) return [];
-    return [`The run "${inline(run.runbook.title)}" found:`, renderMarkdown(formatRunText(run, step.text, step.id))];
-  });
+  const logged = incident?.cause ?? runs.flatMap(({ run }) => run.notes).find(({ kind }) => kind === "log")?.text;
+  const verdicts = runs.flatMap(({ run }) => runFinding(run, problems.length === 0));
   const parts = [
-    ...(withLogs ? findings("From Vault's logs:", quotes.slice(0, 1)) : []),
+    ...(withLogs && logged !== undefined ? findings("From Vault's logs:", [logged]) : []),
     ...findings("sealwatch diagnosed, in this order:", problems),
     ...verdicts,
   ];
   if (incident === undefined) return parts;
   return [
-    ...(parts.length === 0 ? ["No diagnosis was recorded."] : parts),
+    ...(parts.length === 0 ? ["sealwatch recorded no diagnosis."] : parts),
     ...(withLogs ? [] : ["This copy leaves out Vault's logs. `sealwatch incidents` shows them."]),
   ];
+}
+
+/** A run's first verdict. Where nothing was diagnosed, the state in which it found the cluster will do. */
+function runFinding(run: AnyRun, takesState: boolean): readonly string[] {
+  const ended = run.steps.filter(({ status }) => status === "done" || status === "unexpected");
+  const step =
+    ended.find(({ id, kind }) => kind === "causes" || plainPath(id) === "verdict") ??
+    ended.find(({ id }) => takesState && run.results[id]?.["full_strength"] === false);
+  return step?.text === undefined ? [] : [`The run "${inline(run.runbook.title)}" found:`, quoted(run, step.text)];
+}
+
+function quoted(run: AnyRun, text: string): string {
+  return renderMarkdown(formatRunText(run, text)).replaceAll(/^/gmu, "> ");
 }
 
 function findings(caption: string, texts: readonly string[]): readonly string[] {
@@ -213,7 +225,7 @@ function followUpSection(facts: PostmortemFacts): readonly string[] {
     !conditions.some(({ condition, to = Infinity }) => condition === "Healthy" && to > (incident.endedAt ?? now));
   const items = [
     ...findFollowUps(facts),
-    ...(isUnsettled ? [`Check \`sealwatch status\`: ${cluster} has not been seen Healthy again.`] : []),
+    ...(isUnsettled ? [`Check \`sealwatch status\`: monitoring has not seen ${cluster} Healthy again.`] : []),
   ];
   return items.length === 0
     ? ["The record shows no open work."]
@@ -232,13 +244,13 @@ function chartSection({ runs, impact }: PostmortemFacts): readonly string[] {
   ];
 }
 
-/** Only a resolved run's last message is repeated. That of another has orders for a state that has passed. */
-function runSection({ run, head }: VerifiedRun, day: Timestamp): readonly string[] {
+/** The last message of an earlier or unresolved run has orders for a state that has passed. */
+function runSection({ run, head }: VerifiedRun, day: Timestamp, isLast: boolean): readonly string[] {
   const isResolved = run.status === "finished" && run.result === "resolved";
   const state = run.status === "open" ? "still open" : `${shownState(run)} at ${clock(run.finishedAt, day)}`;
   return [
     `### ${inline(run.runbook.title)}: ${state}`,
-    ...(isResolved ? [renderMarkdown(formatRunText(run, shownStateText(run))).replaceAll(/^/gmu, "> ")] : []),
+    ...(isResolved && isLast ? [quoted(run, shownStateText(run))] : []),
     `Full record: \`sealwatch run export ${run.id}\`. Verify it with \`sealwatch run verify ${run.id} --head ${head.slice(0, 16)}\`.`,
   ];
 }

@@ -16,7 +16,8 @@ type FollowUpRule = {
 };
 
 const SEALED = ["vault.seal-cluster", "kubernetes.scale-to-zero", "emergency-seal/sealed"];
-const CLIENTS_IN = `${REOPEN_RUNBOOK}/let_in`;
+export const CLIENTS_OUT = `${REOPEN_RUNBOOK}/cut_off`;
+export const CLIENTS_IN = `${REOPEN_RUNBOOK}/let_in`;
 const SECRETS_CHANGED = `${REOPEN_RUNBOOK}/credentials`;
 /** Released runbooks declared no remedy. */
 const PEERS_JSON = ["peers.json", "no-leader/peers"];
@@ -35,7 +36,7 @@ export const FOLLOW_UP_RULES: readonly FollowUpRule[] = [
     text: () => "Rotate the secrets and credentials that the attacker may have read.",
   },
   {
-    after: [`${REOPEN_RUNBOOK}/cut_off`],
+    after: [CLIENTS_OUT],
     until: [CLIENTS_IN],
     text: () => "Remove the firewall rule or Service patch that keeps clients out, once stolen access is revoked.",
   },
@@ -68,7 +69,7 @@ export const FOLLOW_UP_RULES: readonly FollowUpRule[] = [
   {
     after: ["kubernetes.pause-rollout"],
     until: ["kubernetes.resume-rollout"],
-    text: () => "Restore the StatefulSet's strategy `RollingUpdate`, once every pod runs its image.",
+    text: () => "Restore the StatefulSet's strategy `RollingUpdate`, once the upgrade is finished or rolled back.",
   },
   {
     after: ["vault.rate-limit-quota-set"],

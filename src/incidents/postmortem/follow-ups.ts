@@ -9,8 +9,9 @@ import type { StepRecord, Values } from "../../runs/engine/run.ts";
 import { REOPEN_RUNBOOK, sealedOutcome } from "../../runs/engine/sealed-outcome.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { MAX_POLL_GAP_MS, STORE_EVERY_MS } from "../history.ts";
-import type { ConditionPeriod } from "../incident.ts";
-import { FOLLOW_UP_RULES, milestoneOfReading } from "./follow-up-rules.ts";
+import type { ConditionPeriod, Period } from "../incident.ts";
+import { withSeenEffects } from "../run-entries.ts";
+import { CLIENTS_IN, CLIENTS_OUT, FOLLOW_UP_RULES, milestoneOfReading } from "./follow-up-rules.ts";
 
 export type RunRecord = { readonly run: AnyRun; readonly events: readonly RunEvent[] };
 
@@ -55,10 +56,17 @@ export function findFollowUps({ cluster, runs: all, conditions, now }: FollowUpS
   return [...unfinished, ...due, ...new Set(runs.flatMap((run, index) => omittedSteps(run, runs.slice(index + 1))))];
 }
 
+/** While a reopening kept clients out, which no condition shows. */
+export function findLockout(runs: readonly RunRecord[]): Period | undefined {
+  const marks = runs.flatMap(milestonesOf).filter(({ name }) => name === CLIENTS_OUT || name === CLIENTS_IN);
+  const [first, last] = [marks.find(({ name }) => name === CLIENTS_OUT), marks.at(-1)];
+  return first && { from: first.at, to: last?.name === CLIENTS_IN ? last.at : undefined };
+}
+
 function milestonesOf({ run, events }: RunRecord): readonly Milestone[] {
   const calls = new Map<string, Milestone>();
   const milestones = new Set<Milestone>();
-  for (const event of events) {
+  for (const event of withSeenEffects(events)) {
     const { at } = event;
     if (event.type === "StepAttempted") {
       const { name, with: input } = event.plan.call;

@@ -55,7 +55,7 @@ function incidentBlocks(incident: Incident, bot: Bot): readonly Block[] {
     section(incidentText(incident, bot, bot.clock.now())),
     buttons(
       { action: ACTIONS.statusUpdate, text: "Status update", value },
-      { action: ACTIONS.postmortem, text: "Draft the post-mortem", value },
+      { action: ACTIONS.postmortem, text: "Post-mortem", value },
     ),
   ];
 }

@@ -1,5 +1,5 @@
 import { readExport } from "../../../src/app/read-export.ts";
-import { toRecords, type EventLog, type History } from "../../../src/incidents/history.ts";
+import { toRecords, type EventLog, type History, type RecordedProblem } from "../../../src/incidents/history.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { RecordStore } from "../../../src/runs/runner/ports.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
@@ -45,4 +45,9 @@ export function sectionOf(draft: string, heading: string): string {
   const found = draft.split("\n## ").find((section) => section.startsWith(`${heading}\n`));
   if (found === undefined) throw new Error(`the draft has no section ${heading}:\n${draft}`);
   return found;
+}
+
+export function outage(from: number, to?: number): RecordedProblem {
+  const traits = { isAcute: true, isCritical: true, isConfirmed: true, lead: "down" } as const;
+  return { from, to, name: "no-leader", says: "prod has no leader.", ...traits };
 }

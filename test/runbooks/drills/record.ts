@@ -20,8 +20,8 @@ export type DrillStory = {
 };
 
 /**
- * Ends a drill: nothing that Slack refuses was sent, no secret is anywhere, the chain is intact. Leaves the story and
- * the timeline in `.cache/timelines`, for whoever wants to read what the run said.
+ * Ends a drill: nothing that Slack refuses was sent, no secret is anywhere, the chain is intact. Leaves the story, the
+ * timeline and the post-mortem in `.cache/timelines`, for whoever wants to read what the run said.
  */
 export async function endDrill(fixture: DrillFixture, { ended }: DrillResult, story: DrillStory): Promise<void> {
   const { run } = ended;
@@ -30,7 +30,9 @@ export async function endDrill(fixture: DrillFixture, { ended }: DrillResult, st
   expect(slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
   expect(await app.core.store.runs.verify(run.id)).toBeUndefined();
   const stored = await app.core.store.runs.read(run.id);
-  const outputs = { slack: JSON.stringify(slack.payloads()), log: fixture.log(), store: JSON.stringify(stored) };
+  const draft = (await readExport(app.core, run.id, "postmortem", { withLogs: true })) ?? "";
+  expect(draft).toContain(run.id);
+  const outputs = { draft, slack: JSON.stringify(slack.payloads()), log: fixture.log(), store: JSON.stringify(stored) };
   for (const [output, text] of Object.entries(outputs))
     for (const [index, secret] of fixture.secrets().entries())
       expect({ place: output, index, leaks: text.includes(secret) }).toEqual({ place: output, index, leaks: false });
@@ -38,5 +40,8 @@ export async function endDrill(fixture: DrillFixture, { ended }: DrillResult, st
   const head = Object.entries(facts).map(([fact, text]) => `- ${fact}: ${text}\n`);
   const timeline = await readExport(app.core, run.id, "markdown");
   await mkdir(TIMELINES, { recursive: true });
-  await writeFile(join(TIMELINES, `${name}-on-${fixture.cluster.product}.md`), `${head.join("")}\n${timeline}`);
+  await writeFile(
+    join(TIMELINES, `${name}-on-${fixture.cluster.product}.md`),
+    `${head.join("")}\n${timeline}\n${draft}`,
+  );
 }

@@ -62,6 +62,17 @@ describeWith(["prometheus", "promtool"], "the impact in a post-mortem", () => {
     expect(out).toContain("at least 45 of ");
     expect(out).toMatch(/Active nodes: 0 to 1\n *█*▁/u);
     expect(out).toMatch(/## Follow-ups\n\n- \[ \] .*finish or abort/u);
+    const verify = /`sealwatch (run verify [^`]+)`/u.exec(out)?.[1]?.split(" ") ?? [];
+    expect(await call([...verify, "--config", files.config])).toMatchObject({ code: 0 });
+  });
+
+  it("leaves out an outage that ended minutes before the incident", async () => {
+    await using files = await startClusterFiles({ prometheus: { url } });
+    await keepRuns(files, { R1: toManual }, { began: WINDOW.from + 500_000 });
+
+    const { out } = await call(["run", "export", "R1", "--postmortem", "--config", files.config]);
+
+    expect(out).toMatch(/Time without a leader:\*\* none.*\n.*at least 0 of /u);
   });
 
   it("counts a time without samples as not measured", async () => {
