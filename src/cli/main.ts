@@ -117,7 +117,7 @@ function addServerCommands(program: Command, cli: Cli): void {
   program
     .command("demo")
     .description("try sealwatch on this machine: starts a cluster, the exporter, the bot and a stand-in for Slack")
-    .option("--tour", "play two incidents automatically in the terminal, then exit", false)
+    .option("--tour", "play a night of faults in the terminal, then exit", false)
     .option("--vault-bin <path>", "start a real cluster with this bao or vault binary instead of the simulated one")
     .option("--upgrade-bin <path>", "with --vault-bin: the newer binary, for playing the upgrade")
     .option("--port <number>", "port for the metrics and the web UI; 0 picks a free one", "9410")

@@ -1,10 +1,12 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, rename } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { systemClock } from "../app/system.ts";
 import { FailureError } from "../lib/failure.ts";
 import { renderPolicy, type PolicyRule } from "../lib/vault-policy.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
 import { startOpenBao } from "./openbao/start-openbao.ts";
+import { setUpSecretAccess, type SecretAccess } from "./secret-access.ts";
+import { createLogFiles, logFilesIn, logServerEvent, simulateSecretAccess, type LogFiles } from "./simulated-logs.ts";
 
 /** The cluster's name, which approvers type. */
 export const CLUSTER = "prod";
@@ -15,7 +17,7 @@ export const SECOND_CLUSTER = "payments";
 /** A simulated or real cluster, with the faults that the demo can inject. */
 export type DemoCluster = AsyncDisposable & {
   readonly what: string;
-  readonly nodes: readonly { readonly name: string; readonly address: string }[];
+  readonly nodes: readonly (LogFiles & { readonly name: string; readonly address: string })[];
   /** Empty without TLS. */
   readonly caFile: string;
   /** Has the given policy and no other permission. */
@@ -26,8 +28,11 @@ export type DemoCluster = AsyncDisposable & {
   /** Enters a key share directly at the node, not through sealwatch. */
   readonly enterShare: (node: string, holder: number) => Promise<void>;
   readonly kill: (node: string) => Promise<void>;
-  /** The node comes back sealed. */
+  /** The node comes back sealed; an empty one joins the cluster. Throws if it exits at startup. */
   readonly start: (node: string) => Promise<void>;
+  /** Removes or restores the file, without which the node exits at its next start. */
+  readonly setTlsKey: (node: string, exists: boolean) => Promise<void>;
+  readonly secret: SecretAccess;
   /** Installs the newer version, which runs from the node's next start. */
   readonly install: (node: string) => void;
   readonly newVersion: string;
@@ -46,7 +51,7 @@ const THRESHOLD = 2;
 const NEW_VERSION = "2.8.0";
 
 /** Three simulated nodes with a Shamir seal. */
-export async function startDemoSimulation(policy: readonly PolicyRule[]): Promise<DemoCluster> {
+export async function startDemoSimulation(directory: string, policy: readonly PolicyRule[]): Promise<DemoCluster> {
   const cluster = await startSimulatedCluster({
     clock: systemClock,
     nodes: NODES,
@@ -57,32 +62,66 @@ export async function startDemoSimulation(policy: readonly PolicyRule[]): Promis
   });
   const token = `s.${"demo".repeat(6)}`;
   cluster.policy(token, policy);
-  const installed = new Set<string>();
+  const logsOf = (node: string): LogFiles => logFilesIn(join(directory, node));
+  const nodes = cluster.nodes.map((node) => ({ ...node, ...createLogFiles(join(directory, node.name)) }));
+  for (const node of nodes) logServerEvent(node, "started");
   return {
     what: "a simulated cluster of three nodes",
-    nodes: cluster.nodes,
+    nodes,
     caFile: "",
     token,
     threshold: THRESHOLD,
     leader: async () => cluster.leader() ?? "",
-    seal: async (node) => cluster.seal(node),
-    enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
-    kill: cluster.stop,
-    start: async (node) => {
-      if (installed.has(node)) cluster.setVersion(node, NEW_VERSION);
-      await cluster.start(node);
+    seal: async (node) => {
+      cluster.seal(node);
+      logServerEvent(logsOf(node), "sealed");
     },
-    install: (node) => void installed.add(node),
+    enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
+    ...simulateMachines(cluster, logsOf),
+    secret: simulateSecretAccess(() =>
+      logsOf(cluster.leader() ?? refuse(`cannot use the secret: ${CLUSTER} has no leader; bring its nodes back first`)),
+    ),
     newVersion: NEW_VERSION,
     freeze: (node, isFrozen) => (isFrozen ? cluster.freeze(node) : cluster.thaw(node)),
     cutOff: cluster.sever,
+    members: async () => await readMembers(nodes, cluster.leader() ?? "", cluster.rootToken),
+    [Symbol.asyncDispose]: cluster.close,
+  };
+}
+
+function simulateMachines(
+  cluster: SimulatedCluster,
+  logsOf: (node: string) => LogFiles,
+): Pick<DemoCluster, "kill" | "start" | "setTlsKey" | "install" | "destroy"> {
+  const [installed, keyless, empty] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  return {
+    kill: cluster.stop,
+    start: async (node) => {
+      logServerEvent(logsOf(node), keyless.has(node) ? "no-tls-key" : "started");
+      if (keyless.has(node)) refuse(`cannot start ${node}: it exits without its TLS key; restore that first`);
+      if (installed.has(node)) cluster.setVersion(node, NEW_VERSION);
+      await cluster.start(node);
+      if (empty.delete(node)) cluster.rejoin(node);
+    },
+    setTlsKey: async (node, exists) => void (exists ? keyless.delete(node) : keyless.add(node)),
+    install: (node) => void installed.add(node),
     destroy: async (node) => {
       await cluster.stop(node);
       cluster.removeData(node);
+      empty.add(node);
     },
-    members: async () => await readMembers(cluster.nodes, cluster.leader() ?? "", cluster.rootToken),
-    [Symbol.asyncDispose]: cluster.close,
   };
+}
+
+/** Restarts a node without its TLS key, as after a failed certificate renewal. It exits, and logs why. */
+export async function loseTlsKey(cluster: DemoCluster, node: string): Promise<void> {
+  await cluster.setTlsKey(node, false);
+  await cluster.kill(node);
+  await cluster.start(node).catch(() => undefined);
+}
+
+function refuse(message: string): never {
+  throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
 /** `token` gets the given policy and no other permission. */
@@ -120,7 +159,7 @@ export async function startDemoOpenBao(
   });
   return {
     what: `a real cluster of three nodes (${binary})`,
-    nodes: cluster.nodes,
+    nodes: cluster.nodes.map((node) => ({ name: node.name, address: node.address, ...logFilesIn(node.directory) })),
     caFile: cluster.caFile,
     token: await cluster.createToken(renderPolicy(policy)),
     threshold: THRESHOLD,
@@ -129,10 +168,14 @@ export async function startDemoOpenBao(
     enterShare: async (node, holder) => await cluster.node(node).unsealWith(cluster.unsealKeys[holder] ?? ""),
     kill: async (node) => await cluster.node(node).kill(),
     start: async (node) => await cluster.node(node).start(),
+    setTlsKey: async (node, exists) => {
+      const key = join(home, "tls", `${node}.key`);
+      await (exists ? rename(`${key}.old`, key) : rename(key, `${key}.old`));
+    },
+    secret: await setUpSecretAccess(cluster),
     install: (node) => {
       const message = "cannot install a newer version: the demo has no second binary; start it with --upgrade-bin";
-      if (newBinary === undefined) throw new FailureError({ reason: "refused", retryable: false, message });
-      cluster.node(node).useBinary(locate(newBinary));
+      cluster.node(node).useBinary(locate(newBinary ?? refuse(message)));
     },
     newVersion: "new version",
     freeze: (node, isFrozen) => (isFrozen ? cluster.node(node).suspend() : cluster.node(node).resume()),

@@ -59,9 +59,11 @@ export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvi
     const policy = await fullPolicy();
     const cluster =
       options.vaultBin === undefined
-        ? await startDemoSimulation(policy)
+        ? await startDemoSimulation(directory.path, policy)
         : await startDemoOpenBao(options.vaultBin, directory.path, policy, options.upgradeBin);
     cleanup.add(async () => await cluster[Symbol.asyncDispose]());
+    const application = setInterval(() => void cluster.secret.read().catch(() => undefined), 500);
+    cleanup.add(() => clearInterval(application));
     const secrets = {
       SLACK_BOT: `xoxb-${systemIds.next("demo")}`,
       SLACK_APP: `xapp-${systemIds.next("demo")}`,
@@ -139,13 +141,13 @@ function backupFileOf(directory: string, cluster: string): string {
   return join(directory, "backups", cluster, "demo.snap");
 }
 
-async function clusterEntry(directory: string, name: string, nodes: DemoCluster["nodes"]): Promise<object> {
+async function clusterEntry(directory: string, name: string, nodes: readonly object[]): Promise<object> {
   const backup = backupFileOf(directory, name);
   await mkdir(dirname(backup), { recursive: true });
   await writeFile(backup, snapshotArchive(1));
   return {
     name,
-    nodes: nodes.map((node) => ({ name: node.name, address: node.address })),
+    nodes,
     token: { env: "VAULT" },
     backups: [{ name: "demo", directory: dirname(backup), refresh: "2s" }],
   };
@@ -160,15 +162,25 @@ async function writeConfig({
   externalUrl,
 }: DemoConfigInputs): Promise<string> {
   const file = join(directory, "sealwatch.yaml");
+  const nodes = cluster.nodes.map(({ name, address, logFile, auditFile }) => ({
+    name,
+    address,
+    log: { file: logFile },
+    auditLog: { file: auditFile },
+  }));
   const config = {
     listen: `127.0.0.1:${port}`,
     store: { path: join(directory, "sealwatch.db") },
     clusters: [
       {
-        ...(await clusterEntry(directory, CLUSTER, cluster.nodes)),
+        ...(await clusterEntry(directory, CLUSTER, nodes)),
         ...(cluster.caFile === "" ? {} : { tls: { caFile: cluster.caFile } }),
       },
-      await clusterEntry(directory, SECOND_CLUSTER, second.nodes),
+      await clusterEntry(
+        directory,
+        SECOND_CLUSTER,
+        second.nodes.map(({ name, address }) => ({ name, address })),
+      ),
     ],
     exporter: { readInterval: "0s" },
     externalUrl,

@@ -65,10 +65,14 @@ export const demoRules: readonly DemoRule[] = [
     runbook: "stale-backup",
     summary: (labels) =>
       `${labels["vault_cluster"]} has no recent backup: what was written since the last one is lost when its storage is.`,
-    firing: (samples) =>
-      labelsOf(samples, "sealwatch_problem", (value) => value === 1)
-        .filter(({ problem }) => problem === "stale-backup")
-        .map((labels) => ({ ...clusterOf(labels), destination: "demo" })),
+    firing: (samples) => clustersWith(samples, "stale-backup").map((labels) => ({ ...labels, destination: "demo" })),
+  },
+  {
+    alert: "VaultClientErrors",
+    severity: "warning",
+    runbook: "clients-failing",
+    summary: (labels) => `${labels["vault_cluster"]} answers far more requests than usual with 400 or 404.`,
+    firing: (samples) => clustersWith(samples, "client-errors"),
   },
   {
     alert: "VaultLeasesMany",
@@ -96,6 +100,12 @@ export const demoRules: readonly DemoRule[] = [
         }),
   },
 ];
+
+function clustersWith(samples: readonly PageSample[], name: string): FiringLabelSets {
+  return labelsOf(samples, "sealwatch_problem", (value) => value === 1)
+    .filter(({ problem }) => problem === name)
+    .map(clusterOf);
+}
 
 function clusterOf(labels: FiringLabelSets[number]): FiringLabelSets[number] {
   return { vault_cluster: labels["vault_cluster"] ?? "" };

@@ -1,7 +1,7 @@
 import { utimes } from "node:fs/promises";
 import { systemClock } from "../app/system.ts";
 import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
-import { CLUSTER, SECOND_CLUSTER, type DemoCluster } from "./demo-cluster.ts";
+import { CLUSTER, loseTlsKey, SECOND_CLUSTER, type DemoCluster } from "./demo-cluster.ts";
 
 /** A button of the demo's page. With `undo` it is a switch; without `node` it is about the whole cluster. */
 type Fault = {
@@ -9,6 +9,8 @@ type Fault = {
   readonly node?: string;
   readonly name: string;
   readonly make: () => Promise<void> | void;
+  /** The name of the same node's switch that it turns on as well. */
+  readonly implies?: string;
   readonly undo?: { readonly name: string; readonly make: () => Promise<void> | void };
 };
 
@@ -44,6 +46,8 @@ export function createFaults(targets: Targets): Faults {
     press: async (id) => {
       const fault = all[id];
       await (on.has(id) ? fault?.undo : fault)?.make();
+      if (!on.has(id) && fault?.implies !== undefined)
+        on.add(all.findIndex(({ node, name }) => node === fault.node && name === fault.implies));
       if (!on.delete(id) && fault?.undo !== undefined) on.add(id);
     },
   };
@@ -60,6 +64,12 @@ function nodeFaults(cluster: DemoCluster, node: string): readonly Fault[] {
       undo: { name: "Start", make: async () => await cluster.start(node) },
     },
     {
+      name: "Lose TLS key",
+      implies: "Kill",
+      make: async () => await loseTlsKey(cluster, node),
+      undo: { name: "Restore TLS key", make: async () => await cluster.setTlsKey(node, true) },
+    },
+    {
       name: "Freeze",
       make: () => cluster.freeze(node, true),
       undo: { name: "Thaw", make: () => cluster.freeze(node, false) },
@@ -70,20 +80,26 @@ function nodeFaults(cluster: DemoCluster, node: string): readonly Fault[] {
       undo: { name: "Reconnect", make: () => cluster.cutOff(node, false) },
     },
     { name: `Install ${cluster.newVersion}`, make: () => cluster.install(node) },
-    { name: "Destroy", make: async () => await cluster.destroy(node) },
+    { name: "Destroy", implies: "Kill", make: async () => await cluster.destroy(node) },
   ];
   return faults.map((fault) => ({ ...fault, cluster: CLUSTER, node }));
 }
 
 const WEEK_MS = 7 * 86_400_000;
 
-function clusterFaults({ second, backupFile }: Targets): readonly Fault[] {
+function clusterFaults({ cluster, second, backupFile }: Targets): readonly Fault[] {
   const age = async (milliseconds: number): Promise<void> => {
     const at = new Date(systemClock.now() - milliseconds);
     await utimes(backupFile, at, at);
   };
   const leases = (total: number): void => second.setLeases({ total, irrevocable: {} });
   return [
+    {
+      cluster: CLUSTER,
+      name: "Delete a secret",
+      make: cluster.secret.delete,
+      undo: { name: "Undelete it", make: cluster.secret.undelete },
+    },
     {
       cluster: CLUSTER,
       name: "Stale backup",

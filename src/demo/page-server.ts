@@ -62,6 +62,7 @@ const FILES: ReadonlyMap<string, readonly [file: string, type: string]> = new Ma
   ["/demo/", ["index.html", "text/html"]],
   ["/demo/demo.css", ["demo.css", "text/css"]],
   ["/demo/demo.js", ["demo.js", "text/javascript"]],
+  ["/demo/tours.js", ["tours.js", "text/javascript"]],
   ["/demo/guide.js", ["guide.js", "text/javascript"]],
 ]);
 

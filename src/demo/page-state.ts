@@ -22,6 +22,8 @@ export async function readPageState({ core }: ReadyApp, alerting: Alerting): Pro
     ),
     alerts: await readFiringAlerts(core.store, new Map()),
     runs: runs.map(({ run }) => ({
+      id: run.id,
+      isOpen: run.status === "open",
       runbook: run.runbook.id,
       state: viewRun(run).state,
       approvals: run.gates.at(-1)?.gate.votes.length,

@@ -7,7 +7,7 @@ import { waitFor } from "./wait-for.ts";
 export type Output = { readonly out: (line: string) => void };
 
 /** How long the tour waits for one observation before it fails. */
-const STEP_TIMEOUT_MS = 40_000;
+const STEP_TIMEOUT_MS = 60_000;
 
 /** Prints the tour. A line gets its tick only after it was observed; if it is not observed in time, the tour fails. */
 export type TourReporter = {
@@ -22,7 +22,7 @@ export type TourReporter = {
   ) => Promise<void>;
   readonly message: (what: string, fits: (message: StandInMessage) => boolean) => Promise<StandInMessage>;
   readonly run: (what: string, id: string, fits: (loaded: LoadedRun) => boolean) => Promise<LoadedRun>;
-  readonly show: (message: StandInMessage) => void;
+  readonly show: (message: Pick<StandInMessage, "blocks" | "text">) => void;
 };
 
 export function createTourReporter(demo: DemoEnvironment, io: Output, stepTimeoutMs = STEP_TIMEOUT_MS): TourReporter {
@@ -68,7 +68,7 @@ async function readMetric(
 /** Renders a Slack message as plain text, without bold, links or date markup. */
 function messageText(message: Pick<StandInMessage, "blocks" | "text">): readonly string[] {
   const lines = message.blocks.flatMap((block) => blockLines(block));
-  return lines.length === 0 ? [message.text] : lines;
+  return lines.length === 0 ? message.text.split("\n") : lines;
 }
 
 function blockLines(block: Readonly<Record<string, unknown>>): readonly string[] {

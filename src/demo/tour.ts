@@ -1,21 +1,26 @@
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../slack/ids.ts";
-import { CLUSTER } from "./demo-cluster.ts";
+import { CLUSTER, loseTlsKey } from "./demo-cluster.ts";
 import { PEOPLE, type DemoEnvironment } from "./demo-environment.ts";
+import { WEB_PATH } from "./page-server.ts";
 import type { StandInMessage } from "./slack/workspace.ts";
 import { createTourReporter, type Output, type TourReporter } from "./tour-reporter.ts";
 
-/** Runs two incidents: a sealed node, and a lost peer with a gate. Throws at the first step that is not observed. */
+/** Plays one night of faults. Throws at the first step that is not observed. */
 export async function runTour(demo: DemoEnvironment, io: Output): Promise<void> {
   const reporter = createTourReporter(demo, io);
-  const leader = await demo.cluster.leader();
-  const [first = "", second = ""] = demo.cluster.nodes.map(({ name }) => name).filter((name) => name !== leader);
-  await sealedNode(demo, reporter, first);
-  await lostPeer(demo, reporter, second);
+  const standbys = async (): Promise<readonly string[]> => {
+    const leader = await demo.cluster.leader();
+    return demo.cluster.nodes.map(({ name }) => name).filter((name) => name !== leader);
+  };
+  const [first = "", second = ""] = await standbys();
+  await sealedNode(demo, reporter, first, second);
+  await failingClient(demo, reporter);
+  await lostPeer(demo, reporter, (await standbys()).at(-1) ?? "");
   io.out("\nEvery stage was observed. Try it yourself: npm run demo");
 }
 
-async function sealedNode(demo: DemoEnvironment, reporter: TourReporter, node: string): Promise<void> {
+async function sealedNode(demo: DemoEnvironment, reporter: TourReporter, node: string, other: string): Promise<void> {
   const { cluster } = demo;
   reporter.title(`03:02  ${node} of cluster ${CLUSTER} becomes sealed. Vault's own metrics would not show it.`);
   await reporter.metric("before: the metric says that it is not sealed", "sealwatch_node_sealed", { node, value: 0 });
@@ -26,8 +31,8 @@ async function sealedNode(demo: DemoEnvironment, reporter: TourReporter, node: s
   });
   const card = await openCard(demo, reporter, "VaultNodeSealed");
   const runId = await openRunbook(demo, reporter, card);
-  const waiting = await reporter.run("the run waits for the holders of the key shares", runId, isAtManual);
-  showSteps(reporter, waiting);
+  await reporter.run("the run waits for the holders of the key shares", runId, isAtManual);
+  await secondFailure(demo, reporter, other);
   for (let holder = 0; holder < cluster.threshold; holder++) {
     await cluster.enterShare(node, holder);
     reporter.say(`a holder enters a key share at ${node} itself (never through Slack)`);
@@ -37,12 +42,62 @@ async function sealedNode(demo: DemoEnvironment, reporter: TourReporter, node: s
       );
   }
   await reporter.metric("repair: the metric is 0 again", "sealwatch_node_sealed", { node, value: 0 });
-  const ended = await reporter.run(
-    "the run verified it and is resolved",
-    runId,
-    ({ run }) => run.status === "finished" && run.result === "resolved",
+  await nodeThatExits(demo, reporter, other);
+  await reporter.run("the run verified it and is resolved", runId, isResolved);
+  await resolvedCard(reporter, card);
+  await showIncident(demo, reporter, runId);
+}
+
+async function secondFailure({ cluster, slack }: DemoEnvironment, reporter: TourReporter, node: string): Promise<void> {
+  reporter.title(`03:05  A second failure during the run: ${node} restarts without its TLS key, and exits.`);
+  await loseTlsKey(cluster, node);
+  const card = await reporter.message(
+    "the second alert names alice, and offers to join her run",
+    (message) => hasAction(message, ACTIONS.join) && holds(message, "VaultNoActiveNode", "alice"),
   );
-  showSteps(reporter, ended);
+  reporter.show(card);
+  await slack.as(PEOPLE.bob).click(card.ts, ACTIONS.join);
+  reporter.show(
+    await reporter.see("bob joins, and gets a catch-up", async () =>
+      slack.ephemerals(PEOPLE.bob).find((reply) => holds(reply, "alice")),
+    ),
+  );
+}
+
+async function nodeThatExits({ cluster }: DemoEnvironment, reporter: TourReporter, node: string): Promise<void> {
+  const task = async (what: string, text: string): Promise<StandInMessage> =>
+    await reporter.message(what, (message) => hasAction(message, ACTIONS.reportDone) && holds(message, node, text));
+  reporter.show(await task(`the same run goes on to ${node}, and quotes its log`, "error loading TLS cert"));
+  await cluster.setTlsKey(node, true);
+  await cluster.start(node);
+  await task("repair: it starts with its key, and the run asks for key shares", "operator unseal");
+  for (let holder = 0; holder < cluster.threshold; holder++) await cluster.enterShare(node, holder);
+}
+
+async function showIncident({ pageUrl }: DemoEnvironment, reporter: TourReporter, runId: string): Promise<void> {
+  const draft = await reporter.see("one incident has both alerts, and its post-mortem has the log line", async () => {
+    const text = await (await fetch(new URL(`${WEB_PATH}/incidents/${runId}/postmortem.md`, pageUrl))).text();
+    return ["VaultNodeSealed", "VaultNoActiveNode", "error loading TLS cert"].every((part) => text.includes(part))
+      ? text
+      : undefined;
+  });
+  const firstSections = draft.split(/^(?=## )/mu, 4).join("");
+  reporter.show({ blocks: [], text: firstSections.trimEnd() });
+}
+
+async function failingClient(demo: DemoEnvironment, reporter: TourReporter): Promise<void> {
+  reporter.title("03:40  dave deletes a secret that checkout reads. The alert comes after 25 s of failures.");
+  await demo.cluster.secret.delete();
+  await reporter.message("the audit log names the caller, its error and the write", (message) =>
+    holds(message, "checkout", "404", "dave"),
+  );
+  const card = await openCard(demo, reporter, "VaultClientErrors");
+  const runId = await openRunbook(demo, reporter, card);
+  await reporter.message("the run gives the command that undoes it", (message) =>
+    holds(message, runId, "secret/undelete/"),
+  );
+  await demo.cluster.secret.undelete();
+  await reporter.run("repair: the run saw checkout succeed again", runId, isResolved);
   await resolvedCard(reporter, card);
 }
 
@@ -58,14 +113,14 @@ async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: str
   await reporter.run("the run asks a human whether the machine is gone for good", runId, isAtManual);
   const question = await reporter.message("its message has a button", hasButton(ACTIONS.manualDone, runId));
   await slack.as(PEOPLE.alice).click(question.ts, ACTIONS.manualDone);
-  const gated = await reporter.run(
-    "the run waits at a gate: nothing is called until two other people approve",
-    runId,
-    isAtGate,
-  );
-  showSteps(reporter, gated);
+  await reporter.run("the run waits at a gate: nothing is called until two other people approve", runId, isAtGate);
   const gate = await reporter.message("the gate is a message of its own", hasButton(ACTIONS.confirmGate, runId));
   reporter.show(gate);
+  reporter.show(
+    await reporter.see("carol, an approver, also gets a direct message", async () =>
+      slack.directMessages(PEOPLE.carol).find((message) => holds(message, runId)),
+    ),
+  );
   await refusedStarter(demo, reporter, gate);
   await wrongPhrase(demo, reporter, gate);
   await approve(demo, reporter, { person: "bob", runId, gate });
@@ -74,12 +129,7 @@ async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: str
     (await cluster.members()).includes(node) ? undefined : true,
   );
   await declineReplacement(demo, reporter, runId);
-  const ended = await reporter.run(
-    "the run is resolved",
-    runId,
-    ({ run }) => run.status === "finished" && run.result === "resolved",
-  );
-  showSteps(reporter, ended);
+  await reporter.run("the run is resolved", runId, isResolved);
   await resolvedCard(reporter, card);
 }
 
@@ -96,10 +146,7 @@ async function openCard(demo: DemoEnvironment, reporter: TourReporter, alert: st
   );
   const card = await reporter.message(
     "card: one message in the channel",
-    (message) =>
-      message.threadTs === undefined &&
-      hasAction(message, ACTIONS.openRunbook) &&
-      JSON.stringify(message.blocks).includes(alert),
+    (message) => message.threadTs === undefined && hasAction(message, ACTIONS.openRunbook) && holds(message, alert),
   );
   reporter.show(card);
   return card;
@@ -164,12 +211,13 @@ async function resolvedCard(reporter: TourReporter, card: StandInMessage): Promi
   reporter.show(agreed);
 }
 
-function showSteps(reporter: TourReporter, { run }: LoadedRun): void {
-  for (const step of run.steps.filter(({ status }) => status !== "pending" && status !== "skipped")) {
-    reporter.say(
-      `${step.status === "done" ? "✔" : step.status === "unexpected" ? "≠" : "▸"} ${step.title}${step.text === undefined ? "" : `: ${step.text.split("\n")[0]}`}`,
-    );
-  }
+function holds({ blocks, text }: Pick<StandInMessage, "blocks" | "text">, ...parts: readonly string[]): boolean {
+  const json = JSON.stringify([blocks, text]);
+  return parts.every((part) => json.includes(part));
+}
+
+function isResolved({ run }: LoadedRun): boolean {
+  return run.status === "finished" && run.result === "resolved";
 }
 
 function isAtManual({ run }: LoadedRun): boolean {
@@ -181,13 +229,13 @@ function isAtGate({ run }: LoadedRun): boolean {
 }
 
 function showsProgress(message: StandInMessage, entered: number, threshold: number): boolean {
-  return message.threadTs !== undefined && JSON.stringify(message.blocks).includes(`progress ${entered}/${threshold}`);
+  return message.threadTs !== undefined && holds(message, `progress ${entered}/${threshold}`);
 }
 
 function hasAction(message: StandInMessage, action: string): boolean {
-  return JSON.stringify(message.blocks).includes(`"action_id":"${action}"`);
+  return holds(message, `"action_id":"${action}"`);
 }
 
 function hasButton(action: string, runId: string): (message: StandInMessage) => boolean {
-  return (message) => hasAction(message, action) && JSON.stringify(message.blocks).includes(runId);
+  return (message) => hasAction(message, action) && holds(message, runId);
 }

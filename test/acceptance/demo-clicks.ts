@@ -4,32 +4,44 @@ import type { Page } from "playwright-core";
 export function demoPage(page: Page) {
   const chat = page.frameLocator("#chat");
   const step = async (number: number) => await page.getByText(`step ${number} of`).waitFor();
-  const pressMarked = async (): Promise<string> => {
-    const marked = page.locator("button.next");
-    const label = (await marked.getAttribute("aria-label")) ?? "";
-    await marked.click();
-    return label.split(": ")[1] ?? "";
+  /** Presses the guide's button once it has this name, and returns its node. */
+  const pressMarked = async (name: string): Promise<string> => {
+    const marked = page.locator("button.next", { hasText: name });
+    const label = await marked.innerText();
+    await Promise.all([page.waitForResponse(/demo\/press/u), marked.click()]);
+    return /vault-\d/u.exec(label)?.[0] ?? "";
+  };
+  const actAs = async (person: string): Promise<void> => {
+    await page.getByRole("button", { name: `${person}, ` }).click();
+    await page.getByRole("button", { name: `${person}, `, pressed: true }).waitFor();
   };
   const openRunbook = async (alert: string): Promise<void> => {
-    const card = chat.locator("#channel [data-ts]", { hasText: alert }).first();
-    await card.getByRole("button", { name: "Open runbook" }).click();
+    const cards = chat.locator("#channel [data-ts]", { hasText: alert });
+    const open = chat.getByRole("button", { name: /^(?:Open runbook|Clients are failing)/u });
+    const ts = await cards.filter({ has: open }).first().getAttribute("data-ts");
+    const card = chat.locator(`#channel [data-ts="${ts}"]`);
+    await card.locator(open).click();
     await card.getByRole("button", { name: /\d+ repl/u }).click();
   };
   return {
     chat,
+    step,
+    pressMarked,
+    actAs,
+    openRunbook,
     untilSealedNodeIsResolved: async (): Promise<void> => {
-      await pressMarked();
+      await pressMarked("Seal");
       await openRunbook("VaultNodeSealed");
       await chat.getByText("operator unseal").filter({ visible: true }).first().waitFor();
       await step(3);
-      await pressMarked();
+      await pressMarked("Enter a share");
       await chat.getByText("Unseal progress 1/2").filter({ visible: true }).first().waitFor();
-      await pressMarked();
+      await pressMarked("Enter a share");
       await step(4);
     },
     /** Returns the node that was destroyed. */
     untilGate: async (): Promise<string> => {
-      const node = await pressMarked();
+      const node = await pressMarked("Destroy");
       await chat.getByRole("button", { name: /^Close/u }).click();
       await openRunbook("VaultQuorumAtRisk");
       await chat.getByRole("button", { name: "It is gone for good", exact: true }).click();
@@ -37,8 +49,7 @@ export function demoPage(page: Page) {
       return node;
     },
     approveAs: async (person: string): Promise<void> => {
-      await page.getByRole("button", { name: `${person}, ` }).click();
-      await page.getByRole("button", { name: `${person}, `, pressed: true }).waitFor();
+      await actAs(person);
       await chat.getByRole("button", { name: "Approve" }).click();
       const form = chat.getByRole("dialog");
       await form.getByRole("textbox").first().fill("prod");

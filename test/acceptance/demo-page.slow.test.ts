@@ -40,7 +40,7 @@ describeWith(["chromium"], "the demo's page", () => {
     const node = await demo.untilGate();
     await demo.approveAs("bob");
     await visit(`/runbooks/lost-peer?cluster=prod&node=${node}`);
-    await phone.page.getByRole("button", { name: "Start here" }).click();
+    await phone.page.getByRole("button", { name: "Join" }).click();
     await phone.page.getByText("1 of 2").first().waitFor();
     flaws.push(...(await flawsOf(phone.page)));
     await phone.page.getByLabel("Type the cluster's name").fill("prod");

@@ -1,5 +1,6 @@
 /* The demo's page: fetches the state twice a second, and re-renders the parts that have changed. */
-import { guide } from "./guide.js";
+import { chooseTour, guide } from "./guide.js";
+import { TOURS } from "./tours.js";
 
 const PEOPLE = { alice: "responder", bob: "approver", carol: "approver" };
 const ABOUT = { prod: "unsealed with key shares", payments: "auto-unsealed by a cloud KMS" };
@@ -37,20 +38,47 @@ function renderPeople() {
   fill(byId("people"), ...buttons);
 }
 
+/** The buttons that are at work. A real server takes seconds to start, which invites a second press. */
+const busy = new Set();
+
 async function press(id) {
-  const response = await fetch(`/demo/press?id=${id}`, { method: "POST" });
+  if (busy.has(id)) return;
+  busy.add(id);
+  const response = await fetch(`/demo/press?id=${id}`, { method: "POST" }).finally(() => busy.delete(id));
   Object.assign(byId("trouble"), { hidden: response.ok, textContent: await response.text() });
 }
 
-function renderButtons(buttons, next) {
-  return buttons.map(({ id, node, name, isOn }) => {
-    const className = next?.node === node && next?.button === name ? "next" : isOn ? "on" : "";
-    return element(
+function renderButtons(buttons) {
+  return buttons.map(({ id, node, name, isOn }) =>
+    element(
       "button",
-      { className, ariaLabel: node ? `${name}: ${node}` : name, onclick: () => press(id) },
+      { className: isOn ? "on" : "", ariaLabel: node ? `${name}: ${node}` : name, onclick: () => press(id) },
       name,
-    );
-  });
+    ),
+  );
+}
+
+/** Every tour begins in the channel, as alice: an approver cannot approve their own run. */
+function beginTour(name) {
+  chooseTour(name);
+  chat.location.replace("/?as=U0ALICE");
+}
+
+function renderGuide({ tour, place, text, button, advance, runId }) {
+  const tours = Object.keys(TOURS).map((name) =>
+    element("button", { ariaPressed: String(name === tour), onclick: () => beginTour(name) }, name),
+  );
+  const next = (label, onclick) =>
+    element("button", { className: "next", value: place, disabled: busy.size > 0, onclick }, label);
+  const actions = [
+    button && next(button.node ? `${button.name} (${button.node})` : button.name, () => press(button.id)),
+    advance && next("Next", advance),
+    runId && element("a", { href: `/web/incidents/${runId}`, target: "_blank" }, "Open the incident"),
+  ];
+  fill(byId("tours"), ...tours);
+  fill(byId("guide-place"), place);
+  fill(byId("guide-text"), text);
+  fill(byId("guide-action"), ...actions.filter(Boolean));
 }
 
 const changes = new Map();
@@ -70,7 +98,7 @@ function renderMetric({ name, labels, value }) {
   );
 }
 
-function renderCluster(cluster, state, next) {
+function renderCluster(cluster, state) {
   const buttons = Map.groupBy(
     state.buttons.filter((button) => button.cluster === cluster),
     ({ node }) => node,
@@ -83,7 +111,7 @@ function renderCluster(cluster, state, next) {
         { className: buttons.has(name) ? "node" : "" },
         element("b", {}, name),
         element("span", { className: `chip ${status}` }, status),
-        element(buttons.has(name) ? "div" : "span", {}, ...renderButtons(buttons.get(name) ?? [], next)),
+        element(buttons.has(name) ? "div" : "span", {}, ...renderButtons(buttons.get(name) ?? [])),
       ),
     );
   const metrics = state.metrics.filter(({ labels }) => labels.vault_cluster === cluster).map(renderMetric);
@@ -102,14 +130,12 @@ function renderCluster(cluster, state, next) {
 }
 
 function render(state) {
-  const next = guide(state);
-  fill(byId("guide-place"), next.place);
-  fill(byId("guide-text"), next.text);
+  renderGuide(guide(state));
   const alerts = state.alerts.map(({ name, cluster, node }) =>
     element("li", {}, element("span", { className: "chip" }, "firing"), `${name}: ${node ?? cluster}`),
   );
   fill(byId("alerts"), ...(alerts.length === 0 ? [element("li", {}, "None fires. Press a fault below.")] : alerts));
-  for (const cluster of Object.keys(ABOUT)) renderCluster(cluster, state, next);
+  for (const cluster of Object.keys(ABOUT)) renderCluster(cluster, state);
   renderPeople();
 }
 

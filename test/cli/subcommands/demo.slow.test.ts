@@ -5,6 +5,8 @@ import { startDemoEnvironment, type DemoEnvironment } from "../../../src/demo/de
 import { createTourReporter } from "../../../src/demo/tour-reporter.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
+import { requireBinary } from "../../support/binaries.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { call, captureIo } from "../captured-io.ts";
 
 /** Every line of the tour that says what was observed, in order. */
@@ -15,9 +17,21 @@ const OBSERVED = [
   "card: one message in the channel",
   "alice presses Open runbook: the run starts in the card's thread",
   "the run waits for the holders of the key shares",
+  "the second alert names alice, and offers to join her run",
+  "bob joins, and gets a catch-up",
   "the thread shows 1 of 2",
   "repair: the metric is 0 again",
+  "the same run goes on to vault-2, and quotes its log",
+  "repair: it starts with its key, and the run asks for key shares",
   "the run verified it and is resolved",
+  "resolved: alert, run and card agree",
+  "one incident has both alerts, and its post-mortem has the log line",
+  "the audit log names the caller, its error and the write",
+  "alert: VaultClientErrors fires",
+  "card: one message in the channel",
+  "alice presses Open runbook: the run starts in the card's thread",
+  "the run gives the command that undoes it",
+  "repair: the run saw checkout succeed again",
   "resolved: alert, run and card agree",
   "fault: failure tolerance is 0, one more loss stops the cluster",
   "alert: VaultQuorumAtRisk fires",
@@ -27,6 +41,7 @@ const OBSERVED = [
   "its message has a button",
   "the run waits at a gate: nothing is called until two other people approve",
   "the gate is a message of its own",
+  "carol, an approver, also gets a direct message",
   "alice, who started the run, may not approve it",
   "bob types another cluster's name and is refused",
   'bob types "prod" and approves',
@@ -38,14 +53,14 @@ const OBSERVED = [
 ];
 
 describe("sealwatch demo --tour", () => {
-  it("runs both nights, with a tick for everything that was observed, and exits with 0", async () => {
+  it("plays the night, with a tick for everything that was observed, and exits with 0", async () => {
     const { code, out, err } = await call(["demo", "--tour"]);
     expect(err).toBe("starting a cluster, sealwatch, and stand-ins for Slack and Prometheus …");
     expect(ticks(out.split("\n"))).toEqual(OBSERVED);
     expect(out).toContain("Every stage was observed.");
     expect(out).not.toMatch(/xoxb-|xapp-|\bs\.demo/u);
     expect(code).toBe(0);
-  });
+  }, 300_000);
 
   it("exits with 1 and without a tick where a stage goes wrong", async () => {
     const { io, out, err } = captureIo();
@@ -57,7 +72,7 @@ describe("sealwatch demo --tour", () => {
     const code = await demo(io, { tour: true, port: "0" }, new AbortController().signal, sabotaged);
     expect(code).toBe(1);
     expect(err.at(-1)).toBe("sealwatch: the share is wrong");
-    expect(ticks(out)).toEqual(OBSERVED.slice(0, 6));
+    expect(ticks(out)).toEqual(OBSERVED.slice(0, 8));
     expect(out.join("\n")).not.toContain("Every stage was observed.");
   });
 
@@ -85,6 +100,14 @@ describe("sealwatch demo --tour", () => {
     expect(out).toBe("");
     expect(err).toMatch(/^sealwatch: .*\/nowhere\/bao/mu);
   });
+});
+
+describeOnBoth(["vault", "openbao"], "sealwatch demo --tour --vault-bin", (product) => {
+  it("observes every stage on real servers", async () => {
+    const { code, out, err } = await call(["demo", "--tour", "--vault-bin", requireBinary(product)]);
+    expect({ code, err }).toEqual({ code: 0, err: expect.not.stringContaining("\n") });
+    expect(ticks(out.split("\n"))).toHaveLength(OBSERVED.length);
+  }, 400_000);
 });
 
 describe("the stage of the tour", () => {
