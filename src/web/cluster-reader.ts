@@ -1,7 +1,7 @@
 import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import { cachedRead } from "../lib/cache.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
-import { withDeadline } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
@@ -25,24 +25,39 @@ export function createClusterReader(poll: Sources["poll"], clock: Clock): Source
 /** Spans two updates of a live page. An older reading does not stand in for a late one. */
 const MAX_STALE_MS = 15_000;
 
-export type PollWithin = (cluster: VaultCluster, timeoutMs: number) => Promise<ClusterStatusView>;
+/** The wait for the rest begins when half have responded, so that a busy sealwatch does not call them all Unknown. */
+const WAIT_MS = { half: 10_000, rest: 1000 };
+
+export type PollAll = (
+  clusters: readonly VaultCluster[],
+) => Promise<readonly (readonly [VaultCluster, ClusterStatusView])[]>;
 
 /** Never rejects. A late cluster is shown as it was last read, or as Unknown; its poll goes on for the next request. */
-export function createPollWithin(poll: Sources["poll"], clock: Clock, timers: Timers | undefined): PollWithin {
+export function createPollAll(poll: Sources["poll"], clock: Clock, timers: Timers | undefined): PollAll {
   const latest = new WeakMap<VaultCluster, ClusterStatusView>();
-  const read = async (cluster: VaultCluster): Promise<ClusterStatusView> => {
-    const view = await poll(cluster).catch((error: unknown) =>
-      unreadView(cluster, clock.now(), toFailure(error).message),
-    );
-    latest.set(cluster, view);
-    return view;
+  const lateView = (cluster: VaultCluster): ClusterStatusView => {
+    const last = latest.get(cluster);
+    if (last !== undefined && cacheAge(last.at, clock.now()) <= MAX_STALE_MS) return last;
+    return unreadView(cluster, clock.now(), "it is slow to respond, and is still being read");
   };
-  return async (cluster, timeoutMs) =>
-    await withDeadline(read(cluster), timers === undefined ? {} : { timers, timeoutMs }, () => {
-      const last = latest.get(cluster);
-      if (last !== undefined && cacheAge(last.at, clock.now()) <= MAX_STALE_MS) return last;
-      return unreadView(cluster, clock.now(), "it is slow to respond, and is still being read");
-    });
+  return async (clusters) => {
+    const fresh = new Map<VaultCluster, ClusterStatusView>();
+    const half = Promise.withResolvers<void>();
+    const all = Promise.all(
+      clusters.map(async (cluster) => {
+        const view = await poll(cluster).catch((error: unknown) =>
+          unreadView(cluster, clock.now(), toFailure(error).message),
+        );
+        latest.set(cluster, view);
+        fresh.set(cluster, view);
+        if (fresh.size >= clusters.length / 2) half.resolve();
+      }),
+    );
+    if (timers === undefined) await all;
+    else if (await finishesInTime(Promise.race([half.promise, all]), { timers, timeoutMs: WAIT_MS.half }))
+      await finishesInTime(all, { timers, timeoutMs: WAIT_MS.rest });
+    return clusters.map((cluster) => [cluster, fresh.get(cluster) ?? lateView(cluster)]);
+  };
 }
 
 function unreadView({ name }: VaultCluster, at: Timestamp, why: string): ClusterStatusView {

@@ -1,7 +1,7 @@
 import express, { type ErrorRequestHandler, type Router } from "express";
 import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
-import { createClusterReader, createPollWithin } from "./cluster-reader.ts";
+import { createClusterReader, createPollAll } from "./cluster-reader.ts";
 import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { unavailablePage } from "./pages/error-pages.ts";
@@ -18,7 +18,7 @@ import { identifyVisitor } from "./sign-in/visitor.ts";
 export function createWebRouter(options: WebOptions): Router {
   const { signIn, clock, logger = silentLogger } = options;
   const poll = createClusterReader(options.poll, clock);
-  const web: Web = { ...options, logger, poll, pollWithin: createPollWithin(poll, clock, options.timers) };
+  const web: Web = { ...options, logger, poll, pollAll: createPollAll(poll, clock, options.timers) };
   const router = express.Router();
   if (signIn !== undefined) router.use(identifyVisitor(signIn));
   router.use(limitPages(clock));

@@ -143,6 +143,7 @@ function incidentsOf(fleet: Fleet, runs: IncidentDetails["runs"]): Incidents {
 }
 
 const VISITORS = {
+  responder: { mayRead: true, person: { actor: { id: "erin", name: "erin", role: "responder" } } },
   viewer: { mayRead: true, person: { actor: { id: "carol", name: "carol", role: "viewer" } } },
   "without sign-in": { mayRead: true },
   "signed out": { mayRead: false },
@@ -152,7 +153,7 @@ const VISITORS = {
 export async function serveFleet(
   fleet: Fleet,
   changes: Partial<WebOptions> = {},
-  visitor: keyof typeof VISITORS = "viewer",
+  visitor: keyof typeof VISITORS = "responder",
 ) {
   const runs = fleet["prod"] === "Down" ? shownRuns(loaded(manual)) : shownRuns();
   const clusters = Object.keys(fleet).map((name) => fakeCluster(name, []));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
 import type { Timers } from "../../src/lib/clock.ts";
-import { createPollWithin } from "../../src/web/cluster-reader.ts";
+import { createPollAll } from "../../src/web/cluster-reader.ts";
 import { historyBar } from "../../src/web/pages/history-bar.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { FIFTY, LOG_LINE, LONG_NAME, NOW, serveFleet, THREE, viewOf, type Fleet } from "./fleet-fixture.ts";
@@ -56,6 +56,13 @@ describe("the overview", () => {
     expect([listed.length, polled.length]).toEqual([50, 50]);
   });
 
+  it.each(["responder", "viewer", "signed out"] as const)("offers Join only to who may join: %s", async (visitor) => {
+    await using web = await serveFleet(THREE, {}, visitor);
+    const page = await web.main("/");
+    expect(page).toContain('href="/runs/R1"');
+    expect(page.includes('action="/runs/R1"')).toBe(visitor === "responder");
+  });
+
   it.each(FAULTS)("calls a cluster Unknown whose poll $name, and shows the others", async ({ fault }) => {
     const poll = async ({ name }: { name: string }) => (name === "b" ? await fault() : viewOf(name, "Healthy"));
     await using web = await serveFleet({ a: "Healthy", b: "Healthy" }, { poll, timers }, "signed out");
@@ -78,14 +85,31 @@ describe("the overview", () => {
     let now = NOW;
     const late = Promise.withResolvers<ClusterStatusView>();
     const polls = [late.promise];
-    const poll = createPollWithin(async () => await (polls.pop() ?? hang()), { now: () => now }, timers);
+    const poll = createPollAll(async () => await (polls.pop() ?? hang()), { now: () => now }, timers);
     const cluster = fakeCluster("prod", []);
-    expect(await poll(cluster, 1)).toMatchObject({ condition: "Unknown" });
+    const read = async () => (await poll([cluster]))[0]?.[1];
+    expect(await read()).toMatchObject({ condition: "Unknown" });
     late.resolve(viewOf("prod", "Healthy"));
     now += 15_000;
-    expect(await poll(cluster, 1)).toMatchObject({ condition: "Healthy", at: NOW });
+    expect(await read()).toMatchObject({ condition: "Healthy", at: NOW });
     now += 1;
-    expect(await poll(cluster, 1)).toMatchObject({ condition: "Unknown" });
+    expect(await read()).toMatchObject({ condition: "Unknown" });
+  });
+
+  it("waits longer if most clusters are slow", async () => {
+    const slow = Promise.withResolvers<void>();
+    const shortOnly: Timers = { after: (ms, callback) => (ms > 1000 ? () => {} : timers.after(ms, callback)) };
+    const poll = createPollAll(
+      async ({ name }) => {
+        if (name !== "fast") await (name === "slow" ? slow.promise : hang());
+        return viewOf(name, "Healthy");
+      },
+      { now: () => NOW },
+      shortOnly,
+    );
+    const polled = poll(["fast", "slow", "hanging"].map((name) => fakeCluster(name, [])));
+    setImmediate(() => setImmediate(() => slow.resolve()));
+    expect((await polled).map(([, { condition }]) => condition)).toEqual(["Healthy", "Healthy", "Unknown"]);
   });
 
   it("hides neither a short outage nor unwatched time in the history bar", () => {
@@ -144,5 +168,5 @@ describe("an incident", () => {
 it("leads to a run that has no incident, and lists it with its node and duration", async () => {
   await using web = await serveFleet({ prod: "Healthy" }, { runs: shownRuns(loaded(resolved)) });
   expect((await fetch(`${web.address}/incidents/R1`)).url).toBe(`${web.address}/runs/R1`);
-  expect(await web.main("/runs")).toMatch(/prod · vault-2 · <b[^>]*>2m</u);
+  expect(await web.main("/runs")).toMatch(/prod · vault-2 · <b[^>]*>\dm \d+s</u);
 });

@@ -3,7 +3,6 @@ import { fitChart, type TimedChart } from "../../lib/chart/fit-chart.ts";
 import { formatBrief, valuesOf, type Frame } from "../../lib/chart/layout.ts";
 import { valueTicks } from "../../lib/chart/ticks.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { briefDuration } from "./text.ts";
 
 /** As wide as a section on a phone. The title is the figure's caption, where it can wrap. */
 const FRAME: Frame = { width: 310, margin: 0, plotHeight: 80, titleHeight: 0, lastValueHeading: "last" };
@@ -19,7 +18,7 @@ export function smallChart(chart: TimedChart): Html | undefined {
   );
   const span = fitted.to - fitted.from;
   return html`<div class="plot"><div class="levels">${levels}</div>${renderSparkline(fitted, [low, high])}
-    <div class="axis"><span>${span < 3_600_000 ? briefDuration(span) : `${Math.round(span / 360_000) / 10}h`} ago</span> <span>now</span></div></div>`;
+    <div class="axis"><span>${span < 3_600_000 ? `${Math.round(span / 60_000)}m` : `${Math.round(span / 360_000) / 10}h`} ago</span> <span>now</span></div></div>`;
 }
 
 /** The chart as Slack shows it, in the page's colours. */

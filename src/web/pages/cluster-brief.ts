@@ -11,7 +11,12 @@ import { inline, type Reader } from "./text.ts";
 
 type Brief = { readonly state: Html; readonly next: NextAction | undefined; readonly forbidden: readonly Remedy[] };
 
-type Subject = { readonly runbook: string; readonly node: string | undefined };
+type Subject = {
+  readonly runbook: string;
+  readonly node: string | undefined;
+  /** The open run that the page offers already. */
+  readonly run?: string | undefined;
+};
 
 const MAX_CLUSTERS = 3;
 
@@ -27,7 +32,7 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Read
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}
-    ${next && html`${logQuotes(briefQuotes(next.logQuotes))}${!isLong(next) && actionText(next)}${!startsHere(next, subject) && actionButton(next)}`}`;
+    ${next && html`${logQuotes(briefQuotes(next.logQuotes))}${!isLong(next) && actionText(next)}${!startsHere(next, subject) && next.run !== subject.run && actionButton(next)}`}`;
   return { state, next, forbidden: all.flatMap(forbiddenRemedies) };
 }
 

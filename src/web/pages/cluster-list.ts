@@ -39,17 +39,19 @@ export function clusterCard(data: ListedCluster, reader: Reader, { hasIncidentCa
   const { cluster, condition, nodes, problems, upgrade } = view;
   const versions = new Set(nodes.map(({ version }) => version).filter((version) => version !== ""));
   const others = problems.filter((problem) => !hasIncidentCard || problem !== leadProblem(view));
-  const summary = html`${others[0] === undefined ? "Advice" : inline(others[0].says)}${others.length > 1 && ` And ${others.length - 1} more.`}`;
+  const summary = html`${others[0] === undefined ? "More advice" : inline(others[0].says)}${others.length > 1 && ` And ${others.length - 1} more.`}`;
   const fold = (name: string, title: Html | string, body: Html): Html | false =>
     body.text.trim() !== "" &&
-    html`<details id="${name}-${encodeURIComponent(cluster)}" ${isExpanded && "open"}><summary id="${name}-of-${encodeURIComponent(cluster)}" class="soft">${title}</summary>${body}</details>`;
+    (isExpanded
+      ? html`<div class="part">${body}</div>`
+      : html`<details id="${name}-${encodeURIComponent(cluster)}"><summary id="${name}-of-${encodeURIComponent(cluster)}" class="soft">${title}</summary>${body}</details>`);
   return html`<section class="cluster">
     <div class="head"><h2>${clusterLink(cluster)}</h2>${conditionChip(condition)}${qualifier(view)}<span class="end soft">${[...versions].join(", ")}</span></div>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     <div class="split">${nodes.length > 0 && html`<ul class="nodes" aria-label="Nodes">${nodes.map(nodeBox)}</ul>`}
       <div>${recentHistory(history, reader.now)}</div></div>
     ${measures && measureTiles(measures, reader)}
-    ${fold("problems", isExpanded ? "Problems and advice" : summary, html`${!hasIncidentCard && leadAdvice(view)}${otherProblems(view)}`)}
+    ${fold("problems", summary, html`${!hasIncidentCard && leadAdvice(view)}${otherProblems(view)}`)}
     ${condition === "Unknown" && gapsNote(view)}
     ${fold("details", "Nodes, backups and checks", html`${clusterDetails({ view, measures }, reader)}${condition !== "Unknown" && gapsNote(view)}`)}
     ${changesLink(view)}</section>`;

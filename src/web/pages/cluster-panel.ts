@@ -45,7 +45,7 @@ export function clusterDetails(
   marked?: string,
 ): Html {
   return html`<ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
-    <p class="soft">As of ${clockTag(at, at)}.</p>${measures && measureDetails(measures, reader)}`;
+    <p class="soft">Nodes as of ${clockTag(at, at)}.</p>${measures && measureDetails(measures, reader)}`;
 }
 
 export function gapsNote({ cluster, gaps, unknown, notChecked = "" }: ClusterStatusView): Html | false {

@@ -1,6 +1,8 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { covers } from "../../people/access/person.ts";
+import { isOnRun } from "../../runs/engine/decide-join.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { nextOf } from "../../runs/screen/screen.ts";
 import { clusterLink, findingOf } from "./cluster-list.ts";
@@ -8,6 +10,7 @@ import { actionButton, actionText, problemDetail, visibleView } from "./cluster-
 import { CONDITION_TONES, conditionChip } from "./condition.ts";
 import { causeText, incidentPath, incidentTitle } from "./incident-list.ts";
 import { logQuotes } from "./log-quotes.ts";
+import { joinForm } from "./run-forms.ts";
 import { briefDuration, inline, type Reader } from "./text.ts";
 
 export type IncidentCard = {
@@ -53,11 +56,14 @@ function evidence({ cluster, next, logQuotes: all }: ClusterStatusView, incident
   return html`${live.length === 0 && incident && causeText(incident)}${logQuotes(live, all, cluster)}`;
 }
 
-function responder({ run }: LoadedRun, { now, mayRead }: Reader): Html | undefined {
+function responder({ run }: LoadedRun, { now, mayRead, actor }: Reader): Html | undefined {
   if (run.status !== "open") return undefined;
   const { action, who } = nextOf(run);
+  const mayJoin =
+    actor !== undefined && covers(actor.role, "responder") && run.startedBy.id !== actor.id && !isOnRun(run, actor);
+  const path = `/runs/${encodeURIComponent(run.id)}`;
   const waits = who !== undefined && who !== run.assignee.name && `, waiting for ${who}`;
-  return html`<div class="responder"><p><b>${mayRead ? `${run.assignee.name} is on it` : "A run is open"}</b> <span class="soft whole">started ${briefDuration(now - run.startedAt)} ago</span><br />
-      <span class="soft">${run.drill ? "Drill" : "Runbook"}: ${run.runbook.title}${mayRead && html`<br />Step: ${inline(action)}${waits}`}</span></p>
-    <a class="button go" href="/runs/${encodeURIComponent(run.id)}">${mayRead ? "Join" : "Open"}</a></div>`;
+  return html`<div class="responder"><p><b>${mayRead ? `${run.assignee.name} is on it` : "A run is open"}</b><br />
+      <span class="soft">${run.drill ? "Drill" : "Run"}: <a href="${path}">${run.runbook.title}</a>, <span class="whole">for ${briefDuration(now - run.startedAt)}</span>${mayRead && html`<br />Step: ${inline(action)}${waits}`}</span></p>
+    ${mayJoin ? joinForm(run.id) : html`<a class="button go" href="${path}">Open run</a>`}</div>`;
 }

@@ -12,14 +12,22 @@ import { clockTag, formatRelativeTime, inline, type Reader } from "./text.ts";
 
 /** A cluster's numbers with their last hours. All charts share one time axis. */
 export function measureTiles({ vitals, backups }: Measures, { now, mayRead }: Reader): Html {
-  const from = Math.min(now - 5 * VITAL_STEP_MS, ...vitals.map(({ points }) => points[0]?.[0] ?? now));
+  const from = Math.min(now - VITAL_STEP_MS, ...vitals.map(({ points }) => points[0]?.[0] ?? now));
   const tiles = vitals
     .toSorted((left, right) => TILE_ORDER.indexOf(left.name) - TILE_ORDER.indexOf(right.name))
     .map(
       (vital) =>
-        html`<li ${vital.unit !== "time" && html`class="plotted"`} ${mayRead && vital.why !== undefined && html`title="${vital.why}"`}><p class="label">${vital.title}</p><b>${vitalValue(vital, now)}</b>${smallChart(chartOf(vital, { from, to: now, marks: [] }))}</li>`,
+        html`<li ${vital.unit !== "time" && html`class="plotted"`} ${mayRead && vital.why !== undefined && html`title="${vital.why}"`}><p class="label">${vital.title}</p><b>${vitalValue(vital, now)}</b>${smallChart(chartOf(withLatest(vital), { from, to: now, marks: [] }))}</li>`,
     );
   return html`<ul class="tiles"><li><p class="label">Last backup</p><b>${backupAge(backups, now)}</b></li>${tiles}</ul>`;
+}
+
+/** A point stands at the start of its step, so the line would end before the value that the tile shows. */
+function withLatest(vital: Vital): Vital {
+  const { at, value, points } = vital;
+  return at === undefined || value === undefined || points.length === 0
+    ? vital
+    : { ...vital, points: [...points, [at, value]] };
 }
 
 const TILE_ORDER: readonly Vital["name"][] = ["certificate", "margin", "leases", "latency", "lag"];
@@ -56,7 +64,7 @@ export function backupAge(backups: readonly BackupFacts[], now: Timestamp): Html
 
 export function measureDetails({ vitals, backups }: Measures, reader: Reader): Html {
   const times = vitals.flatMap(({ at, value }) => (value === undefined || at === undefined ? [] : [at]));
-  return html`${times.length > 0 && html`<p class="soft">The charts' numbers were measured at ${clockTag(Math.min(...times), reader.now)}.</p>`}
+  return html`${times.length > 0 && html`<p class="soft">Metrics as of ${clockTag(Math.min(...times), reader.now)}.</p>`}
     <h3>Backups</h3>
     ${backups.length === 0 ? html`<p class="soft">Not watched: no backup destination is configured.</p>` : html`<ul class="rows">${backups.map((backup) => backupRow(backup, reader))}</ul>`}`;
 }

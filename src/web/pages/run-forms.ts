@@ -142,7 +142,7 @@ export function otherForms(run: OpenRun, formContext: FormContext): Html | undef
 }
 
 export function joinForm(runId: string): Html {
-  return form(runId, { type: "join" }, html`<button class="go" id="join">Join</button>`);
+  return form(runId, { type: "join" }, html`<button class="go" id="join-${runId}">Join</button>`);
 }
 
 function handOverForm({ id: runId, assignee }: OpenRun, formContext: FormContext): Html | undefined {

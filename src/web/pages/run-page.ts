@@ -173,7 +173,7 @@ function took({ startedAt, endedAt }: StepRecord): Html | undefined {
 function chain({ run, version, head }: LoadedRun): Html {
   return html`<section><h2>Proof</h2>
     <p>${version} events, each hashed onto the one before. The chain's head is</p><pre>${head}</pre>
-    <p class="soft">Write it down to check later that the timeline has not been changed: <code>sealwatch run verify ${run.id}</code>.</p>
+    <p class="soft">Write it down to check later that the timeline has not been changed: <code class="command">sealwatch run verify ${run.id}</code>.</p>
     <p>Export it: <a href="/runs/${encodeURIComponent(run.id)}/export.md">Markdown</a> for people, <a href="/runs/${encodeURIComponent(run.id)}/export.json">JSON</a> with every entry and its hash, which <code>sealwatch run verify --file</code> verifies without any store.</p>
     <details id="runbook-text"><summary id="runbook-text-summary">The runbook as it was when the run began (SHA-256 ${run.runbookDigest})</summary><pre>${run.runbookText}</pre></details>
   </section>`;

@@ -66,7 +66,7 @@ function blockerPanel(blocker: Blocker, offer: FormContext): Html {
 function lockPanel({ runId, since }: LockHolder, now: Timestamp): Html {
   return html`<section class="call"><h2>The cluster is locked</h2>
     <p>Run <a href="/runs/${encodeURIComponent(runId)}"><code>${runId}</code></a> has held the lock since ${timeTag(since)}, ${formatRelativeTime(since, now)}.</p>
-    <p class="soft">The lock is released when that run ends. <code>sealwatch locks</code> lists all locks; an admin can remove one with <code>sealwatch break-lock</code>.</p>
+    <p class="soft">The lock is released when that run ends. <code class="command">sealwatch locks</code> lists all locks; an admin can remove one with <code>sealwatch break-lock</code>.</p>
   </section>`;
 }
 

@@ -31,7 +31,7 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   } = start;
   const node = Object.keys(runbook.inputs).find((name) => runbook.inputs[name]?.type === "node");
   const marked = node === undefined ? undefined : prepared.inputs[node];
-  const brief = clusterBrief(clusters, reader, { runbook: runbook.id, node: marked });
+  const brief = clusterBrief(clusters, reader, { runbook: runbook.id, node: marked, run: start.open?.id });
   const byHand =
     reader.mayRead &&
     shortProcedure(start, flow, brief.forbidden, clusters.length === 1 ? clusters[0]?.view.setup : undefined);

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html } from "../../lib/html.ts";
+import type { Actor } from "../../people/access/person.ts";
 import {
   cleanText,
   formatUntrusted,
@@ -12,7 +13,7 @@ import {
 } from "../../runbook/formatting.ts";
 
 /** When a page is rendered, and whether its reader may see more than a summary. */
-export type Reader = { readonly now: Timestamp; readonly mayRead: boolean };
+export type Reader = { readonly now: Timestamp; readonly mayRead: boolean; readonly actor?: Actor | undefined };
 
 /** A value from the store, or why it cannot be read. */
 export type StoreReadResult<T> =
@@ -123,10 +124,10 @@ export function dateTag(at: Timestamp): Html {
   return html`<time datetime="${toIso(at)}">${Number(day)} ${month}, ${toIso(at).slice(11, 16)} UTC</time>`;
 }
 
-/** Without milliseconds, and from one minute on without seconds. */
+/** Without milliseconds, and from ten minutes on without seconds. */
 export function briefDuration(milliseconds: number): string {
   return formatDuration(
-    milliseconds < 60_000 ? Math.max(1000, milliseconds) : Math.round(milliseconds / 60_000) * 60_000,
+    milliseconds < 600_000 ? Math.max(1000, milliseconds) : Math.round(milliseconds / 60_000) * 60_000,
   );
 }
 

@@ -11,7 +11,7 @@ import { findSecret } from "../../lib/secret.ts";
 import type { Site } from "../../lib/site.ts";
 import { covers } from "../../people/access/person.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import type { PollWithin } from "../cluster-reader.ts";
+import type { PollAll } from "../cluster-reader.ts";
 import type { ClusterPanelData } from "../pages/cluster-panel.ts";
 import type { Reader, StoreReadResult } from "../pages/text.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
@@ -35,16 +35,16 @@ export type WebOptions = Sources & {
   readonly logger?: Logger;
 };
 
-export type Web = WebOptions & { readonly logger: Logger; readonly pollWithin: PollWithin };
+export type Web = WebOptions & { readonly logger: Logger; readonly pollAll: PollAll };
 
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
 
-/** How long a page waits. A single cluster gets the time of a whole poll, because no other is held up by it. */
-const WAIT_MS = { oneOfMany: 1000, onlyCluster: 10_000, store: 2000 };
+const STORE_TIMEOUT_MS = 2000;
 
 export function readerOf({ clock }: Web, response: Response): Reader {
-  return { now: clock.now(), mayRead: visitorOf(response).mayRead };
+  const { mayRead, person } = visitorOf(response);
+  return { now: clock.now(), mayRead, actor: person?.actor };
 }
 
 /** A query parameter that is safe to show again; otherwise empty. */
@@ -80,9 +80,10 @@ export async function readClusters(
   response: Response,
   clusters: readonly VaultCluster[],
 ): Promise<readonly ClusterPanelData[]> {
-  const timeoutMs = clusters.length > 1 ? WAIT_MS.oneOfMany : WAIT_MS.onlyCluster;
-  const poll: Web["poll"] = async (cluster) => await web.pollWithin(cluster, timeoutMs);
-  return await Promise.all(clusters.map(async (cluster) => await readCluster({ ...web, poll }, response, cluster)));
+  const polled = await web.pollAll(clusters);
+  return await Promise.all(
+    polled.map(async ([cluster, view]) => await readCluster({ ...web, poll: async () => view }, response, cluster)),
+  );
 }
 
 /** If the store fails or hangs, a page must still show the clusters. */
@@ -92,9 +93,13 @@ export async function readStore<T>(
   read: () => Promise<T>,
 ): Promise<StoreReadResult<T>> {
   try {
-    const value = await withDeadline(read(), timers === undefined ? {} : { timers, timeoutMs: WAIT_MS.store }, () => {
-      throw new FailureError({ reason: "timeout", retryable: true, message: "the store did not respond in time" });
-    });
+    const value = await withDeadline(
+      read(),
+      timers === undefined ? {} : { timers, timeoutMs: STORE_TIMEOUT_MS },
+      () => {
+        throw new FailureError({ reason: "timeout", retryable: true, message: "the store did not respond in time" });
+      },
+    );
     return { ok: true, value };
   } catch (error) {
     const { reason, message } = toFailure(error);

@@ -16,10 +16,10 @@ export const STATUS_STYLE = `
 .incident h2{font-size:1.2rem;line-height:1.3;margin-bottom:.2rem}
 .next{background:var(--page);border-radius:.6rem;padding:.6rem 1rem}.next pre{background:var(--card)}
 .responder{display:flex;gap:.8rem;align-items:center;justify-content:space-between;margin-top:.8rem;padding-top:.7rem;border-top:1px solid var(--line)}
-.responder>*{margin:0}.responder .button{flex:none}
+.responder>*{margin:0}.responder>:not(p){flex:none}.responder button{margin:0}
 .cause{margin-top:1rem}.cause+.quote{margin:0}
 .quote{margin:.7rem 0;padding-left:.75rem;border-left:3px solid var(--line);font-size:.925rem}
-.cluster>.head h2{font-size:1.2rem}.cluster>details,.cluster>.soft{margin-top:.5rem}
+.cluster>.head h2{font-size:1.2rem}.part{margin-top:.8rem;padding-top:.3rem;border-top:1px solid var(--line)}.cluster>p>a{font-size:.875rem}.cluster>details,.cluster>.soft{margin-top:.5rem}
 .nodes{display:flex;flex-wrap:wrap;gap:.4rem;list-style:none;margin:0;padding:0}
 .nodes>li{flex:1 1 auto;border:1px solid var(--line);border-radius:.5rem;padding:.35rem .6rem;font-size:.875rem}
 .nodes>.bad{background:var(--tint);border-color:transparent}.nodes b{display:block}.nodes span{color:var(--tone);font-size:.8rem}
@@ -36,13 +36,13 @@ export const STATUS_STYLE = `
 .fleet>.label{font-size:.8rem;margin:0}.fleet .history{height:1.3rem}.fleet p{grid-column:1/-1;margin:0}.fleet .chip{justify-self:start}
 .fleet .value{font-size:inherit}.fleet small{position:absolute;left:-200rem}
 .past>li{display:grid;grid-template-columns:minmax(0,1fr) auto;gap:.15rem .8rem;align-items:start}.past p{grid-column:1/-1;margin:0}
-.search{display:flex;gap:.5rem;align-items:end}.search label{flex:0 1 32rem;min-width:0;margin:0}.search button{flex:none;margin:0}
+.search{display:flex;gap:.5rem;align-items:end}.search label{flex:0 1 32rem;min-width:0;margin:0;color:var(--soft);font-size:.875rem}.search :is(input,select){margin-top:.25rem;color:var(--ink)}.search button{flex:none;margin:0}
 .facts{display:flex;flex-wrap:wrap;gap:.6rem 2.5rem;margin:0}.facts dd{margin:0;font-weight:600}.facts .label{margin:0}.facts~.history{height:1.25rem;margin-top:1rem;mask:none}
 .eyebrow{margin-top:var(--pad)}.eyebrow+h1{margin-top:.5rem}
 .timeline{list-style:none;margin:.8rem 0 0 .3rem;padding:0}
 .timeline>li{position:relative;padding:0 0 .9rem 1.2rem;border-left:2px solid var(--line)}.timeline>li:last-child{border-color:transparent;padding-bottom:0}
 .timeline>li::before{content:"";position:absolute;left:-6px;top:0;width:10px;height:10px;border-radius:50%;background:var(--bar,var(--idlebar));box-shadow:0 0 0 3px var(--card)}
-.timeline .label{line-height:.7rem}.timeline>.condition{font-weight:600}
+.timeline .label{line-height:.7rem}.timeline>.condition{--idlebar:var(--soft);font-weight:600}
 pre.update{font:inherit;font-size:.925rem}
 @media (max-width:62rem){.columns{display:block}
 .tiles{grid-auto-flow:row;grid-template-columns:repeat(2,minmax(0,1fr));gap:1rem 1.25rem}.tiles>.plotted{grid-row:auto}
