@@ -9,11 +9,14 @@ type CacheOptions = {
 };
 
 /** Caches a result. Concurrent callers share one read; after a failure the next caller reads again. */
-export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailure }: CacheOptions): () => Promise<T> {
+export function cachedRead<T>(
+  read: () => Promise<T>,
+  { clock, forMs, keepsFailure }: CacheOptions,
+): (options?: { readonly isFresh: true }) => Promise<T> {
   let held: { readonly at: Timestamp; readonly response: Promise<T> } | undefined;
-  return async () => {
+  return async (options) => {
     const now = clock.now();
-    if (held === undefined || cacheAge(held.at, now) >= forMs) held = { at: now, response: read() };
+    if (held === undefined || options?.isFresh || cacheAge(held.at, now) >= forMs) held = { at: now, response: read() };
     const mine = held;
     return await mine.response.catch((error: unknown) => {
       if (held === mine && keepsFailure !== true) held = undefined;

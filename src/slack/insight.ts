@@ -34,8 +34,8 @@ export type DrillFacts = {
  * cannot be read is undefined, with a reason if there is one.
  */
 export type Insight = {
-  /** The cluster's current state; cached for five seconds. */
-  readonly cluster: (name: string) => Promise<ClusterStatusView | undefined>;
+  /** The cluster's current state; cached for five seconds, unless `isFresh`. */
+  readonly cluster: (name: string, options?: { readonly isFresh: true }) => Promise<ClusterStatusView | undefined>;
   /** Who has sealed the cluster on purpose or is upgrading it, as of the last poll. Waits for no node. */
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
   /** Whether an intentional seal has triggered the alert with these labels. */

@@ -77,7 +77,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
     return backupFacts(watch, { siblings, committedIndex, now: clock.now() });
   };
   return {
-    cluster: async (name) => (await statusReaders(name)?.())?.view,
+    cluster: async (name, how) => (await statusReaders(name)?.(how))?.view,
     alertActionSelector,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>

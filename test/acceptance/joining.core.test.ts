@@ -54,8 +54,10 @@ describe("a second person", () => {
     await erin.slash("/vault", "runbook hand-over prod");
     const offer = await reply(/alice. is on this/u);
     expect(buttonsOf(offer)).toEqual([ACTIONS.join, ACTIONS.startAnother]);
+    fixture.cluster.seal("vault-2");
     await erin.click(offer.ts, ACTIONS.join);
-    await reply(CATCH_UP);
+    expect((await reply(CATCH_UP)).text).toMatch(/vault-2.*sealed/u);
+    fixture.cluster.unseal("vault-2");
     expect([await openRuns(), await notes()]).toEqual([1, ["joined erin"]]);
     await Promise.all([1, 2].map(async () => await erin.click(offer.ts, ACTIONS.startAnother)));
     await reply(/erin. is on this/u);

@@ -30,7 +30,7 @@ async function catchUp(bot: Bot, runId: string): Promise<string> {
   if (run === undefined) return "This run can no longer be found.";
   if (run.status !== "open") return `The run ended: ${describeRunStatus(run)}`;
   const [facts, thread] = await Promise.all([
-    bot.insight.cluster(run.cluster),
+    bot.insight.cluster(run.cluster, { isFresh: true }),
     threadOf(bot, runId).catch(() => undefined),
   ]);
   const links = [link(thread, "Open the thread"), link(pageOf(run, bot.externalUrl), "Run on the web")];

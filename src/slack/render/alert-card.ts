@@ -84,7 +84,7 @@ export function alertCard(card: AlertCard): Content {
 export function relatedBlocks({ related = [], externalUrl }: AlertCard): readonly Block[] {
   return related
     .slice(0, SHOWN_RUNS)
-    .map((run) => section(`:book: ${openRunText(run)} ${link(pageOf(run, externalUrl), "web") ?? ""}`));
+    .map((run) => section(`:book: ${openRunText(run)} · ${link(pageOf(run, externalUrl), "web") ?? ""}`));
 }
 
 function describeSource({ alerts }: AlertOccurrence): string | undefined {

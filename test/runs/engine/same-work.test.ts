@@ -22,6 +22,11 @@ describe("an open run", () => {
       "the recovery of another node": ["sealed-node", "sealed-node", {}, OTHER_NODE],
       "another way into the recovery": ["no-leader", "lost-peer"],
       "a recovery that its runbook makes too": ["high-latency", "recover-cluster"],
+      "a recovery that it includes": [
+        "upgrade",
+        "lost-peer",
+        { included: { "recover-cluster": readShipped("recover-cluster").runbook } },
+      ],
       "the runbook that it is inside": ["sealed-node", "kms-unavailable", IN_KMS],
       "a seal for another reason": ["emergency-seal", "emergency-seal", {}, { inputs: { reason: "leak" } }],
       "a rebuild from another node": ["rebuild-from-snapshot", "rebuild-from-snapshot", {}, OTHER_NODE],
