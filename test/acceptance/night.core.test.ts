@@ -167,6 +167,8 @@ async function approveInSlack({ slack }: NightFixture, { person, runId, gate, ph
     (candidate) => holds(candidate, `"action_id":"${ACTIONS.confirmGate}"`, `${runId}:${gate}`),
     30_000,
   );
+  const link = `/p${message.ts.replace(".", "")}?`;
+  await waitFor("bob's direct message", async () => slack.directMessages(PEOPLE.bob).find((each) => holds(each, link)));
   const hands = slack.as(PEOPLE[person]);
   await hands.click(message.ts, ACTIONS.confirmGate);
   const view = await slack.waitForView(PEOPLE[person], VIEWS.confirmGate);

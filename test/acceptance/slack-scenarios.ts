@@ -9,7 +9,8 @@ import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { GENERATED_ROOT_TOKEN } from "../../src/sandbox/vault/root-token.ts";
 import { snapshotArchive } from "../../src/sandbox/vault/routes/raft.ts";
 import { accessorOf } from "../../src/sandbox/vault/token-access.ts";
-import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
+import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../support/slack-actions.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { startScenarioFixture, type ScenarioFixture } from "./slack-scenarios-fixture.ts";
@@ -303,7 +304,7 @@ async function begin(fixture: ScenarioFixture, { begin: how, runbook }: Scenario
   if ("alert" in how) return await beginInSlack(fixture, { alert: how.alert["alertname"] ?? "", labels: how.alert });
   const { slack, app } = fixture;
   const alice = slack.as(PEOPLE.alice);
-  await alice.slash(COMMAND, `runbook ${runbook}`);
+  await alice.slash(DEFAULT_COMMAND, `runbook ${runbook}`);
   const values = Object.entries(how.form).map(([name, value]) => [BLOCKS.runInput(name), value] as const);
   await slack.waitForView(PEOPLE.alice, VIEWS.startRun);
   for (const [block] of values)

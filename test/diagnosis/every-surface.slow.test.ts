@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { COMMAND } from "../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
 import { abortedBy, answeredBy, runDrill, doneBy } from "../runbooks/drills/run-drill.ts";
 import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
@@ -44,7 +44,7 @@ async function seeEverywhere({ terminal, slack, app }: DrillFixture, wanted: Reg
     doctor: async () => await terminal("doctor"),
     web: async () => await (await fetch(app.address)).text(),
     slack: async () =>
-      await bob.slash(COMMAND, "status").then(() => JSON.stringify(slack.ephemerals(PEOPLE.bob).at(-1))),
+      await bob.slash(DEFAULT_COMMAND, "status").then(() => JSON.stringify(slack.ephemerals(PEOPLE.bob).at(-1))),
     home: async () => await bob.openHome().then(() => JSON.stringify(slack.homes(PEOPLE.bob))),
   };
   const said: string[] = [];

@@ -5,7 +5,7 @@ import { openClusters } from "../../src/app/clusters.ts";
 import { createTerminalDiagnosis } from "../../src/app/diagnose.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
-import { COMMAND } from "../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
 import { settingsOf } from "../acceptance/night-fixture.ts";
 import { visibleText } from "../acceptance/threads/count-words.ts";
 import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
@@ -26,7 +26,7 @@ export async function watchStatus({ configFile, env }: DrillFixture, resources: 
 export async function readCard({ slack }: DrillFixture, words = "status"): Promise<string> {
   const replies = () => [...slack.messages(), ...slack.ephemerals(PEOPLE.alice)];
   const before = new Set(replies().map(({ ts }) => ts));
-  await slack.as(PEOPLE.alice).slash(COMMAND, words);
+  await slack.as(PEOPLE.alice).slash(DEFAULT_COMMAND, words);
   return visibleText(
     await waitFor("a reply", async () => replies().find(({ ts, blocks }) => !before.has(ts) && blocks.length > 0)),
   );

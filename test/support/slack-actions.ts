@@ -4,7 +4,8 @@ import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { answerOptions, exitLabels } from "../../src/runs/screen/request.ts";
-import { ACTIONS, BLOCKS, COMMAND, numbered, VIEWS } from "../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
+import { ACTIONS, BLOCKS, numbered, VIEWS } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 
 const PATIENCE_MS = 30_000;
@@ -29,7 +30,7 @@ export async function begin(fixture: SlackFixture, beginning: StartOptions): Pro
     return await openRunbook(fixture, by, [beginning.alert]);
   }
   return await newRunOf(fixture, by, async () => {
-    const { outcome } = await fixture.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
+    const { outcome } = await fixture.slack.as(PEOPLE[by]).slash(DEFAULT_COMMAND, beginning.command);
     if (outcome !== "acked") throw new Error(`cannot type "${beginning.command}": Slack says ${outcome}`);
   });
 }

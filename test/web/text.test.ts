@@ -83,6 +83,10 @@ describe("the commands that start a run", () => {
     });
   });
 
+  it("use slack.command", () => {
+    expect(startCommands(lostPeer, {}, "/bao").slack).toMatch(/^\/bao runbook lost-peer /u);
+  });
+
   it("reach the program as they are, whatever a link put into them", () => {
     const values = fc.string({ minLength: 1 }).filter((text) => !text.includes("\0"));
     fc.assert(

@@ -3,7 +3,7 @@ import { listAt, type JsonObject } from "../../../src/demo/slack/json-object.ts"
 import type { SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { COMMAND } from "../../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
 import { visibleText } from "../../acceptance/threads/count-words.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";
 import type { Transcript } from "./transcript.ts";
@@ -60,8 +60,8 @@ export async function openPhone(
     ...[PEOPLE.alice, PEOPLE.bob].flatMap(slack.ephemerals),
   ];
   const command = async (text: string): Promise<void> => {
-    transcript.add(`TYPE ${COMMAND} ${text}`);
-    const { outcome } = await slack.as(PEOPLE.alice).slash(COMMAND, text);
+    transcript.add(`TYPE ${DEFAULT_COMMAND} ${text}`);
+    const { outcome } = await slack.as(PEOPLE.alice).slash(DEFAULT_COMMAND, text);
     if (outcome !== "acked") transcript.add(`Slack says ${outcome}`);
   };
   let screenshots = 0;

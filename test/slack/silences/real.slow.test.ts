@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../../src/slack/ids.ts";
+import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
+import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";
 import { buttonsOf, textOf } from "../fixture.ts";
@@ -129,15 +130,15 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
       await fixture.amtool("silence", "add", "--author=frank", "--comment=planned", ...matchers);
     await add("alertname=~VaultBackup.*", "vault_cluster=~prod|stage");
     await add("alertname=KafkaDown");
-    await as("erin").slash(COMMAND, "silence vault-0 30m");
+    await as("erin").slash(DEFAULT_COMMAND, "silence vault-0 30m");
     await submit("erin", { [BLOCKS.reason]: "kernel update" });
     await inChannel("*erin* silenced");
     const [made] = await silencesOf("vault_node=vault-0");
     expect(made?.matchers).toEqual([equal("vault_cluster", "prod"), equal("vault_node", "vault-0")]);
 
-    await as("dave").slash(COMMAND, "silence");
+    await as("dave").slash(DEFAULT_COMMAND, "silence");
     expect(buttonsOf(await waitForReply("dave", "kernel update"))).toEqual([]);
-    await as("carol").slash(COMMAND, "silence");
+    await as("carol").slash(DEFAULT_COMMAND, "silence");
     const list = await waitForReply("carol", "kernel update");
     expect(textOf(list)).toMatch(/by \*erin\*.*by \*frank\*.*VaultBackup.*Reason: planned/u);
     expect(textOf(list)).not.toContain("Kafka");
@@ -148,7 +149,7 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
 
   it("is refused for a reason that looks like a secret", async () => {
     const canary = `hvs.${"Canary0001".repeat(3)}`;
-    await as("bob").slash(COMMAND, "silence prod");
+    await as("bob").slash(DEFAULT_COMMAND, "silence prod");
     expect(JSON.stringify(await submit("bob", { [BLOCKS.reason]: canary }))).toContain("looks like a Vault token");
     expect(await fixture.amtool("silence", "query", "-o", "json")).not.toContain("U0BOB");
     expect(fixture.log() + JSON.stringify(fixture.slack.payloads())).not.toContain(canary);
@@ -156,12 +157,12 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
 
   it("is not claimed while Alertmanager is unavailable", async () => {
     await fixture.alertmanager.stop();
-    await as("carol").slash(COMMAND, "silence prod");
+    await as("carol").slash(DEFAULT_COMMAND, "silence prod");
     const outcome = await submit("carol", { [BLOCKS.reason]: "upgrade" });
     const said =
       outcome.outcome === "errors" ? JSON.stringify(outcome) : textOf(await waitForReply("carol", "Nothing was"));
     expect(said).toMatch(/Nothing was silenced: cannot list the silences in Alertmanager .*connection refused/u);
-    await as("alice").slash(COMMAND, "silence");
+    await as("alice").slash(DEFAULT_COMMAND, "silence");
     await waitForReply("alice", "It is not known what is silenced");
     await fixture.card("VaultFollowerLagging", "Alertmanager does not answer");
   });
