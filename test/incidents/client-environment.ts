@@ -36,8 +36,8 @@ export async function record({ nodes, product }: OpenBaoCluster, report: object)
   const directory = join(parent, product);
   await mkdir(directory, { recursive: true });
   for (const node of nodes) {
-    const rotated = await readFile(`${auditLogOf(node)}.1`).catch(() => "");
-    await writeFile(join(directory, `${node.name}.log`), [rotated, await readFile(auditLogOf(node))]);
+    const parts = [".1", ""].map(async (suffix) => await readFile(auditLogOf(node) + suffix).catch(() => ""));
+    await writeFile(join(directory, `${node.name}.log`), await Promise.all(parts));
   }
   const json = JSON.stringify(report, (_key, value: unknown) => (value instanceof RegExp ? value.source : value), 2);
   await writeFile(join(directory, "report.json"), json);

@@ -1,4 +1,5 @@
 /* SEALWATCH_ORDINARY_MINUTES sets the length, and SEALWATCH_SEED another course of the traffic. */
+import { existsSync } from "node:fs";
 import { rename, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -32,10 +33,13 @@ const SCRAPE_MS = 15_000;
 const OF_CLIENTS = PROBLEMS.filter(({ needs }) => needs.includes("outcomes")).map(({ name }) => name);
 const ignore = () => undefined;
 
+/** A node of HashiCorp Vault creates its file when it first leads. */
+const nodesWithLog = ({ nodes }: IncidentFixture["cluster"]) => nodes.filter((node) => existsSync(auditLogOf(node)));
+
 /** The setup used the root token, which is worth an alert. */
 async function forgetSetup({ cluster, directory, stopApp }: IncidentFixture): Promise<void> {
   const startAgain = await stopApp();
-  for (const node of cluster.nodes) await truncate(auditLogOf(node));
+  for (const node of nodesWithLog(cluster)) await truncate(auditLogOf(node));
   for (const suffix of ["", "-wal", "-shm"]) await rm(join(directory, `sealwatch.db${suffix}`), { force: true });
   await startAgain();
 }
@@ -132,7 +136,7 @@ async function live(
     firstApply: () => applyTerraform(environment, 1),
     stepDown: () => admin.write("sys/step-down"),
     rotation: async () => {
-      for (const node of cluster.nodes)
+      for (const node of nodesWithLog(cluster))
         await rename(auditLogOf(node), `${auditLogOf(node)}.1`).then(() => reload(node));
     },
     restart: async () => {
