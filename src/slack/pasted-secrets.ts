@@ -6,7 +6,7 @@ import type { Actor } from "../people/access/person.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { DELETE_YOURSELF, rememberPasted } from "./actions/delete-message.ts";
 import type { Bot } from "./bot.ts";
-import { buttons, context, section, type Content } from "./render/content.ts";
+import { buttons, context, expanded, section, type Content } from "./render/content.ts";
 import { ACTIONS, KEYS } from "./ids.ts";
 import { findPastedSecret, rotation } from "./secrets.ts";
 
@@ -51,7 +51,7 @@ function isOurs(
 /** Only the direct message counts as a warning, because Slack does not promise to deliver an ephemeral one. */
 async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
-  const content = warning(kind, channel, await deletionOf(bot, message));
+  const content = expanded(warning(kind, channel, await deletionOf(bot, message)));
   const results = await Promise.allSettled([
     bot.outgoing.direct(author, content),
     bot.outgoing.postEphemeral({ channel, threadTs }, author, content),

@@ -52,9 +52,14 @@ export function header(text: string): Block {
   return { type: "header", text: { type: "plain_text", text, emoji: true } };
 }
 
-/** Without `expand`, Slack may hide the end of a task or a warning behind "see more". */
 export function section(text: string): Block {
-  return { type: "section", text: { type: "mrkdwn", text }, expand: true };
+  return { type: "section", text: { type: "mrkdwn", text } };
+}
+
+/** Otherwise Slack may hide the end of a task or a warning behind "see more". */
+export function expanded<T extends Content>(content: T): T {
+  const blocks = content.blocks.map((block) => (block.type === "section" ? { ...block, expand: true } : block));
+  return { ...content, blocks };
 }
 
 /** A line of small grey mrkdwn. Undefined and empty parts are left out. */

@@ -8,7 +8,7 @@ import { isDetailNote } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
 import { helpMessages } from "./help-messages.ts";
 import { assignRemarks, remarkBlocks, withRemarks, type RemarkAssignment } from "./remarks.ts";
-import { textContent, type RenderedMessages, type DesiredMessage } from "./content.ts";
+import { expanded, textContent, type RenderedMessages, type DesiredMessage } from "./content.ts";
 import { endMessage } from "./end-message.ts";
 import { gateMessage, isAwaitingApproval, countdownTo } from "./gate.ts";
 import { bold, code, escape, isMemberId, line } from "./mrkdwn.ts";
@@ -32,7 +32,7 @@ export function runMessages({ run, head }: LoadedRun, runContext: RunContext): R
   };
   const before = [card, ...historyMessages(run, runContext, carried)];
   if (run.status === "finished")
-    return { messages: [...before, endMessage(run, head, runContext, carried.rest)], againAt: undefined };
+    return { messages: [...before, endMessage(run, head, runContext, carried.rest)].map(expanded), againAt: undefined };
   const prompt = renderCurrentPrompt(run, runContext);
   const questions = [...gateQuestions(run, runContext), ...(prompt?.question === undefined ? [] : [prompt.question])];
   const waits = waitMessages(run, questions, runContext);
@@ -42,7 +42,7 @@ export function runMessages({ run, head }: LoadedRun, runContext: RunContext): R
       ...before,
       ...(prompt === undefined ? [] : [withRemarks(run, remarks, prompt.message)]),
       ...waits.messages,
-    ],
+    ].map(expanded),
     againAt: earliest([waits.againAt, runningFor(run, runContext.now).nextAt, ...countdowns(run, runContext.now)]),
   };
 }

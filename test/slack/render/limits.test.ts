@@ -139,7 +139,6 @@ describe("making a message fit", () => {
       {
         type: "section",
         text: { type: "mrkdwn", text: "see https://evil.example, @here", verbatim: true },
-        expand: true,
       },
     ]);
   });
