@@ -3,7 +3,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { conditionsDuring, firstSeenUp } from "./conditions.ts";
-import { findSpans, QUIET_MS, spanAt, type ClusterRecord, type Span } from "./find-spans.ts";
+import { findSpans, isLasting, QUIET_MS, spanAt, type ClusterRecord, type Span } from "./find-spans.ts";
 import { DAY_MS, endOf } from "./history.ts";
 import type { Incident, Period } from "./incident.ts";
 
@@ -31,7 +31,7 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, now: Tim
       startedAt: span.from,
       endedAt,
       state: stateOf(span, record, now),
-      title: titleOf(cluster, own),
+      title: titleOf(cluster, own, now),
       worst: WORST_FIRST.find((worst) => own.conditions.some(({ condition }) => condition === worst)) ?? "Unknown",
       cause: own.problems.find(({ cause, from }) => cause !== undefined && from <= span.to)?.cause,
       conditions: own.conditions,
@@ -70,7 +70,7 @@ function stateOf({ to }: Span, { conditions }: ClusterRecord, now: Timestamp): I
 }
 
 /** The outage if there was one, otherwise what began it. */
-function titleOf(cluster: string, { problems, alerts, runs }: ClusterRecord): string {
+function titleOf(cluster: string, { conditions, problems, alerts, runs }: ClusterRecord, now: Timestamp): string {
   const seal = problems.find(({ name }) => name === SEALED_ON_PURPOSE);
   if (seal !== undefined)
     return `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`;
@@ -78,8 +78,9 @@ function titleOf(cluster: string, { problems, alerts, runs }: ClusterRecord): st
     isAcute || runs.some(({ summary }) => summary.runbook === runbook);
   const relevant = problems.filter(isRelevant);
   const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
+  const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, now));
   const problem =
-    confirmed.find(({ lead }) => lead === "down") ??
+    [...confirmed, ...relevant].find(({ lead }) => wasDown && lead === "down") ??
     [...confirmed, ...relevant].find(({ lead }) => lead) ??
     relevant[0];
   if (problem !== undefined) return firstClause(problem.says);

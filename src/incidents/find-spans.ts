@@ -1,8 +1,10 @@
 import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/acute.ts";
+import { CONFIRMED_MS } from "../diagnosis/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { firstSeenUp } from "./conditions.ts";
 import { DAY_MS, endOf, type History, type RecordedAlert, type RecordedProblem } from "./history.ts";
+import type { Period } from "./incident.ts";
 
 /** A sign that comes sooner after the last one belongs to the same incident. */
 export const QUIET_MS = 5 * 60_000;
@@ -30,6 +32,7 @@ export function findSpans(record: ClusterRecord, now: Timestamp): readonly Span[
   const signs = [
     ...record.problems.filter(({ isAcute }) => isAcute).map(problemSpan),
     ...record.alerts.filter(({ isAcute }) => isAcute).map((alert) => alertSpan(alert, record, now)),
+    ...record.conditions.filter(({ condition }) => condition === "Down").map((down) => outageSpan(down, now)),
   ];
   const observed = joinSpans(signs);
   const ofRuns = record.runs.flatMap((run) => runSpan(run, record, spanAt(observed, run.summary.startedAt)) ?? []);
@@ -46,11 +49,20 @@ function toSpan(from: Timestamp, to: Timestamp, joinsForMs = DAY_MS): Span {
   return { from, to, joinsUntil: Math.min(to + QUIET_MS, from + joinsForMs), isConfirmed: true };
 }
 
+/** An outage may pass through several problems, none of which lasts. */
+function outageSpan(down: Period, now: Timestamp): Span {
+  return { ...toSpan(down.from, endOf(down), Infinity), isConfirmed: isLasting(down, now) };
+}
+
+export function isLasting({ from, to }: Period, now: Timestamp): boolean {
+  return (to ?? now) - from >= CONFIRMED_MS;
+}
+
 function problemSpan(problem: RecordedProblem): Span {
-  return {
-    ...toSpan(problem.from, endOf(problem), problem.lead === "down" ? Infinity : DAY_MS),
-    isConfirmed: problem.isConfirmed,
-  };
+  // One slow request a minute earlier is not the start of an outage.
+  if (!problem.isConfirmed)
+    return { from: problem.from, to: endOf(problem), joinsUntil: endOf(problem), isConfirmed: false };
+  return toSpan(problem.from, endOf(problem), problem.lead === "down" ? Infinity : DAY_MS);
 }
 
 /** Alertmanager sends no end for an alert that it has silenced or inhibited, but it repeats one that still fires. */
@@ -63,7 +75,7 @@ function alertSpan({ name, from, to, reportedAt }: RecordedAlert, { conditions }
 function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
   const { runbook, startedAt, finishedAt = Infinity } = run.summary;
   if (runbook === SEAL || runbook === REOPENING) return sealSpan(run, record);
-  if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.from) : undefined;
+  if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.to) : undefined;
   const healthy = record.conditions.find((each) => each.condition === "Healthy" && endOf(each) > startedAt);
   const to = Math.min(finishedAt, healthy?.from ?? Infinity);
   if (healthy !== undefined && healthy.from <= startedAt) return undefined;

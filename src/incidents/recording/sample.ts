@@ -36,7 +36,8 @@ export function toSample(evaluation: Evaluation): Sample {
   return {
     at,
     condition: view.condition,
-    problems: [...problems, ...consequences]
+    // Of what follows from an outage, only the nodes' states add anything.
+    problems: [...problems, ...consequences.filter(({ node }) => node !== undefined || view.condition !== "Down")]
       .filter(({ traits }) => traits?.impact !== "advisory")
       .map((found) => ({ ...toProblem(found, evaluation), ...(found === lead && asLead(view)) })),
     unknown: unknown.filter(({ reason }) => reason !== "not-reported").map(({ name }) => name),

@@ -61,6 +61,19 @@ describe("an incident", () => {
     expect(await prod.list()).toEqual([]);
   });
 
+  it("is neither backdated nor kept open by problems that pass at once", async () => {
+    using prod = watchCluster();
+    const blip = async () => {
+      await prod.stay(STOPPED, POLL);
+      await prod.stay(HEALTHY, 3 * MINUTE);
+    };
+    await blip();
+    const startedAt = await prod.stay(SEALED, MINUTE);
+    for (let round = 0; round < 4; round++) await blip();
+
+    expect(await prod.list()).toMatchObject([{ startedAt, state: "resolved" }]);
+  });
+
   it("is not begun by an upgrade, but has the upgrade during which the cluster went down", async () => {
     using prod = watchCluster();
     prod.start("upgrade");
