@@ -133,11 +133,13 @@ export function fieldOf(page: string, name: string): string {
   return new RegExp(`name="${name}" value="([^"]*)"`, "u").exec(page)?.[1] ?? "";
 }
 
-/** Starts `hand-over` from its page, and returns the form that approves its gate. */
+/** Starts `hand-over` from its page unless it is open, and returns the form that approves its gate. */
 export async function startToGate(fixture: SignInFixture, headers = fixture.as("alice")) {
   const digest = fieldOf(await pageAt(fixture, "/runbooks/hand-over", headers), "digest");
   const started = await post(fixture, "/runbooks/hand-over", { digest, "input.cluster": "prod", how: "run" }, headers);
-  const [path = ""] = (started.headers.get("Location") ?? "").split("?");
+  const [path = ""] = (started.headers.get("Location") ?? `/runs/${fieldOf(await started.text(), "besides")}`).split(
+    "?",
+  );
   const runId = path.slice("/runs/".length);
   return { runId, path, approval: await approvalOf(fixture, runId) };
 }
