@@ -414,7 +414,7 @@ describe("exporting a run", () => {
     expect([status, html, headers.get("content-type")]).toEqual([200, "the export", type]);
     expect(headers.get("content-disposition")).toMatch(/^attachment; filename=R1[.](?:md|json)$/u);
     expect(headers.get("cache-control")).toBe("no-store");
-    expect(calls).toEqual([asked]);
+    expect(calls).toEqual([[...asked, { withLogs: false }]]);
   });
 
   it("is linked from the run's page, and 404 for a run that is not there", async () => {

@@ -32,7 +32,7 @@ export function manifestFor(needs: SlackRequirements, url: string | undefined): 
           command: needs.command ?? DEFAULT_COMMAND,
           ...(url === undefined ? {} : { url }),
           description: "Vault: status, runbooks, backups, leases, silences",
-          usage_hint: "status | changes | runbook [id] [target] | runs | backup | leases | silence | help",
+          usage_hint: "status | incidents | changes | runbook [id] [target] | runs | backup | leases | silence | help",
           should_escape: false,
         },
       ],
