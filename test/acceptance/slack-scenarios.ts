@@ -11,6 +11,7 @@ import { snapshotArchive } from "../../src/sandbox/vault/routes/raft.ts";
 import { accessorOf } from "../../src/sandbox/vault/token-access.ts";
 import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
+import { buttonLabels, longLabels } from "../slack/button-labels.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../support/slack-actions.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { startScenarioFixture, type ScenarioFixture } from "./slack-scenarios-fixture.ts";
@@ -278,6 +279,7 @@ function expectNoButtons({ slack }: ScenarioFixture, runId: string, outcome: Reg
   const mine = slack.messages().filter((message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/`));
   expect(mine.length).toBeGreaterThan(1);
   expect(mine.flatMap(actionsOf).filter((id) => id !== ACTIONS.details && !id.startsWith(ACTIONS.followUp))).toEqual([
+    ACTIONS.statusUpdate,
     ACTIONS.postmortem,
   ]);
   const card = mine.find((message) => JSON.stringify(message.metadata).includes(`run:${runId}/card`));
@@ -285,6 +287,7 @@ function expectNoButtons({ slack }: ScenarioFixture, runId: string, outcome: Reg
 }
 
 function expectNothingRefused({ slack }: ScenarioFixture): void {
+  expect(longLabels(buttonLabels(slack.payloads()))).toEqual([]);
   expect(slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
 }
 
