@@ -20,6 +20,8 @@ async function startProxy(target: string, path: string, strips: boolean) {
   router.use(path, async ({ url, originalUrl }, response) => {
     const upstream = await fetch(target + (strips ? url : originalUrl), { redirect: "manual" });
     response.status(upstream.status).type(upstream.headers.get("content-type") ?? "text");
+    const location = upstream.headers.get("location");
+    if (location !== null) response.location(location);
     response.send(await upstream.text());
   });
   router.use((_request, response) => void response.sendStatus(502));
