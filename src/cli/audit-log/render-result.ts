@@ -86,7 +86,10 @@ function detailOf({ accessor, issued, paths, failures }: Actor): readonly string
 
 function failureLines(failures: Actor["failures"]): readonly string[] {
   const listed = (label: string, held: Readonly<Record<string, number>> = {}): readonly string[] => {
-    const lines = Object.entries(held).map(([name, count]) => `${count} × ${label} ${clean(name)}`);
+    // An object lists a key such as 404 first.
+    const lines = Object.entries(held)
+      .toSorted(([, left], [, right]) => right - left)
+      .map(([name, count]) => `${count} × ${label} ${clean(name)}`);
     return lines.length > MAX_FAILURES
       ? [...lines.slice(0, MAX_FAILURES), `and ${lines.length - MAX_FAILURES} more; --json has all`]
       : lines;

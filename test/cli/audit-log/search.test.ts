@@ -40,6 +40,10 @@ const search = async (...args: readonly string[]) =>
 type Json = { readonly actors: readonly { readonly paths: object }[]; readonly notes: readonly string[] };
 const searchJson = async (...args: readonly string[]) => JSON.parse((await search("--json", ...args)).out) as Json;
 
+it("gives the file's digest in JSON", async () => {
+  expect(await searchJson()).toMatchObject({ sources: [{ sha256: expect.stringMatching(/^sha256:[\da-f]{64}$/u) }] });
+});
+
 describe("a question as people type it", () => {
   const PROD = ["secret/metadata/prod/", "secret/data/prod/db"];
   const [KV, TENANT] = [["team/kv/data/prod/db"], ["team-a/secret/data/dev/db"]];
