@@ -17,7 +17,7 @@ export function demoPage(page: Page) {
   };
   const openRunbook = async (alert: string): Promise<void> => {
     const cards = chat.locator("#channel [data-ts]", { hasText: alert });
-    const open = chat.getByRole("button", { name: /^(?:Open runbook|Clients are failing)/u });
+    const open = chat.getByRole("button", { name: /^Open runbook/u });
     const ts = await cards.filter({ has: open }).first().getAttribute("data-ts");
     const card = chat.locator(`#channel [data-ts="${ts}"]`);
     await card.locator(open).click();

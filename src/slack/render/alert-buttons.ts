@@ -35,7 +35,7 @@ function startButtons(card: AlertCard, runbook: OfferedRunbook): readonly Button
   const needsInputs = runbook.needsInputs === true;
   const action = needsInputs ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
   const dots = needsInputs ? "…" : "";
-  const text = fittingLabel(`Open runbook: ${runbook.title}${dots}`, runbook.title + dots, `Open ${runbook.id}${dots}`);
+  const text = fittingLabel(`Open runbook: ${runbook.title}${dots}`, `Open runbook${dots}`);
   const others = (card.others ?? []).slice(0, SHOWN_RUNBOOKS).map((other): Button => ({
     action: ACTIONS.openRunbookForm,
     text: fittingLabel(`${other.title}…`, `Open ${other.id}…`),
