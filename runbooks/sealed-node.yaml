@@ -110,7 +110,7 @@ steps:
   - id: tolerance
     title: Impact
     when: steps.look.leader.known && nodes.margin == 0 && was_sealed && !by_kms
-    say: ${inputs.cluster} is up, but one more failure takes it down. Do not restart other nodes.
+    say: ${inputs.cluster} has no node to spare. Do not restart other nodes.
     warning: true
   - point: before-unseal
   - { id: kms, phase: Unseal, title: Restore auto-unseal, when: by_kms, include: kms-unavailable }
