@@ -153,6 +153,7 @@ describe("an incident", () => {
       ["/incidents?cluster=prod", "/incidents?cluster=dev", "/clusters/dev"].map(web.main),
     );
     expect(pages.map((page) => page.includes("/incidents/prod-past"))).toEqual([true, false, false]);
+    expect(pages[2]).not.toContain("/runs/R1");
   });
 
   it.each(["/incidents/prod-pest", "/incidents?cluster=prd", "/clusters/prd"])(

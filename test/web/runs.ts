@@ -215,12 +215,13 @@ export function loaded(events: readonly RunEvent[]): LoadedRun {
 
 /** A run service that only shows: the given runs, the newest first. */
 export function shownRuns(...runs: readonly LoadedRun[]): WebOptions["runs"] {
-  const list = async ({ open, runbook, limit }: RunFilter) =>
+  const list = async ({ open, runbook, cluster, limit }: RunFilter) =>
     runs
       .filter(
         ({ run }) =>
           (open ?? run.status === "open") === (run.status === "open") && (runbook ?? run.runbook.id) === run.runbook.id,
       )
+      .filter(({ run }) => (cluster ?? run.cluster) === run.cluster)
       .slice(0, limit);
   return {
     get: async (id) => runs.find(({ run }) => run.id === id),
