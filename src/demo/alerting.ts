@@ -20,13 +20,18 @@ export type Alerting = AsyncDisposable & {
 /** The last notification for each alert in each cluster, and the last scrape. */
 type AlertingState = {
   readonly groups: Map<string, { readonly startsAt: string; readonly serialized: string }>;
+  /** What each rule gave in the latest scrapes. */
+  readonly results: Map<string, readonly string[]>;
   samples: readonly PageSample[];
 };
+
+/** On a busy machine a scrape times out now and then. An alert that resolved for that would void a gate's approvals. */
+const STEADY_SCRAPES = 3;
 
 /** A failed scrape or notification is retried at the next poll. */
 export function startAlerting(options: AlertingOptions): Alerting {
   const stopped = new AbortController();
-  const known: AlertingState = { groups: new Map(), samples: [] };
+  const known: AlertingState = { groups: new Map(), results: new Map(), samples: [] };
   const loop = (async () => {
     while (!stopped.signal.aborted) {
       await poll(options, known, stopped.signal).catch(() => undefined);
@@ -58,6 +63,7 @@ async function poll(
     for (const cluster of clusters) {
       const firing = rule.firing(known.samples, earlier).filter((labels) => labels["vault_cluster"] === cluster);
       const serialized = JSON.stringify(firing);
+      if (!isSteady(known, `${rule.alert} ${cluster}`, serialized)) continue;
       const before = known.groups.get(`${rule.alert} ${cluster}`);
       if (serialized === (before?.serialized ?? "[]")) continue;
       const startsAt = before === undefined || before.serialized === "[]" ? new Date().toISOString() : before.startsAt;
@@ -65,6 +71,13 @@ async function poll(
       await notify({ address, token, signal }, payload({ rule, address: externalUrl, startsAt }, firing, gone));
       known.groups.set(`${rule.alert} ${cluster}`, { startsAt, serialized });
     }
+}
+
+/** Records a result, and says whether the scrapes before had the same. */
+function isSteady({ results }: AlertingState, group: string, result: string): boolean {
+  const latest = [...(results.get(group) ?? []), result].slice(-STEADY_SCRAPES);
+  results.set(group, latest);
+  return latest.filter((each) => each === result).length === STEADY_SCRAPES;
 }
 
 async function notify(

@@ -73,7 +73,7 @@ function printAddresses(io: Io, { app, slack, cluster }: DemoEnvironment): void 
 
 const HELP = [
   "or type a command here:",
-  "  seal NODE      seal the node; the alert's card appears in Slack within a second",
+  "  seal NODE      seal the node; the alert's card appears in Slack within seconds",
   "  share NODE     enter one key share at the node (two shares unseal it)",
   "  destroy NODE   destroy the machine and its disk for good",
   "  quit           end the demo (or Ctrl-C)",

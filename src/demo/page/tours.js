@@ -124,7 +124,7 @@ export const TOURS = {
       isOver: fires("VaultClientErrors"),
     },
     {
-      text: "The card names the caller, its error and dave's write. Open its runbook with the green button, then its thread.",
+      text: "The card names the caller, its error and dave's write. Press Open runbook on it, then open its thread.",
       isOver: started("clients-failing"),
     },
     {

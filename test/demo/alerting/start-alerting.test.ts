@@ -138,6 +138,16 @@ describe("startAlerting", () => {
     expect(received).toHaveLength(1);
   });
 
+  it("does not resolve an alert that one scrape has missed", async () => {
+    page = sealed("vault-1", 1);
+    begin();
+    await waitForNotifications(1);
+    page = sealed("vault-0", 0);
+    server.once("request", () => void (page = sealed("vault-1", 1)));
+    await waitForPolls(6);
+    expect(received).toHaveLength(1);
+  });
+
   it("stops polling once it is disposed, even during a poll", async () => {
     begin();
     await waitForPolls(1);
