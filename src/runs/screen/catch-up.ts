@@ -23,7 +23,7 @@ export function catchUpOf(run: OpenRun, { facts, now }: ScreenContext): readonly
   const situation = situationOf(run, facts, now);
   const { action, who } = nextOf(run);
   const state = describeState(run, situation);
-  const cause = causeOf(run, situation);
+  const cause = causeOf(run, situation, facts);
   const next = `${action}${/[.?]$/u.test(action) ? "" : "."}${who === undefined ? "" : ` Waiting for ${who}.`}`;
   const room = WORDS - wordsOf([state, cause.text, cause.quote, next].join(" ")).length;
   return [
@@ -39,10 +39,17 @@ function describeState(run: OpenRun, { condition = "Unknown", sentences = [] }: 
   return [`${condition}.`, ...sentences, ...(found === undefined ? [] : [`At the start: ${found}`])].join(" ");
 }
 
-function causeOf(run: OpenRun, situation: Situation | undefined): Omit<CatchUpLine, "label"> {
+function causeOf(
+  run: OpenRun,
+  situation: Situation | undefined,
+  facts: ScreenContext["facts"],
+): Omit<CatchUpLine, "label"> {
   const reason = quotedReason(run);
   if (reason !== undefined) return { text: shorten(reason) };
-  const [quote] = situation?.logQuotes ?? [];
+  // The next step may be about another node than the one whose log explains the outage.
+  const quote =
+    situation?.logQuotes?.[0] ??
+    facts?.logQuotes?.find(({ relevance }) => relevance === "exit" || relevance === "shared");
   if (quote === undefined) return { text: "Not known." };
   return quote.text === "" ? { text: quote.caption } : { text: `${quote.caption}:`, quote: shorten(quote.text) };
 }

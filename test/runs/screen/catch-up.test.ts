@@ -37,6 +37,11 @@ describe("a catch-up", () => {
     expect(shown.split(" ").length).toBeLessThan(70);
   });
 
+  it("quotes why a node exited, although the next step is about another", () => {
+    const quote = { node: "vault-1", at: T0, caption: "vault-1 exited", text, hint: "", relevance: "exit" } as const;
+    expect(read(run, { ...withoutLogs, logQuotes: [quote] })).toMatch(/vault-1 exited.*permission denied/u);
+  });
+
   it("takes no log text from the run's record", () => {
     expect(read(run, withoutLogs)).not.toContain("denied");
   });
