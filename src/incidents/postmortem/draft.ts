@@ -190,7 +190,7 @@ function causeSection({ incident, runs, withLogs }: PostmortemFacts): readonly s
   const verdicts = runs.flatMap(({ run }) => runFinding(run, problems.length === 0));
   const parts = [
     ...(withLogs && logged !== undefined ? findings("From Vault's logs:", [logged]) : []),
-    ...findings("sealwatch diagnosed, in this order:", problems),
+    ...findings("The first problems that sealwatch diagnosed:", problems),
     ...verdicts,
   ];
   if (incident === undefined) return parts;
