@@ -44,7 +44,11 @@ const CLIENT_SYSTEM_PATH = /^sys\/(?:leases\/renew|renew|wrapping\/|internal\/ui
 
 /** The same in every process. It names nobody. */
 export function idOf(flow: Flow): string {
-  return hash("sha256", keyOf(flow)).slice(0, 12);
+  return toId(keyOf(flow));
+}
+
+export function toId(key: string): string {
+  return hash("sha256", key).slice(0, 12);
 }
 
 function keyOf({ caller, operation, namespace, path }: Flow): string {

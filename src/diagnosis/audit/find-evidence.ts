@@ -1,5 +1,4 @@
-import { hash } from "node:crypto";
-import { idOf, type Flow } from "../../audit-log/activity/flows.ts";
+import { idOf, toId, type Flow } from "../../audit-log/activity/flows.ts";
 import { countSince, lastOf, startOf, total } from "../../audit-log/activity/series.ts";
 import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -145,7 +144,7 @@ function sharedIds({ flow, first, cause, change }: ExplainedFlow): readonly stri
   ];
   return traits
     .filter(Boolean)
-    .map((each) => SHARED_ID + hash("sha256", JSON.stringify([cause, change?.at, change?.path, each])).slice(0, 12));
+    .map((each) => SHARED_ID + toId(JSON.stringify([cause, change?.at, change?.path, each])));
 }
 
 function toFailure(group: FailureGroup, othersSucceed: boolean): Omit<ClientFailure, "quotes"> {
