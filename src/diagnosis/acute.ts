@@ -57,3 +57,12 @@ export function isDiagnosedAlert(name: string): boolean {
     ALERTS_OF_A_SEAL.has(name) || PROBLEMS.some((each) => isAlertOfProblem(name, each) && each.hasOwnRule !== true)
   );
 }
+
+/** One poll proves that a node or the leader is missing. Any other problem may be a misreading until it has lasted. */
+export function isAvailabilityProblem(name: string): boolean {
+  return PROBLEMS.some((each) => each.name === name && ALERTS_OF_A_SEAL.has(each.alert));
+}
+
+export function isOutageProblem(name: string): boolean {
+  return PROBLEMS.some((each) => each.name === name && each.traits?.impact === "outage");
+}

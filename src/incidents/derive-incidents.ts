@@ -1,3 +1,4 @@
+import { isAvailabilityProblem, isOutageProblem } from "../diagnosis/acute.ts";
 import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
@@ -14,7 +15,10 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, now: Tim
   const spanOf = (period: Period, leadMs: number): Span | undefined =>
     spanAt(spans, period.from) ??
     spans.find(({ from }) => from > period.from && from <= Math.min(endOf(period), period.from + leadMs));
-  const problems = Map.groupBy(record.problems, (each) => spanOf(each, QUIET_MS));
+  const problems = Map.groupBy(
+    record.problems.filter((each) => each.isConfirmed || isLasting(each, now) || isAvailabilityProblem(each.name)),
+    (each) => spanOf(each, QUIET_MS),
+  );
   const alerts = Map.groupBy(record.alerts, (each) => spanOf(each, QUIET_MS));
   const runs = Map.groupBy(record.runs, (run) => spanOf(periodOf(run), DAY_MS));
   return spans.map((span) => {
@@ -80,14 +84,15 @@ function titleOf(cluster: string, { conditions, problems, alerts, runs }: Cluste
   const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
   const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, now));
   const problem =
-    [...confirmed, ...relevant].find(({ lead }) => wasDown && lead === "down") ??
+    [...confirmed, ...relevant].find(({ name }) => wasDown && isOutageProblem(name)) ??
     [...confirmed, ...relevant].find(({ lead }) => lead) ??
     relevant[0];
   if (problem !== undefined) return firstClause(problem.says);
   const alert = alerts.find(isRelevant);
-  return alert === undefined
-    ? `The runbook ${runs[0]?.summary.runbook} was started on ${cluster}.`
-    : `${alert.name} fired for ${cluster}.`;
+  if (alert !== undefined) return `${alert.name} fired for ${cluster}.`;
+  return runs[0] === undefined
+    ? `${cluster} was Down.`
+    : `The runbook ${runs[0].summary.runbook} was started on ${cluster}.`;
 }
 
 /** A problem's sentence without its explanation. */

@@ -24,7 +24,7 @@ export function buildTimeline(
     ...events.map(({ at, kind, text }) => ({ at, kind, text })),
     ...problems.map((each) => ({ at: each.from, kind: "problem" as const, text: firstClause(each.says) })),
     ...conditions
-      .filter((each) => each.from >= startedAt)
+      .filter((each) => each.from >= startedAt && each.from <= endedAt)
       .map(({ from: at, condition }) => ({
         at,
         kind: "condition" as const,

@@ -74,6 +74,20 @@ describe("an incident", () => {
     expect(await prod.list()).toMatchObject([{ startedAt, state: "resolved" }]);
   });
 
+  it("is named after its outage, and lists no suspicion that one poll had", async () => {
+    using prod = watchCluster();
+    const suspicion = { ...newProblem({ clientRank: 1 }), settlesMs: MINUTE };
+    const outage = { ...newProblem({ impact: "outage" }), name: "no-leader", says: "Down." };
+    await prod.stay(SEALED, MINUTE);
+    await prod.stay({ ...SEALED, extra: [outage] }, MINUTE);
+    await prod.stay({ ...SEALED, extra: [suspicion] }, POLL);
+    await prod.stay(HEALTHY, MINUTE);
+    const [{ title, problems }] = await prod.list();
+
+    expect(title).toBe(outage.says);
+    expect(problems.map(({ name }) => name)).toEqual(["sealed-node", "no-leader"]);
+  });
+
   it("is not begun by an upgrade, but has the upgrade during which the cluster went down", async () => {
     using prod = watchCluster();
     prod.start("upgrade");
