@@ -196,6 +196,8 @@ describe("a line of a log (P18)", () => {
     const [quote] = quoteLines(view.next.logQuotes);
 
     expect(quote).toMatch(/^[^`<]*`[^`<]*tracer[^`<]*`$/u);
-    expect(String(logQuotes(view.next.logQuotes))).toMatch(/^(?:<p[^>]*>[^<]*<code>[^<]*tracer[^<]*<\/code>\s*<\/p>)+$/u);
+    expect(String(logQuotes(view.next.logQuotes))).toMatch(
+      /^(?:<p[^>]*>[^<]*<code>[^<]*tracer[^<]*<\/code>\s*<\/p>)+$/u,
+    );
   });
 });
