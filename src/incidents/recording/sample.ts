@@ -64,9 +64,14 @@ function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem
   };
 }
 
-function asLead({ condition, next }: ClusterStatusView): Pick<RecordedProblem, "lead" | "cause"> {
-  const quotes = briefQuotes(next?.logQuotes).filter(({ relevance }) => CAUSAL.has(relevance));
-  return { lead: condition === "Down" ? "down" : "up", cause: quotes.map(withoutHint).join(" ") || undefined };
+/** The lines on the next step's nodes, and why any other node has exited. */
+function mainQuotes({ next, logQuotes = [] }: ClusterStatusView): readonly LogQuote[] {
+  return [...new Set([...(next?.logQuotes ?? []), ...logQuotes.filter(({ relevance }) => relevance === "exit")])];
+}
+
+function asLead(view: ClusterStatusView): Pick<RecordedProblem, "lead" | "cause"> {
+  const quotes = briefQuotes(mainQuotes(view).filter(({ relevance }) => CAUSAL.has(relevance)));
+  return { lead: view.condition === "Down" ? "down" : "up", cause: quotes.map(withoutHint).join(" ") || undefined };
 }
 
 function withoutHint(quote: LogQuote): string {
@@ -86,12 +91,12 @@ function nodesOf({ nodes, logs, processes, topology: { entry } }: Evaluation): r
     }));
 }
 
-/** The lines that people were shown first, and the first one on each failing client. Its write is an event anyway. */
-function logEvents({ next, audit }: ClusterStatusView, problemSince: Timestamp | undefined): readonly RecordedEvent[] {
-  const ofNodes = (next?.logQuotes ?? [])
+/** The main lines, and the first one on each failing client. Its write is an event anyway. */
+function logEvents(view: ClusterStatusView, problemSince: Timestamp | undefined): readonly RecordedEvent[] {
+  const ofNodes = mainQuotes(view)
     .filter(({ relevance }) => relevance !== "client")
     .map((quote) => ({ quote, key: `${problemSince} ${quote.node} ${fingerprintOf(quote.text)}` }));
-  const ofClients = (audit?.topics ?? []).flatMap(({ quotes: [quote] }) =>
+  const ofClients = (view.audit?.topics ?? []).flatMap(({ quotes: [quote] }) =>
     quote?.problem === undefined ? [] : [{ quote, key: `${quote.mount} ${quote.at}` }],
   );
   return [...ofNodes, ...ofClients].map(({ quote, key }) => ({

@@ -113,6 +113,17 @@ describe("the timeline", () => {
     expect(JSON.stringify(await prod.incidents.get(id, { withLogs: false }))).not.toMatch(/checkout|operator/u);
   });
 
+  it("has a node's exit while the next step is to unseal another", async () => {
+    using prod = watchCluster();
+    const nodes = { "vault-0": { state: "standby" }, "vault-1": { state: "sealed" }, ...STOPPED.nodes };
+    await prod.stay({ nodes, logs: logsOf(mlockExit(NOW - 1000), NOW) }, MINUTE);
+    const [{ id }] = await prod.list();
+    const { cause, timeline } = await prod.incidents.get(id, { withLogs: true });
+
+    expect(cause).toContain("lock memory");
+    expect(timeline.filter(({ kind }) => kind === "log")).toHaveLength(1);
+  });
+
   it("has a crash loop's error once, for those who may see logs, until it is pruned", async () => {
     using prod = watchCluster({ pruneAfterMs: DAY });
     for (let round = 0; round < 3; round++)
