@@ -77,7 +77,7 @@ describe("an incident", () => {
   it("is named after its outage, and lists no suspicion that one poll had", async () => {
     using prod = watchCluster();
     const suspicion = { ...newProblem({ clientRank: 1 }), settlesMs: MINUTE };
-    const outage = { ...newProblem({ impact: "outage" }), name: "no-leader", says: "Down." };
+    const outage = { ...newProblem({ impact: "outage" }), name: "no-leader", severity: "critical", says: "Down." };
     await prod.stay(SEALED, MINUTE);
     await prod.stay({ ...SEALED, extra: [outage] }, MINUTE);
     await prod.stay({ ...SEALED, extra: [suspicion] }, POLL);
