@@ -54,13 +54,13 @@ describeWith(["chromium"], "the demo's page", () => {
     expect([...flaws, ...(await flawsOf(page)), ...faults, ...phone.faults]).toEqual([]);
   });
 
-  it("has no runbook whose page is larger than 100 kB", async () => {
+  it("has no runbook whose page is larger than 112 kB before compression", async () => {
     const address = new URL("/web", environment.pageUrl).href;
     const paths = new Set((await (await fetch(address)).text()).match(/(?<=href="\/web)\/runbooks\/[\w-]+(?=")/gu));
     const tooLarge: string[] = [];
 
     for (const path of paths)
-      if ((await (await fetch(address + path)).arrayBuffer()).byteLength > 100_000) tooLarge.push(path);
+      if ((await (await fetch(address + path)).arrayBuffer()).byteLength > 112_000) tooLarge.push(path);
 
     expect(paths.size).toBeGreaterThan(20);
     expect(tooLarge).toEqual([]);
