@@ -18,8 +18,13 @@ export type StartGuard = (
   start: () => Promise<RunResponse>,
 ) => Promise<RunResponse>;
 
-/** The longest that a replica which died during a start delays the next start of the same work. */
-const LOCK_MS = 5000;
+/**
+ * The longest that a replica which died during a start delays the next start of the same work. A first start compiles
+ * its runbook, which takes many seconds on a busy host, and no timer could renew the lock meanwhile.
+ */
+const LOCK_MS = 30_000;
+/** A script starts in any case, and waits only to be told of the other run. */
+const SCRIPT_WAIT_MS = 5000;
 const RETRY_MS = 50;
 const MAX_RUNS = 200;
 
@@ -41,7 +46,7 @@ export function createStartGuard(deps: StartGuardDeps): StartGuard {
     if (dryRun === true || !covers(by.role, "responder")) return await start();
     const name = `start:${cluster}:${RECOVERY_RUNBOOKS.has(runbook) ? RECOVERY_RUNBOOK : runbook}`;
     return await mutex.run(name, async () => {
-      const hold = await acquire(name, deps);
+      const hold = await acquire(name, request.unlessOpen === true ? LOCK_MS : SCRIPT_WAIT_MS, deps);
       try {
         return await startUnlessOpen(request, start);
       } finally {
@@ -53,9 +58,13 @@ export function createStartGuard(deps: StartGuardDeps): StartGuard {
 }
 
 /** Undefined if the lock stays taken: a second run is better than none. */
-async function acquire(name: string, { timedLock, clock, timers }: StartGuardDeps): Promise<LockHold | undefined> {
+async function acquire(
+  name: string,
+  maxWaitMs: number,
+  { timedLock, clock, timers }: StartGuardDeps,
+): Promise<LockHold | undefined> {
   if (timedLock === undefined) return undefined;
-  for (let waitedMs = 0; waitedMs <= LOCK_MS; waitedMs += RETRY_MS) {
+  for (let waitedMs = 0; waitedMs <= maxWaitMs; waitedMs += RETRY_MS) {
     const hold = await timedLock.acquire(name, { at: clock.now(), ttlMs: LOCK_MS });
     if (hold !== undefined) return hold;
     await wait(RETRY_MS, timers);
