@@ -19,13 +19,13 @@ export async function writeRules(directory: string, tuning: Tuning): Promise<rea
 export const PROBLEM_ALERTS: readonly string[] = PROBLEMS.flatMap(({ alert }) => alert ?? []);
 
 /**
- * These alerts wait one second instead of minutes, and the others are left out: those evaluate trends and upkeep, and a
+ * These alerts wait seconds instead of minutes, and the others are left out: those evaluate trends and upkeep, and a
  * bare cluster on a busy machine would earn them.
  */
-export async function impatient(alerts: readonly string[] = PROBLEM_ALERTS): Promise<Tuning> {
+export async function impatient(alerts: readonly string[] = PROBLEM_ALERTS, wait = "1s"): Promise<Tuning> {
   const all = (await shippedRuleFiles()).flatMap(rulesOf);
   return {
-    alerts: Object.fromEntries(all.map(({ alert }) => [alert, { for: "1s", enabled: alerts.includes(alert) }])),
+    alerts: Object.fromEntries(all.map(({ alert }) => [alert, { for: wait, enabled: alerts.includes(alert) }])),
   };
 }
 
