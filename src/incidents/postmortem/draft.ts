@@ -190,6 +190,7 @@ function causeSection({ incident, runs, withLogs }: PostmortemFacts): readonly s
   const verdicts = runs.flatMap(({ run }) => runFinding(run, problems.length === 0));
   const parts = [
     ...(withLogs && logged !== undefined ? findings("From Vault's logs:", [logged]) : []),
+    ...findings("Just before it began:", changesBefore(incident)),
     ...findings("The first problems that sealwatch diagnosed:", problems),
     ...verdicts,
   ];
@@ -198,6 +199,19 @@ function causeSection({ incident, runs, withLogs }: PostmortemFacts): readonly s
     ...(parts.length === 0 ? ["sealwatch recorded no diagnosis."] : parts),
     ...(withLogs ? [] : ["This copy leaves out Vault's logs. `sealwatch incidents` shows them."]),
   ];
+}
+
+const JUST_BEFORE_MS = 120_000;
+
+/** Writes are left out: most are harmless, and the audit log's evidence names one that is not. */
+function changesBefore(incident: IncidentDetails | undefined): readonly string[] {
+  const { timeline = [], startedAt = 0 } = incident ?? {};
+  return timeline
+    .filter(
+      ({ at, kind }) =>
+        ["restart", "leader", "version"].includes(kind) && at <= startedAt && startedAt - at < JUST_BEFORE_MS,
+    )
+    .map(({ text }) => text);
 }
 
 /** A run's first verdict. Where nothing was diagnosed, the state in which it found the cluster will do. */

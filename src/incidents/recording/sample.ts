@@ -107,8 +107,15 @@ function logEvents(view: ClusterStatusView, problemSince: Timestamp | undefined)
   }));
 }
 
+/** A read is listed for its security event, such as the use of a root token. The first of each caller is enough. */
 function writeEvents({ audit, at: now }: ClusterStatusView): readonly RecordedEvent[] {
   return (audit?.changes ?? [])
     .filter(({ at, isPinned }, index) => now - at < LEAD_TIME_MS && (index < MAX_WRITES || isPinned))
-    .map(({ at, says, operation, path }) => ({ at, kind: "write", text: says, key: `${at} ${operation} ${path}` }));
+    .map(({ at, says, operation, path, caller, events }) => ({
+      at,
+      kind: "write",
+      text: says,
+      key:
+        operation === "read" || operation === "list" ? `${caller} ${events.join(" ")}` : `${at} ${operation} ${path}`,
+    }));
 }

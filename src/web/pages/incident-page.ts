@@ -76,7 +76,7 @@ const KINDS: Readonly<Record<TimelineEntry["kind"], string>> = {
   leader: "Leader",
   version: "Version",
   log: "Log",
-  write: "Write to Vault",
+  write: "Audit log",
   condition: "State",
   problem: "Problem",
   alert: "Alert",

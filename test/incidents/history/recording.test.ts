@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { draftPostmortem, subjectOf } from "../../../src/incidents/postmortem/draft.ts";
 import { call, createTraffic, missing, read } from "../../diagnosis/audit/audit-traffic.ts";
 import { NOW } from "../../diagnosis/cluster-state.ts";
 import { mlockExit, started, summarize } from "../../server-log/samples.ts";
@@ -91,6 +92,21 @@ describe("the timeline", () => {
       "version",
       "leader",
     ]);
+  });
+
+  it.each([
+    [POLL, true],
+    [10 * MINUTE, false],
+  ])("gives the post-mortem's cause a restart %d ms before: %s", async (ms, isNamed) => {
+    using prod = watchCluster();
+    await prod.stay({ logs: logsOf(started(NOW - DAY), NOW) }, MINUTE);
+    await prod.stay({ logs: logsOf(started(prod.state.now), prod.state.now) }, ms);
+    await prod.stay(SEALED, MINUTE);
+    const incident = await prod.incidents.get((await prod.list())[0].id, { withLogs: true });
+    const impact = { withoutLeader: "-", failedRequests: "-", charts: [] };
+    const draft = draftPostmortem({ ...subjectOf(incident), runs: [], conditions: [], impact, now: prod.state.now });
+
+    expect(draft.includes(`- ${incident.timeline.find(({ kind }) => kind === "restart").text}`)).toBe(isNamed);
   });
 
   it("has the write before a client's failure, which is also the cause", async () => {
