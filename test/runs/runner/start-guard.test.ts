@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, jest } from "@jest/globals";
 import { systemClock as clock } from "../../../src/app/system.ts";
 import { wait, type Timers } from "../../../src/lib/clock.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
-import type { LoadedRun, RunResponse } from "../../../src/runs/runner/ports.ts";
+import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { createStartGuard } from "../../../src/runs/runner/start-guard.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { started } from "../../slack/timeline.ts";
@@ -36,7 +36,7 @@ it.each([
     await createStartGuard({ list: async () => runs, timedLock, clock, timers })(request, async () => {
       await wait(ms, timers);
       runs.push({ run: replay([started(runId)]) } as LoadedRun);
-      return { ok: true, runId } as RunResponse;
+      return { ok: true, runId };
     });
 
   void startOnReplica("first", takesMs);
