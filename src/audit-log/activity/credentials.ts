@@ -44,8 +44,11 @@ export type Expiry = z.infer<typeof Expiry>;
 const MAX_KEPT = 15_000;
 const MAX_STORED = 300;
 
-/** Issue times are whole seconds, and Vault revokes a little late. */
-const SLACK_MS = 3000;
+/** Issue times are whole seconds, a busy leader revokes late, and its standbys learn of that later still. */
+const SLACK_MS = 10_000;
+
+/** A lifetime begins before the response that states it is logged. */
+const EARLY_MS = 3000;
 
 /** A secret ID expires only when its mount is tidied, once a minute. */
 const SECRET_ID_SLACK_MS = 70_000;
@@ -194,7 +197,7 @@ export function expiryOf(credential: Credential | undefined, now: Timestamp): Ex
       if (each === undefined) return [];
       const { revokedAt, expiresAt, revokedBy: by } = each;
       const at = revokedAt || expiresAt;
-      const isEnd = at >= Math.max(usedAt, each.usedAt) - slack && at <= now + 1000;
+      const isEnd = at >= Math.max(usedAt, each.usedAt) - slack && at <= now + EARLY_MS;
       return isEnd ? [{ kind, how: revokedAt ? "revoked" : "expired", at, by, isInherited: each !== credential }] : [];
     })
     .at(0);

@@ -117,6 +117,8 @@ describe("the cause of a failure", () => {
 
   it.each([
     [60, "token-expired"],
+    [54, "token-expired"],
+    [63, "token-expired"],
     [10, "unknown"],
     [6000, "unknown"],
   ])("is a token's expiry only if the times agree: %i s", (seconds, cause) => {
