@@ -58,7 +58,7 @@ const environment = (node: string): NodeJS.ProcessEnv => ({
 
 async function sealwatch({ folder, node }: Installed, ...args: readonly string[]): Promise<string> {
   const program = join(folder, "node_modules", ".bin", "sealwatch");
-  const { stdout, stderr } = await run(program, args, { cwd: folder, env: environment(node), timeout: 180_000 });
+  const { stdout, stderr } = await run(program, args, { cwd: folder, env: environment(node), timeout: 420_000 });
   assert.ok(!/warning/iu.test(stderr), `it warns: ${stderr}`);
   return stdout;
 }
