@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isJsonObject, type JsonObject } from "../../../src/demo/slack/json-object.ts";
 import type { StandInMessage, StandInView } from "../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { ACTIONS, BLOCKS, readValue, VIEWS } from "../../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS, readTarget, readValue, VIEWS } from "../../../src/slack/ids.ts";
 import { RUNBOOK } from "./rolling-runbook.ts";
 import { MEMBERS, type RollingFixture, type Who } from "./rolling-fixture.ts";
 import { transitionsOf } from "./transitions.ts";
@@ -99,7 +99,7 @@ export function callPeople(fixture: RollingFixture): People {
         continue;
       }
       await delay(THINK_MS);
-      const { runId, what } = readValue(question.value);
+      const { runId, what } = targetOf(question.value);
       const seen = await press(fixture, { who, ...question, clicked }).catch(
         (error: unknown) => `no way to go on: ${String(error)}`,
       );
@@ -120,6 +120,12 @@ export function callPeople(fixture: RollingFixture): People {
     callOff,
     [Symbol.asyncDispose]: callOff,
   };
+}
+
+/** The timeline names a step without its prompt. */
+function targetOf(value: string): Pick<Pressed, "runId" | "what"> {
+  const { runId, what } = readValue(value);
+  return { runId, what: readTarget(what).step };
 }
 
 type Question = {
@@ -161,7 +167,7 @@ async function press(
   { who, message, action, value, clicked }: Press,
 ): Promise<Pressed["seen"]> {
   const { slack } = fixture;
-  const { runId, what } = readValue(value);
+  const { runId, what } = targetOf(value);
   const refusalCount = refusalsFor(fixture, who);
   const click = send(fixture, async () => await slack.as(MEMBERS[who]).click(message, action, value));
   clicked();

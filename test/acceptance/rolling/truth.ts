@@ -54,7 +54,9 @@ function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const statusText = run.status === "finished" ? outcomeLine(run) : describeRunStatus(run);
   if (card === undefined) return [`${run.id} has no card: ${statusText}`];
   const isShown = saysText(card, statusText);
-  const hasButtons = buttonsOf(card).some(({ action }) => action !== ACTIONS.details);
+  const hasButtons = buttonsOf(card).some(
+    ({ action }) => action !== ACTIONS.details && action !== ACTIONS.statusUpdate,
+  );
   return [
     ...(isShown ? [] : [`the card of ${run.id} does not say "${statusText}"`]),
     ...(run.status === "finished" && hasButtons ? [`the card of ${run.id} has buttons although it ended`] : []),
