@@ -6,7 +6,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { isAwaitingApproval, outcomeHead } from "../../../src/slack/render/gate.ts";
 import { outcomeLine } from "../../../src/slack/render/run-card.ts";
 import { describeRunStatus, type AnyRun } from "../../../src/slack/render/run-status.ts";
-import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
+import { ACTIONS, KEYS, readTarget, writeValue } from "../../../src/slack/ids.ts";
 import { buttonsOf } from "./scripted-people.ts";
 
 /** The buttons by which people answer a question. */
@@ -88,7 +88,7 @@ function workUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const live = prompts.flatMap(([key, found]) =>
     found.flatMap(buttonsOf).flatMap(({ action, value }) => (action === ACTIONS.manualDone ? [{ key, value }] : [])),
   );
-  const stale = live.filter(({ value }) => at === undefined || value !== writeValue(run.id, at));
+  const stale = live.filter(({ value }) => at === undefined || readTarget(value).step !== writeValue(run.id, at));
   return [
     ...stale.map(({ key }) => `${key} is over and has live buttons`),
     ...(at !== undefined && live.length === stale.length ? [`${run.id} asks for ${at} and nobody can press`] : []),
