@@ -22,6 +22,7 @@ const URGES: Readonly<Record<string, number>> = {
   [ACTIONS.abort]: 0.02,
   [ACTIONS.openRunbook]: 0.05,
   [ACTIONS.reject]: 0.02,
+  [ACTIONS.join]: 0.02,
   [ACTIONS.takeOver]: 0.005,
 };
 
@@ -63,6 +64,15 @@ async function startRun({ slack, store, asRoot }: ChaosFixture, dice: Dice): Pro
   await asRoot("POST", "auth/lent/login", { role_id: "client" });
   const starter = dice.pick([PEOPLE.alice, PEOPLE.alice, PEOPLE.alice, PEOPLE.dave]);
   await slack.as(starter).slash("/vault", `runbook change ${dice.chance(0.05) ? PASTED : "prod"}`);
+  if (open.length === 0) return;
+  // Two runs must meet at the cluster's lock.
+  await delay(1500);
+  const offer = slack
+    .ephemerals(starter)
+    .slice(-3)
+    .flatMap(buttonsIn)
+    .findLast(({ action }) => action === ACTIONS.startAnother);
+  if (offer !== undefined) await slack.as(starter).click(offer.message, offer.action, offer.value);
 }
 
 type Hand = {
