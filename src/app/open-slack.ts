@@ -58,6 +58,7 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
     incidents: createIncidents({
       store: core.store,
       clusters: () => clusters.all.map(({ name }) => name),
+      timers: systemTimers,
       clock: systemClock,
       hidesLogs: slack.quoteLogs === false,
     }),

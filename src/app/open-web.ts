@@ -102,6 +102,7 @@ function sourcesOf(context: WebContext): Sources {
     incidents: createIncidents({
       store: store.store,
       clusters: () => clusters.all.map(({ name }) => name),
+      timers: systemTimers,
       clock: systemClock,
     }),
     alerts: config.alertmanager && (async () => await readFiringAlerts(store.store, reloadable.runbooks.current())),

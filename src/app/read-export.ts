@@ -10,7 +10,7 @@ import { reportRun } from "../runs/export/report.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";
-import { systemClock } from "./system.ts";
+import { systemClock, systemTimers } from "./system.ts";
 
 /** Only a post-mortem's draft needs `config` and `env`, to query Prometheus. */
 type ExportDependencies = Pick<Core, "store"> & {
@@ -51,7 +51,7 @@ async function readPostmortem(
   audience: Audience,
 ): Promise<string | undefined> {
   const { store, config, env = {} } = dependencies;
-  const incidents = createIncidents({ store, clusters: () => [], clock: systemClock });
+  const incidents = createIncidents({ store, clusters: () => [], timers: systemTimers, clock: systemClock });
   const incident = await incidents.get(id, audience);
   const records = await Promise.all(
     (incident?.runs ?? [{ id }]).map(async (run) => await readRun(dependencies, run.id)),

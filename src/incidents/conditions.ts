@@ -18,9 +18,11 @@ export function completeConditions({ conditions, seenAt }: History, now: Timesta
   return starts.map((period, index) => ({ ...period, to: starts[index + 1]?.from }));
 }
 
+/** The conditions must be in order and must not overlap, here and below. */
 export function conditionsDuring(conditions: readonly ConditionPeriod[], period: Period): readonly ConditionPeriod[] {
   return conditions
-    .filter((each) => endOf(each) > period.from && (each.from < endOf(period) || each.from === period.from))
+    .slice(indexAt(conditions, period.from), indexAt(conditions, endOf(period)) + 1)
+    .filter((each) => each.from < endOf(period) || each.from === period.from)
     .map((each) => ({
       ...each,
       from: Math.max(each.from, period.from),
@@ -30,8 +32,19 @@ export function conditionsDuring(conditions: readonly ConditionPeriod[], period:
 
 /** The first time from then on at which the cluster was diagnosed as up. */
 export function firstSeenUp(conditions: readonly ConditionPeriod[], since: Timestamp): Timestamp {
-  const up = conditions.find(
-    (each) => endOf(each) > since && (each.condition === "Healthy" || each.condition === "Degraded"),
-  );
+  const up = conditions
+    .slice(indexAt(conditions, since))
+    .find(({ condition }) => condition === "Healthy" || condition === "Degraded");
   return Math.max(since, up?.from ?? Infinity);
+}
+
+/** The first period that has not ended by then. A binary search, because each incident looks up its own. */
+function indexAt(periods: readonly Period[], at: Timestamp): number {
+  let [low, high] = [0, periods.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((periods[middle]?.to ?? Infinity) > at) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }

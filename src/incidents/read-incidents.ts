@@ -1,10 +1,10 @@
-import type { Clock } from "../lib/clock.ts";
+import { wait, type Clock, type Timers } from "../lib/clock.ts";
 import type { AlertStore, ListedRun, RecordStore, RunStore } from "../runs/runner/ports.ts";
 import { alertPeriods, mergeAlertPeriods } from "./alert-periods.ts";
 import { completeConditions, conditionsDuring } from "./conditions.ts";
 import { deriveIncidents, parseIncidentId } from "./derive-incidents.ts";
 import { QUIET_MS, type ClusterRecord } from "./find-spans.ts";
-import { readEventLog, readHistory } from "./history.ts";
+import { readEventLog, readHistory, type History } from "./history.ts";
 import type { Audience, Incident, IncidentDetails, Incidents } from "./incident.ts";
 import { runEntries } from "./run-entries.ts";
 import { buildTimeline } from "./timeline.ts";
@@ -18,6 +18,7 @@ type IncidentsOptions = {
   /** The names of the clusters that `list` covers. */
   readonly clusters: () => readonly string[];
   readonly clock: Clock;
+  readonly timers: Timers;
   /** No audience gets log text. */
   readonly hidesLogs?: boolean;
 };
@@ -53,14 +54,20 @@ export function createIncidents(options: IncidentsOptions): Incidents {
       return found && incident && (await withTimeline(store, incident, found, forAudience(audience)));
     },
     conditions: async (cluster, since) =>
-      conditionsDuring(completeConditions(await readHistory(store.records, cluster), clock.now()), { from: since }),
+      conditionsDuring(completeConditions(await nextHistory(options, cluster), clock.now()), { from: since }),
   };
 }
 
-function createClusterReader({
-  store,
-  clock,
-}: IncidentsOptions): (clusters: readonly string[], audience: Audience) => Promise<readonly ClusterIncidents[]> {
+/** Lets scrapes through first: SQLite is synchronous, so many clusters would be read without a pause. */
+async function nextHistory({ store, timers }: IncidentsOptions, cluster: string): Promise<History> {
+  await wait(0, timers);
+  return await readHistory(store.records, cluster);
+}
+
+function createClusterReader(
+  options: IncidentsOptions,
+): (clusters: readonly string[], audience: Audience) => Promise<readonly ClusterIncidents[]> {
+  const { store, clock } = options;
   const dryRuns = new Map<string, boolean>();
   // The summary shows a dry run only once it has reached its end.
   const isReal = async ({ id, summary: { drill, state } }: ListedRun): Promise<boolean> => {
@@ -75,7 +82,7 @@ function createClusterReader({
     // One at a time, so that fifty clusters do not take every connection from the runs.
     for (const cluster of clusters) {
       const [history, listed] = await Promise.all([
-        readHistory(store.records, cluster),
+        nextHistory(options, cluster),
         store.runs.list({ cluster, limit: MAX_RUNS }),
       ]);
       const runs: ListedRun[] = [];

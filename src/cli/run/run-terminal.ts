@@ -4,7 +4,7 @@ import { hasLogSource } from "../../app/log-targets.ts";
 import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
-import { systemClock, terminalUser } from "../../app/system.ts";
+import { systemClock, systemTimers, terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
@@ -70,7 +70,7 @@ export async function withRuns(
 const AUDIENCE = { withLogs: true };
 
 function incidentAccess({ store }: Core, clusters: readonly string[]): RunAccess["incidents"] {
-  const { list, get } = createIncidents({ store, clusters: () => clusters, clock: systemClock });
+  const { list, get } = createIncidents({ store, clusters: () => clusters, timers: systemTimers, clock: systemClock });
   return { list: async () => await list(AUDIENCE), get: async (id) => await get(id, AUDIENCE) };
 }
 

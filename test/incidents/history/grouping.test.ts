@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { systemTimers } from "../../../src/app/system.ts";
 import { newProblem } from "../../diagnosis/cluster-state.ts";
 import { DAY, DOWN, HEALTHY, MINUTE, POLL, SEALED, STOPPED, watchCluster } from "./watched-cluster.ts";
 
@@ -208,5 +209,20 @@ describe("a seal and its reopening days later", () => {
       ["R1", "R2"],
       ["R3", "R4"],
     ]);
+  });
+});
+
+describe("reading a history", () => {
+  it.each([
+    ["incidents", (prod) => prod.list()],
+    ["conditions", (prod) => prod.incidents.conditions("prod", 0)],
+  ])("for its %s lets other work of the event loop through", async (_name, read) => {
+    using prod = watchCluster();
+    let hasRun = false;
+    systemTimers.after(0, () => (hasRun = true));
+
+    await read(prod);
+
+    expect(hasRun).toBe(true);
   });
 });

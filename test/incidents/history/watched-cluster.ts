@@ -1,4 +1,5 @@
 import { nextGroup } from "../../../src/alerting/alert-group.ts";
+import { systemTimers } from "../../../src/app/system.ts";
 import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createIncidents } from "../../../src/incidents/read-incidents.ts";
@@ -57,7 +58,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
         if (!state.isStoreDown) throw error;
       });
   };
-  const incidents = createIncidents({ store: shared, clusters: () => ["prod"], clock });
+  const incidents = createIncidents({ store: shared, clusters: () => ["prod"], clock, timers: systemTimers });
   return {
     state,
     store,
