@@ -47,6 +47,8 @@ export type ProblemTraits = {
   readonly expectedDuring?: "upgrade" | "rebuild";
   /** Alerts that single out a case of its own alert. */
   readonly narrowerAlerts?: readonly string[];
+  /** Requests to a cluster that is up are slow or fail, so a status update says so. Default: if it has a `clientRank`. */
+  readonly affectsRequests?: boolean;
   /** Set if clients fail while the nodes may be healthy. The runbook clients-failing takes the lowest first. */
   readonly clientRank?: number;
 };

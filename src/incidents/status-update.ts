@@ -91,21 +91,9 @@ function mayBlockClients({ runs }: Incident): boolean {
   return last !== undefined && last.summary.state !== "resolved";
 }
 
-/** The problems that requests run into while a cluster is up. */
-const NOTICED: ReadonlySet<string> = new Set([
-  ...PROBLEMS.filter(({ traits }) => traits?.clientRank !== undefined).map(({ name }) => name),
-  "audit-device-blocks",
-  "balancer-down",
-  "certificate-ended",
-  "forwarding-fails",
-  "request-limit",
-  "sealed-namespace",
-  "slow-requests",
-  "slow-storage",
-]).difference(new Set(["pki-expiry-imminent", "token-expiry-imminent"]));
-
 function affectsClients({ name }: ProblemPeriod): boolean {
-  return NOTICED.has(name);
+  const traits = PROBLEMS.find((each) => each.name === name)?.traits;
+  return traits?.affectsRequests ?? traits?.clientRank !== undefined;
 }
 
 function requestsOf(problems: readonly ProblemPeriod[]): string {

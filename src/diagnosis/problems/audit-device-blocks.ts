@@ -10,7 +10,7 @@ const FEW_REQUESTS = 2;
 export const auditDeviceBlocks = defineProblem({
   name: "audit-device-blocks",
   severity: "critical",
-  traits: { recovery: "leader" },
+  traits: { recovery: "leader", affectsRequests: true },
   says: "An audit device is blocked on {node}: requests to {cluster} take 10 s or more, or hang.",
   helps: [
     "Restore the reader of its pipe or socket, or its disk.<vault> On HashiCorp's Vault you can also remove the device with `vault audit disable`, which then takes up to 60 s.</vault>",

@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const balancerDown = defineProblem({
   name: "balancer-down",
   severity: "critical",
-  traits: { recovery: "last" },
+  traits: { recovery: "last", affectsRequests: true },
   says: "{cluster} has a leader, but its address {node} reaches no unsealed node.",
   helps: "Check the load balancer and its health check. The nodes need no restart.",
   runbook: "diagnose",

@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const certificateEnded = defineProblem({
   name: "certificate-ended",
   severity: "critical",
-  traits: { doctorRule: "certificate" },
+  traits: { doctorRule: "certificate", affectsRequests: true },
   says: "The certificate of {node} has expired: clients of {cluster} cannot connect to it. The node is still running.",
   helps: [
     "Renew it, unless a new one is on its disk.",

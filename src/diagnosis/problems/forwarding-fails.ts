@@ -6,7 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const forwardingFails = defineProblem({
   name: "forwarding-fails",
   severity: "warning",
-  traits: { recovery: "node", doctorRule: "members" },
+  traits: { recovery: "node", doctorRule: "members", affectsRequests: true },
   says: "No standby of {cluster} can forward a request to the leader: only clients that reach the leader directly can write.",
   helps:
     "Check the firewall in front of the leader's cluster port (8201), and its `cluster_addr`. Do not wipe a standby: its data is not the cause.",

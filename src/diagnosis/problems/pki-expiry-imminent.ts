@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const pkiExpiryImminent = defineProblem({
   name: "pki-expiry-imminent",
   severity: "critical",
-  traits: { clientRank: 4 },
+  traits: { clientRank: 4, affectsRequests: false },
   says: "Clients of {mount} ({cluster}) fail now or within a day: an issuer or its CRL expires.",
   helps: "Replace the issuer, or rebuild the CRL. `sealwatch status {cluster}` says which, with the command.",
   runbook: "clients-failing",

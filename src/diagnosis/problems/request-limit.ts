@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const requestLimit = defineProblem({
   name: "request-limit",
   severity: "warning",
+  traits: { affectsRequests: true },
   says: "A rate limit quota of {cluster} rejects sealwatch, and all clients at the same address. No node has failed.",
   helps:
     "Raise the limit from another address: read `sys/quotas/rate-limit/NAME` first and write back all of its fields, because those that are missing are lost. Or exempt what sealwatch reads: `rate_limit_exempt_paths` in `sys/quotas/config`.",

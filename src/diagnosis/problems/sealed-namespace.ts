@@ -7,6 +7,7 @@ const MAX_NAMED = 5;
 export const sealedNamespace = defineProblem({
   name: "sealed-namespace",
   severity: "critical",
+  traits: { affectsRequests: true },
   says: "A namespace of {cluster} is sealed, so every request to that namespace fails.",
   helps:
     "Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name.<shamir> The cluster's own key shares do not fit.</shamir>",

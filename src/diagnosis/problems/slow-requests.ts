@@ -12,6 +12,7 @@ const BY_STORAGE = {
 export const slowRequests = defineProblem({
   name: "slow-requests",
   severity: "critical",
+  traits: { affectsRequests: true },
   says: "{node} takes a second or more for even a small audited request to {cluster}.",
   helps:
     "Check the disk of the audit log, and the reader of each audit pipe or socket. If they are healthy, the runbook high-latency measures where the time goes.",

@@ -6,6 +6,7 @@ import { topologyOf } from "../topology.ts";
 export const slowStorage = defineProblem({
   name: "slow-storage",
   severity: "warning",
+  traits: { affectsRequests: true },
   says: "The storage of {cluster} is slow, and requests wait for it.",
   helps: "Check the storage's load, locks and disks, and the network to it. Another leader would wait just as long.",
   runbook: "high-latency",

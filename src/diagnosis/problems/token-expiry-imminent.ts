@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const tokenExpiryImminent = defineProblem({
   name: "token-expiry-imminent",
   severity: "critical",
-  traits: { clientRank: 5 },
+  traits: { clientRank: 5, affectsRequests: false },
   says: "The token {node} ({cluster}) expires within a day or has just become invalid: its application loses Vault.",
   helps: EXPIRY_HELP.token,
   runbook: "clients-failing",
