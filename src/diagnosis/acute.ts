@@ -1,5 +1,5 @@
 import { isAuditEventAlert } from "../lib/audit-events.ts";
-import { RECOVERY_RUNBOOK } from "../lib/recovery-runbook.ts";
+import { RECOVERY_RUNBOOKS } from "../lib/recovery-runbook.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { isNodeUnsealed } from "./facts/operations.ts";
 import { isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
@@ -17,11 +17,7 @@ const ACUTE_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
   "clients-failing",
   "high-latency",
   "kms-unavailable",
-  "lost-member",
-  "lost-peer",
-  "no-leader",
-  "sealed-node",
-  RECOVERY_RUNBOOK,
+  ...RECOVERY_RUNBOOKS,
 ]);
 
 export function isAcuteRunbook(runbook: string | undefined): boolean {

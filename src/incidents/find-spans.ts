@@ -1,6 +1,7 @@
 import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/acute.ts";
 import { CONFIRMED_MS } from "../diagnosis/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
+import { REOPEN_RUNBOOK } from "../runs/engine/sealed-outcome.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { firstSeenUp } from "./conditions.ts";
 import { DAY_MS, endOf, type History, type RecordedAlert, type RecordedProblem } from "./history.ts";
@@ -23,9 +24,8 @@ export type Span = {
   readonly isConfirmed: boolean;
 };
 
-/** People decide on these, whatever the diagnosis says. Clients may be locked out until the run ends. */
+/** People decide on a seal and its reopening, whatever the diagnosis says. Clients may be locked out until the run ends. */
 const SEAL = "emergency-seal";
-const REOPENING = "reopen-after-seal";
 
 /** The times of a cluster's incidents, oldest first. */
 export function findSpans(record: ClusterRecord, now: Timestamp): readonly Span[] {
@@ -74,7 +74,7 @@ function alertSpan({ name, from, to, reportedAt }: RecordedAlert, { conditions }
 /** A run that nobody ends does not keep an observed incident open. Where nothing acute was observed, it may be the only sign. */
 function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
   const { runbook, startedAt, finishedAt = Infinity } = run.summary;
-  if (runbook === SEAL || runbook === REOPENING) return sealSpan(run, record);
+  if (runbook === SEAL || runbook === REOPEN_RUNBOOK) return sealSpan(run, record);
   if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.to) : undefined;
   const healthy = record.conditions.find((each) => each.condition === "Healthy" && endOf(each) > startedAt);
   const to = Math.min(finishedAt, healthy?.from ?? Infinity);
@@ -89,8 +89,8 @@ function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefin
 
 /** A later reopening replaces a run that was left open. */
 function sealSpan({ summary: { runbook, startedAt, finishedAt = Infinity } }: ListedRun, record: ClusterRecord): Span {
-  const from = (runbook === REOPENING ? sealBefore(startedAt, record) : undefined) ?? startedAt;
-  const next = record.runs.find(({ summary }) => summary.runbook === REOPENING && summary.startedAt > startedAt);
+  const from = (runbook === REOPEN_RUNBOOK ? sealBefore(startedAt, record) : undefined) ?? startedAt;
+  const next = record.runs.find(({ summary }) => summary.runbook === REOPEN_RUNBOOK && summary.startedAt > startedAt);
   return toSpan(from, Math.min(finishedAt, next?.summary.startedAt ?? Infinity), startedAt - from + DAY_MS);
 }
 
@@ -100,7 +100,7 @@ function sealBefore(at: Timestamp, { runs, conditions }: ClusterRecord): Timesta
     .map(({ summary }) => summary)
     .findLast(
       ({ runbook, state, startedAt }) =>
-        startedAt < at && (runbook === SEAL || (runbook === REOPENING && state === "resolved")),
+        startedAt < at && (runbook === SEAL || (runbook === REOPEN_RUNBOOK && state === "resolved")),
     );
   return last?.runbook === SEAL && firstSeenUp(conditions, (last.finishedAt ?? at) + QUIET_MS) >= at
     ? last.startedAt

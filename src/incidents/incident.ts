@@ -2,7 +2,7 @@ import type { Condition } from "../diagnosis/condition.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 
-/** One cluster's problems, alerts and runs, from the first sign until it has been Healthy for a while. Never stored. */
+/** One cluster's problems, alerts and runs, from the first sign until its acute signs have ended. Never stored. */
 export type Incident = {
   /** The cluster and the first sign, such as `prod-20270101T184005Z`. It still finds the incident if that grows. */
   readonly id: string;
@@ -12,7 +12,7 @@ export type Incident = {
   readonly endedAt: Timestamp | undefined;
   /**
    * - `monitoring`: all has ended, but a new sign would still belong to it.
-   * - `unconfirmed`: it is over, but the cluster was not seen Healthy afterwards.
+   * - `unconfirmed`: it is over, but the cluster was not seen up afterwards.
    */
   readonly state: "open" | "monitoring" | "resolved" | "unconfirmed";
   /** What went wrong, in one sentence without log text or a person's name. */

@@ -69,11 +69,16 @@ export function inChargeSince({ notes, startedAt }: OpenRun): Timestamp {
   return notes.findLast(({ kind }) => kind === "assigned")?.at ?? startedAt;
 }
 
-/** Such as "Sealed node (vault-2) on prod". */
-export function describeWork({ runbook, inputs, cluster, drill }: OpenRun): string {
-  const nodes = Object.entries(inputs).flatMap(([name, value]) =>
+/** The nodes that a run was started for. */
+export function targetNodes({ runbook, inputs }: Pick<OpenRun, "runbook" | "inputs">): readonly string[] {
+  return Object.entries(inputs).flatMap(([name, value]) =>
     runbook.inputs[name]?.type === "node" && typeof value === "string" && value !== "" ? value : [],
   );
+}
+
+/** Such as "Sealed node (vault-2) on prod". */
+export function describeWork({ runbook, inputs, cluster, drill }: OpenRun): string {
+  const nodes = targetNodes({ runbook, inputs });
   return `${drill ? "Drill: " : ""}${runbook.title}${nodes.length === 0 ? "" : ` (${nodes.join(", ")})`} on ${cluster}`;
 }
 

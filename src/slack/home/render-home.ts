@@ -7,6 +7,7 @@ import type { RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { usualRunbooks } from "../../runbook/request/search.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
+import { targetNodes } from "../../runs/engine/same-work.ts";
 import { viewGate, type GateView } from "../../runs/engine/view.ts";
 import { currentTitle } from "../../runs/screen/request.ts";
 import { nextOf } from "../../runs/screen/screen.ts";
@@ -152,11 +153,8 @@ function waitingLines(waiting: readonly WaitingRun[], actor: Actor): readonly st
 }
 
 /** The run's cluster and the nodes that it was started for. A task about another node names that in its title. */
-function targetOf({ cluster, inputs, runbook }: OpenRun): string {
-  const nodes = Object.entries(inputs).flatMap(([name, value]) =>
-    runbook.inputs[name]?.type === "node" && typeof value === "string" && value !== "" ? [value] : [],
-  );
-  return [cluster, ...nodes].map((name) => code(name, 100)).join(" / ");
+function targetOf(run: OpenRun): string {
+  return [run.cluster, ...targetNodes(run)].map((name) => code(name, 100)).join(" / ");
 }
 
 function incidentBlocks(page: HomePage, title: string, isOpen: boolean): readonly Block[] {

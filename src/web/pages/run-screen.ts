@@ -1,4 +1,3 @@
-import type { Condition } from "../../diagnosis/condition.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
@@ -10,6 +9,7 @@ import { progressText } from "../../runs/screen/failure.ts";
 import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { stateSentence, type Screen } from "../../runs/screen/screen.ts";
+import { CONDITION_TONES } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";
 import { runChip } from "./run-list.ts";
 import { INPUT_FIELD } from "./start-form.ts";
@@ -26,13 +26,6 @@ export const TONE_MARKS: Readonly<Record<Tone, string>> = {
   pending: "○",
 };
 
-const CONDITIONS: Readonly<Record<Condition, string>> = {
-  Healthy: "ok",
-  Degraded: "warn",
-  Down: "bad",
-  Unknown: "idle",
-};
-
 /** The cluster's state, the phases, and what comes next or how the run ended. */
 export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
   const { currentStep } = viewRun(run);
@@ -40,7 +33,7 @@ export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Sc
   const working =
     next !== undefined &&
     html`${runChip("running")} ${inline(next.action)} ${inline(formatRunText(run, progress ?? "", currentStep))}`;
-  return html`${situation !== undefined && html`<p><span class="chip ${CONDITIONS[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>${logQuotes(situation.logQuotes)}`}
+  return html`${situation !== undefined && html`<p><span class="chip ${CONDITION_TONES[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>${logQuotes(situation.logQuotes)}`}
     <p class="soft">${phases.map(({ name, tone }) => html`<span class="phase ${tone}">${TONE_MARKS[tone]} ${name}</span> `)}${checks}</p>
     ${run.status === "finished" ? outcome(run) : html`<p>${next?.who === undefined ? working : html`${runChip("waiting")} for <b>${next.who}</b>`}</p>`}`;
 }

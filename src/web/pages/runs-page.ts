@@ -1,5 +1,6 @@
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { redact } from "../../lib/secret.ts";
+import { targetNodes } from "../../runs/engine/same-work.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import type { ListedRun, LoadedRun } from "../../runs/runner/ports.ts";
 import { runChip } from "./run-list.ts";
@@ -56,13 +57,10 @@ export async function runsPage(
 
 function row({ id, summary }: ListedRun, loaded: LoadedRun | undefined, title: string, { now, mayRead }: Reader): Html {
   const { state, drill, cluster, startedAt, startedBy, finishedAt } = summary;
-  const target = [cluster, ...(loaded !== undefined && mayRead ? nodesOf(loaded) : [])].join(" · ");
+  const target = [
+    cluster,
+    ...(loaded !== undefined && mayRead ? targetNodes(loaded.run).map((node) => redact(node)) : []),
+  ].join(" · ");
   return html`<li><a class="name" href="/runs/${encodeURIComponent(id)}">${title}</a><span>${drill && html`<span class="chip idle">drill</span> `}${runChip(loaded === undefined ? state : shownState(loaded.run))}</span>
     <p class="soft">${target} · <b class="whole">${briefDuration((finishedAt ?? now) - startedAt)}${finishedAt === undefined && " so far"}</b> · ${timeTag(startedAt)}${mayRead && ` by ${startedBy}`} · ${id}</p></li>`;
-}
-
-function nodesOf({ run: { inputs, runbook } }: LoadedRun): readonly string[] {
-  return Object.entries(inputs).flatMap(([name, value]) =>
-    runbook.inputs[name]?.type === "node" && typeof value === "string" && value !== "" ? redact(value) : [],
-  );
 }
