@@ -40,7 +40,9 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const logQuotes = quotesFor(view, logTopicsOf(run));
   const quoted = logQuotes.length > 0 && { logQuotes };
   if (condition === "Healthy") return { condition, sentences: [], ...quoted };
-  const worst = primaryProblem(run, problems, logQuotes[0]);
+  // An outage matters more than the one node that the run began with.
+  const outage = problems.find(({ isLead, node }) => condition === "Down" && isLead && node === undefined);
+  const worst = outage ?? primaryProblem(run, problems, logQuotes[0]);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =

@@ -19,6 +19,19 @@ it.each([
   expect(sentences(problemView("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
 });
 
+it.each([
+  ["Down", "The cluster's"],
+  ["Degraded", "Its own"],
+] as const)("a card of a cluster that is %s leads with: %s", (condition, first) => {
+  const lead = problemView("The cluster's.", {
+    severity: "warning",
+    runbook: "no-leader",
+    node: undefined,
+    isLead: true,
+  });
+  expect(situationOf(run, { ...SEALED, condition, problems: [lead, own] }, T0)?.sentences[0]).toContain(first);
+});
+
 it("a card shows no reading from before its run began", () => {
   expect(situationOf(run, { ...SEALED, at: run.startedAt - 1 }, T0)).toMatchObject({ condition: "Unknown" });
 });
