@@ -54,7 +54,7 @@ export const Config = z.strictObject({
     .optional()
     .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#thresholds)."),
   serverLogs: ServerLogs.optional().describe("How the nodes' own logs are read; see [logs.md](logs.md)."),
-  auditLog: AuditLog.optional().describe("What is taken from audit logs; see [audit-log.md](audit-log.md)."),
+  auditLog: AuditLog.optional().describe("What is taken from audit logs; see [logs.md](logs.md)."),
   probes: z.array(Probe).default([]).describe("URLs that runbooks may request by name."),
   exec: z.array(Exec).default([]).describe("Programs that runbooks may run by name, without a shell."),
   calls: z.array(Call).default([]).describe("Checks and actions of your own; see [calls.md](calls.md)."),

@@ -26,9 +26,16 @@ describe("the manual", () => {
     expect(pages.filter((page) => !twoClicks.has(page))).toEqual([]);
   });
 
+  it("keeps the guides under 17,000 words", async () => {
+    const guides = files.filter((path) => /^docs\/(?:README|[a-z-]+)\.md$/u.test(path));
+
+    expect(guides.length).toBeGreaterThan(20);
+    expect((await mentions(guides, /\S+/gu)).length).toBeLessThan(17_000);
+  });
+
   it("has the guides for setup and emergencies within one click of the README", () => {
-    const guides = `alerting compatibility connect-vault high-availability install monitoring restore security slack
-      troubleshooting`;
+    const guides = `alerting compatibility connect-vault high-availability install logs monitoring restore security
+      slack troubleshooting`;
     const pages = guides.split(/\s+/u).map((name) => `docs/${name}.md`);
 
     expect(pages.filter((page) => !oneClick.includes(page) || !files.includes(page))).toEqual([]);
@@ -44,6 +51,12 @@ describe("the links in messages, rules, dashboards and the chart", () => {
 
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter(([, page]) => !files.includes(page))).toEqual([]);
+  });
+
+  it("still lead to every page that 1.1.0 names", () => {
+    const reference = ["actions", "alerts", "configuration", "problems", "slack"].map((name) => `reference/${name}`);
+
+    expect(["alerting", "slack", ...reference].filter((page) => !files.includes(`docs/${page}.md`))).toEqual([]);
   });
 
   it("lead from dashboards to runbooks that exist", async () => {
