@@ -66,7 +66,8 @@ function chunkOf([name, firstFiles], index, steps) {
 
 /** The scripts of threads and processes: the program starts them by their path. */
 async function startedByPath() {
-  const texts = await Promise.all(sources.map((file) => readFile(file, "utf8")));
+  // One at a time: a container build may allow only 1024 open files.
+  const texts = await Array.fromAsync(sources, (file) => readFile(file, "utf8"));
   return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
 }
 

@@ -26,7 +26,8 @@ describe("the package that people install", () => {
   let packed: readonly string[] = [];
 
   beforeAll(async () => {
-    await run(process.execPath, ["tools/build.js"], { cwd: packageRoot });
+    // With as few open files as `podman build` allows.
+    await run("sh", ["-c", 'ulimit -n 1024 && "$0" tools/build.js', process.execPath], { cwd: packageRoot });
     const { stdout } = await run("npm", ["pack", "--dry-run", "--ignore-scripts", "--json"], { cwd: packageRoot });
     const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
     packed = files.map(({ path }) => path);
