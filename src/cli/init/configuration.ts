@@ -70,9 +70,7 @@ function clusterOf(plan: Plan): ClusterInput {
     name,
     product,
     namespace,
-    ...(pods === undefined
-      ? { nodes: nodes.map((node) => withLogFile(node, plan)) }
-      : discoveryOf(pods, found.tls.serverName)),
+    ...(pods === undefined ? { nodes: nodes.map((node) => withLogFile(node, plan)) } : discoveryOf(pods, found)),
     raftPath: found.raft && found.pods === undefined ? raftPathOf(found.raft, nodes) : undefined,
     ...(isShort && { expectedNodes: size }),
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
@@ -89,12 +87,22 @@ export function withLogFile(node: NodeEntry, { found, helm }: Plan): NodeEntry &
 
 function discoveryOf(
   { statefulSet, namespace, isPlainHttp }: NonNullable<Plan["pods"]>,
-  serverName = `{pod}.${statefulSet}-internal`,
+  { tls, certificateNames = [] }: Plan["found"],
 ): Pick<ClusterInput, "discovery" | "kubernetes"> {
+  const serverName = tls.serverName ?? podServerName(statefulSet, certificateNames);
   return {
     discovery: { type: "kubernetes", namespace, ...(isPlainHttp ? { scheme: "http" } : { serverName }) },
     kubernetes: { namespace, statefulSet },
   };
+}
+
+/** Only names that exist inside Kubernetes count, because the certificate may be that of an Ingress. */
+function podServerName(statefulSet: string, certificateNames: readonly string[]): string {
+  const usual = `{pod}.${statefulSet}-internal`;
+  const names = certificateNames
+    .filter((name) => name === statefulSet || /(?:-internal|\.svc|\.svc\.cluster\.local)$/u.test(name))
+    .map((name) => name.replace(new RegExp(String.raw`^(?:\*|${statefulSet}-\d+)\.`, "u"), "{pod}."));
+  return names.find((name) => name.startsWith(usual)) ?? names[0] ?? usual;
 }
 
 function tlsOf(plan: Plan): NonNullable<ClusterInput["tls"]> {
@@ -128,6 +136,7 @@ function accessOf(plan: Plan): NonNullable<ConfigInput["access"]> {
 const COMMENTS: Comments = {
   externalUrl: "Where people reach sealwatch. Signing in needs https, or loopback through a tunnel.",
   store: "Whoever can write the store or read secrets/ can forge approvals. Keep both to one account.",
+  "clusters.0.discovery.serverName": "Pods are reached by IP address. Each one's certificate must have this name.",
   "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
   "clusters.0.raftPath": "Recovery commands use this. It was read from one node: check that it is right on every host.",
   "clusters.0.auth": "This login only reads.",

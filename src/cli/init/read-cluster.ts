@@ -24,6 +24,8 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly size: number | string;
   /** Set if the nodes are named as the official Helm charts name their pods. */
   readonly pods: Pods | undefined;
+  /** The names in the certificate at the given address. */
+  readonly certificateNames?: readonly string[] | undefined;
   /** Vault's standbys do not report it, nor does a node to a token that may not read `sys/metrics`. */
   readonly telemetry: "on" | "off" | "unknown";
   readonly raft?: RaftStanza | undefined;
@@ -71,6 +73,7 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
     clusterId,
     clusterName,
     ...members,
+    certificateNames: members.pods && (await entry.probeListener(CALL)).certificate?.names,
     raft,
     logFiles,
     auditPath,

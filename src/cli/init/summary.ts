@@ -1,6 +1,7 @@
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
 import { RELEASE, SECRETS, TELEMETRY_STANZA, withLogFile } from "./configuration.ts";
+import type { LogFiles } from "./log-files.ts";
 import { shippedAuditFile } from "./log-shippers.ts";
 import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
 import type { Plan } from "./plan.ts";
@@ -67,12 +68,20 @@ function hostSteps(
   ];
 }
 
+const WITHOUT_OPERATOR =
+  "--set serviceMonitor.enabled=false,prometheusRule.enabled=false,alertmanagerConfig.enabled=false";
+
 function helmSteps(plan: Plan): readonly string[] {
+  const { protocol, port } = new URL(plan.externalUrl);
   const namespace = plan.helm?.namespace;
   return [
     `Create the namespace, if it is new: \`kubectl create namespace ${namespace}\``,
     `Create the Secret: \`kubectl --namespace ${namespace} create secret generic ${RELEASE} --from-file=secrets\``,
-    `Install the chart: \`helm install ${RELEASE} CHECKOUT/helm/sealwatch --namespace ${namespace} --values ${mainFile(plan)}\``,
+    `Install the chart: \`helm install ${RELEASE} CHECKOUT/helm/sealwatch --namespace ${namespace} --values ${mainFile(plan)} --wait\`. Without the Prometheus operator, add \`${WITHOUT_OPERATOR}\``,
+    `Check everything: \`kubectl --namespace ${namespace} exec deployment/${RELEASE} -- sealwatch doctor\``,
+    protocol === "https:"
+      ? `Route ${plan.externalUrl} to the Service ${RELEASE}, for instance with the chart's \`ingress\` or \`httpRoute\`.`
+      : `To reach it, each person keeps this running: \`kubectl --namespace ${namespace} port-forward service/${RELEASE} ${port === "" ? 80 : port}:9410\``,
   ];
 }
 
@@ -92,12 +101,19 @@ function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
     : `This node did not report whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
 }
 
-function logNote(plan: Plan): string | undefined {
+function logNote(plan: Plan): string {
   const { logShipper, pods, nodes, externalUrl } = plan;
   if (logShipper !== undefined)
     return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}. Let it read the audit log at ${shippedAuditFile(plan.found)}, or correct that path.`;
-  if (pods !== undefined || nodes.every((node) => withLogFile(node, plan).log !== undefined)) return undefined;
-  return "Failures are shown without Vault's own error until you connect each node's log: set nodes[].log, or use --log-shipper.";
+  const lacks = (key: keyof LogFiles): boolean =>
+    pods === undefined && nodes.some((node) => withLogFile(node, plan)[key] === undefined);
+  if (lacks("log"))
+    return "Failures are shown without Vault's own error until you connect each node's logs: set nodes[].log and nodes[].auditLog, or use --log-shipper.";
+  if (lacks("auditLog"))
+    return "The server logs are connected. To have failing callers named, enable a file audit device and set nodes[].auditLog.";
+  if (pods !== undefined && plan.found.auditPath !== "stdout")
+    return "The pods' logs are connected. Failing callers are named only with an audit device that has file_path=stdout, or with --log-shipper.";
+  return "The server logs and audit logs are connected; `sealwatch doctor` checks that they can be read.";
 }
 
 function teamNote({ people }: Plan): string | undefined {

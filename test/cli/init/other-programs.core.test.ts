@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
-import { parse } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { helmValuesText } from "../../../src/cli/init/configuration.ts";
 import { makePlan } from "../../../src/cli/init/plan.ts";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
@@ -136,6 +136,25 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
       Object.keys(files).filter((path) => path.startsWith("secrets/")),
     );
     expect(files["vault-setup.sh"]).toContain("bound_service_account_namespaces=watch");
+  });
+
+  it("prints flags with which the chart needs no Prometheus operator, and a forward to its Service", async () => {
+    await using fixture = await startInitFixture();
+    const { out } = await fixture.init([...TWO, "--helm", "watch", "--image", "sealwatch"]);
+    const flags = /`(--set \S+)`/u.exec(out)?.[1]?.split(" ") ?? [];
+    const [, service, port] = /port-forward service\/(\S+) 9410:(\d+)/u.exec(out) ?? [];
+
+    const { stdout } = await helm(["template", "helm/sealwatch", "-f", join(fixture.out, "values.yaml"), ...flags]);
+
+    expect(stdout).not.toContain("monitoring.coreos.com");
+    expect(
+      parseAllDocuments(stdout)
+        .map((each) => each.toJS())
+        .find((each) => each?.kind === "Service"),
+    ).toMatchObject({
+      metadata: { name: service },
+      spec: { ports: [{ port: Number(port) }] },
+    });
   });
 
   it("discovers the pods of the official chart, with a Role in their namespace", async () => {
