@@ -979,3 +979,82 @@ tests:
       - { at: how, answer: disable }
       - { at: disable, abort: not everywhere }
     expect: { outcome: aborted, says: [performance secondaries (other), disabled there too] }
+
+  - name: under Bank-Vaults the operator is stopped and the pods are scaled away, although the seal is Shamir
+    cluster:
+      {
+        kubernetes:
+          &bank_vaults { owner: vault.vault.banzaicloud.com/vault, unsealer: bank-vaults, selfHealing: [operator] },
+      }
+    people: &stop_and_scale
+      - &everything { at: measure, answer: seal everything }
+      - { at: stop_healers, approve: true }
+      - &scale { at: scale, by: [approver, second], approve: prod }
+      - &end_watch { at: "rounds[0].guard", skip: we open it now }
+    expect:
+      neverReaches: [stop_operator, seal_all, rounds.outlasted]
+      calls: [stop-healer operator, scale to 0]
+      gates: &both_gates [{ step: stop_healers, outcome: agreed }, &scaled { step: scale, outcome: agreed }]
+      outcome: resolved
+
+  - name: an operator that runs again is not resolved, even before it has scaled up
+    cluster: { kubernetes: *bank_vaults }
+    changes: [{ when: "rounds[0].guard", do: [{ kubernetes: { healing: active } }] }]
+    people: *stop_and_scale
+    expect: { calls: [stop-healer operator, scale to 0], gates: *both_gates, outcome: stopped }
+
+  - name: an unknown operator that scales up just after the watch has ended is not resolved
+    cluster: { kubernetes: &unknown_operator { owner: safe.example.org/vault } }
+    changes: [{ when: "rounds[0].outlasted", after: 55s, do: [{ kubernetes: { replicas: 3 } }] }]
+    people: [*everything, &stopped { at: stop_operator, confirm: true }, *scale, *end_watch]
+    expect: { calls: [scale to 0], gates: [*scaled], outcome: stopped }
+
+  - name: an operator that nobody stopped is not resolved
+    cluster: { kubernetes: *unknown_operator }
+    people: [*everything, { at: stop_operator, skip: not found }, *scale, *end_watch]
+    expect: { calls: [scale to 0], gates: [*scaled], outcome: stopped }
+
+  - name: an operator that scales up during the watch is stopped before the next scaling
+    cluster: { kubernetes: *unknown_operator }
+    changes: [{ when: "rounds[0].guard", after: 5s, do: [{ kubernetes: { replicas: 3 } }] }]
+    people:
+      - *everything
+      - *stopped
+      - *scale
+      - { at: "rounds[0].stop_operator_again", confirm: true }
+      - { at: "rounds[0].scale_again", by: [approver, second], approve: prod }
+      - { at: "rounds[1].guard", skip: we open it now }
+    expect:
+      calls: [scale to 0, scale to 0]
+      gates: [*scaled, { step: "rounds[0].scale_again", outcome: agreed }]
+      outcome: resolved
+
+  - name: pods with a sidecar are scaled away even if all are sealed at the moment
+    cluster:
+      { faults: [{ seal: [vault-0, vault-1, vault-2] }], kubernetes: &sidecar { unsealer: opener, readOnly: true } }
+    changes: [{ when: scale_by_hand, after: 4s, do: [{ kubernetes: { replicas: 0 } }] }]
+    people: [*end_watch]
+    expect: { neverReaches: [holders, stop_operator], outcome: resolved }
+
+  - name: a seal beside a running sidecar is not resolved
+    cluster: { kubernetes: *sidecar }
+    people:
+      [
+        *everything,
+        { at: scale_by_hand, skip: no access },
+        { at: seal_all, by: [approver, second], approve: prod },
+        *end_watch,
+      ]
+    expect: { calls: *three, gates: [{ step: seal_all, outcome: agreed }], says: [does not last], outcome: stopped }
+
+  - name: an operator's cluster is not resolved while Kubernetes is unreachable
+    cluster: { kubernetes: *unknown_operator }
+    changes: [{ when: "rounds[0].outlasted", do: [{ kubernetes: { api: down } }] }]
+    people: [*everything, *stopped, *scale, *end_watch]
+    expect:
+      {
+        calls: [scale to 0],
+        gates: [*scaled],
+        failures: [{ step: "rounds[0].outlasted", reason: timeout }],
+        outcome: stopped,
+      }

@@ -37,7 +37,7 @@ departs: >-
   The usual advice is to seal once, but `operator seal` seals one node and a standby takes over. So this runbook seals
   and checks every node. Vault seals only the active node, so people close the last standbys. With auto-unseal a restart
   undoes the seal, and one OpenBao node serves reads without a leader, so sealwatch keeps watching. On Kubernetes with
-  auto-unseal it scales the StatefulSet to 0 instead.
+  auto-unseal, an unsealing sidecar or an operator, it scales the StatefulSet to 0 instead.
 rollback: >-
   The runbook reopen-after-seal unseals the cluster, and revokes stolen access before clients return. Revoked tokens and
   leases do not come back, nor do the roles of a disabled auth method.
@@ -62,23 +62,31 @@ names:
   seal: steps.seal
   seal_type: steps.?seal.?type.orValue("")
   shamir: has(seal) && !seal.auto_unseal
-  restart_seals: product == "vault" && shamir
+  restart_seals: product == "vault" && seal_lasts
   k8s: steps.kubernetes
   set: steps.set
   heals: has(steps.healers) && steps.healers.active.size() > 0
-  must_close: may_serve && !(has(set) && set.replicas == 0 && set.pods == 0)
+  unsealer: steps.?kubernetes.?unsealer.orValue("")
+  is_owned: steps.?kubernetes.?owner.orValue("") != ""
+  # An operator may have the key shares too.
+  may_be_undone: is_owned || unsealer != ""
+  seal_lasts: shamir && !may_be_undone
+  stops_operator: k8s.operator_deployment != "" && has(steps.healers) && !still_heals
+  must_close: (may_serve || may_be_undone) && !(has(set) && set.replicas == 0 && set.pods == 0)
   may_delete_claims: has(set) && !set.keeps_volumes
   keeps_volumes: "has(steps.retained) ? steps.retained.keeps_volumes : has(set) && set.keeps_volumes"
   may_lose_data: has(set) && !keeps_volumes
   still_heals: heals && !has(steps.stop_healers)
+  to_suspend: steps.healers.unconfigured.filter(name, name != "an operator" || !has(steps.stop_operator))
   scaling_is_unsafe: may_delete_claims || (has(set) && k8s.acts && still_heals)
-  pod_restart_seals: k8s.configured && shamir
+  pod_restart_seals: k8s.configured && seal_lasts
   can_scale: k8s.acts && keeps_volumes
-  # A Shamir seal holds through restarts, and keeps the pods with their logs. Any other may not outlast a second gate.
-  scales_first: must_close && can_scale && !shamir && set.replicas > 0
+  # A seal that lasts keeps the pods with their logs. Any other may not outlast a second gate.
+  scales_first: must_close && can_scale && !seal_lasts && set.replicas > 0
   can_seal: has(steps.leader_now) && steps.leader_now.known
   may_be_open: steps.after.open || steps.after.silent > 0
-  scaled: has(steps.scale) || has(steps.scale_rest)
+  scaled_first: has(steps.scale) || has(steps.scale_by_hand)
+  scaled: scaled_first || has(steps.scale_rest)
   not_sealed: "has(steps.after_rest) ? steps.after_rest.open_nodes : steps.after.open_nodes"
   no_pods: has(steps.pods) && steps.pods.replicas == 0 && steps.pods.pods == 0
   # Raft may also have members that the configuration lacks.
@@ -87,6 +95,7 @@ names:
   at_zero: scaled || (has(steps.pods) && steps.pods.replicas == 0)
   # For the rounds of the watch.
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
+  must_outlast: is_owned && !stops_operator && !has(steps.guard)
   leads_again: has(steps.leads) && steps.leads.known
   reopened: steps.?still.?open_nodes.orValue(steps.guard.open_nodes)
 goal:
@@ -115,6 +124,22 @@ goal:
     shows:
       yes: Every node is reachable.
       no: nobody has confirmed that the unreachable nodes are stopped, so they may be unsealed.
+  - check: kubernetes.stateful-set
+    when: may_be_undone
+    expect: unsealer == "" || (result.replicas == 0 && result.pods == 0)
+    shows:
+      yes: The StatefulSet has ${count(result.pods, "pod")}.
+      no: [{ say: "the seal does not last while `${unsealer}` can unseal a pod. Stop the pods.", offer: self }]
+    unverified:
+      - when: is_owned && !stops_operator && !has(steps.stop_operator)
+        say: Unless it is stopped, ${k8s.operator} may reopen the cluster.
+        offer: self
+  - check: kubernetes.self-healing
+    when: is_owned && k8s.operator_deployment != ""
+    expect: result.active.size() == 0
+    shows:
+      yes: Self-healing is off.
+      no: [{ say: "${result.active} can reopen the cluster.", offer: self }]
   - check: vault.quota
     when: it_is_over && has(steps.block)
     with: { name: sealwatch-emergency }
@@ -314,7 +339,7 @@ steps:
   - { id: healers, title: Check self-healing, when: k8s.reads, check: kubernetes.self-healing, onFailure: continue }
   - id: seal
     title: Read the seal type
-    when: nodes.unsealed > 0 || (nodes.sealed > 0 && may_serve)
+    when: nodes.unsealed > 0 || (nodes.sealed > 0 && (may_serve || may_be_undone))
     check: vault.seal-status
     with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
   - id: reason
@@ -328,9 +353,10 @@ steps:
     when: k8s.acts && heals
     do: kubernetes.stop-self-healing
     shows: Self-healing is off until the cluster is reopened.
+  - { use: stop-operator, when: is_owned && !stops_operator, with: { operator: "${k8s.operator}" } }
   - id: healing
     title: Prepare the StatefulSet for scaling to 0
-    when: must_close && !shamir && scaling_is_unsafe
+    when: must_close && !seal_lasts && scaling_is_unsafe
     manual:
       - when: may_delete_claims
         say: >-
@@ -354,7 +380,7 @@ steps:
     do: kubernetes.scale-to-zero
     shows: &scaled Every pod was told to stop.
     help: &more
-      - when: scales_first
+      - when: scales_first && !shamir
         say: "- To keep the pods' memory as evidence, disable the KMS key, then reject and skip the scaling. The seal follows."
       - "- If the seal fails or hangs, skip it: the run then shows how to close each node."
       - "- Name the incident lead, and someone who tells the application owners."
@@ -368,8 +394,12 @@ steps:
         say: "- Recovery keys do not unseal, but a new root token needs ${seal.threshold} of them."
       - { when: leader.known, say: *list_tokens }
     meanwhile: &checklist
+      - &no_lasting
+        when: unsealer != ""
+        say: "*A seal does not last here:* `${unsealer}` unseals its pod. Stop the pods, or revoke its access to the key shares."
       - "Before it is closed, make sure that you can reopen it:"
-      - when: shamir
+      - { when: unsealer != "", say: "- Keep the stored key shares: they may be the only copy." }
+      - elseWhen: shamir
         say: "- Phone ${seal.threshold} of the ${seal.shares} key holders: can they get their shares without this cluster?"
       - elseWhen: has(seal)
         say: "- Phone the owner of the `${seal.type}` key: can they log in without this cluster?"
@@ -390,8 +420,8 @@ steps:
           its next reboot): `printf "[Service]\nRestart=no\n" | sudo install -D -m 644 /dev/stdin
           /run/systemd/system/${service}.service.d/90-incident.conf && sudo systemctl daemon-reload`
       - { when: k8s.configured, say: "- Pause autoscalers, drains, node upgrades and whatever deploys." }
-      - when: has(steps.healers) && steps.healers.unconfigured.size() > 0
-        say: Suspend ${steps.healers.unconfigured} yourself.
+      - when: has(steps.healers) && to_suspend.size() > 0
+        say: Suspend ${to_suspend} yourself.
       - { when: still_heals, say: "Suspend ${steps.healers.active} yourself." }
       - { when: "!shamir && has(set) && set.liveness_probe", say: The liveness probe may restart a sealed pod. }
       - when: k8s.configured
@@ -403,7 +433,16 @@ steps:
           - Enterprise performance secondaries keep serving, and each needs its own seal:
           `vault read sys/replication/performance/status` lists them.
       - "- Copy the audit logs off the nodes."
-  - { id: leader_now, title: Find the active node again, when: must_close && !has(steps.scale), check: vault.leader }
+  - id: scale_by_hand
+    title: Stop every pod
+    when: must_close && may_be_undone && !k8s.acts && keeps_volumes
+    remedy: &at_any_cost { kind: stop, outage: true, despite: [all] }
+    manual: A seal may be undone here within seconds. Scaling is a full outage, and deletes the pods' logs.
+    textFirst: true
+    commands: ["${scaleCommand(0)}"]
+    ifSkipped: The run seals the nodes instead.
+    watch: { check: kubernetes.stateful-set, until: result.replicas == 0 && result.pods == 0, every: 1s }
+  - { id: leader_now, title: Find the active node again, when: must_close && !scaled_first, check: vault.leader }
   - id: seal_all
     title: Seal every node
     when: can_seal
@@ -412,7 +451,7 @@ steps:
     help: *more
     meanwhile: *checklist
   - id: without_gate
-    when: must_close && !scales_first && !can_seal
+    when: must_close && !scales_first && !scaled_first && !can_seal
     steps:
       - id: no_gate
         title: No leader
@@ -443,14 +482,17 @@ steps:
   - id: stop_open
     title: Close ${not_sealed}
     when: not_sealed.size() > 0
-    remedy: &at_any_cost { kind: stop, outage: true, despite: [all] }
+    remedy: *at_any_cost
     manual:
       - "Still unsealed: ${not_sealed}."
       - &why { when: product == "vault", say: Vault cannot seal a standby. }
       - &why_openbao { else: OpenBao serves reads even without a leader. }
+      - *no_lasting
       - when: may_lose_data && !scaled && !pod_restart_seals
         warning: &no_scaling "*Do not scale to 0*, which may delete the data."
       - { when: scaled, say: "Scaling has not stopped it. Delete each such pod, or end its process on its host." }
+      - elseWhen: pod_restart_seals && !k8s.reads
+        say: "Delete each such pod: it comes back sealed, unless a sidecar or an operator unseals it."
       - { elseWhen: pod_restart_seals, say: "Delete each such pod: it comes back sealed." }
       - &keep_claims { elseWhen: may_lose_data, say: Disable any KMS key first. Then delete each such pod. }
       - &scale_down { elseWhen: k8s.configured, say: "Scale to 0. Delete a pod that stays, or end its process." }
@@ -459,12 +501,15 @@ steps:
       - &no_claim
         when: may_lose_data && set.replicas_with_data == 0
         say: "There is no data claim: *raft or file storage in a pod is deleted with it*, so copy that first."
+      - &if_refused
+        when: is_owned && !scaled
+        say: An admission policy that refused the scaling may refuse these too. Then have it lifted, or power off the pod's host.
       - Send SIGKILL if it hangs.
     textFirst: may_lose_data
     commands:
       - { when: "!k8s.configured && restart_seals", run: "${restartCommand(not_sealed)}" }
       - { elseWhen: "!k8s.configured", run: "${stopCommand(not_sealed)}" }
-      - elseWhen: "!scaled && !shamir && !may_lose_data"
+      - elseWhen: "!scaled && !seal_lasts && !may_lose_data"
         run: ${scaleCommand(0)}
       - { when: k8s.configured, run: "${deletePodCommand(not_sealed)}" }
     help: &other_ways
@@ -515,6 +560,9 @@ steps:
       - else: ${steps.closed.shut} of ${steps.closed.expected} nodes report sealed.
       - { when: has(steps.silent), say: A person confirmed that the unreachable nodes are stopped. }
       - { elseWhen: unproven, warning: "Warning: the unreachable nodes may be unsealed." }
+      - { when: unsealer != "" && !no_pods, warning: "*This does not last* while `${unsealer}` can unseal a pod." }
+      - when: is_owned && !stops_operator
+        say: This lasts only while ${k8s.operator} is stopped, which sealwatch cannot check.
       - *quota_left
   - point: after-seal
 
@@ -526,7 +574,7 @@ steps:
     steps:
       - id: size
         title: Read the StatefulSet
-        when: k8s.configured && !at_zero && round > 1
+        when: is_owned || (k8s.configured && !at_zero && round > 1)
         check: kubernetes.stateful-set
         onFailure: continue
       - id: guard
@@ -545,6 +593,22 @@ steps:
           every: 1s
           until: result.open || result.scaled_up
           progress: *state
+      # Bank-Vaults' chart reconciles once a minute.
+      - id: outlasted
+        title: Check for a minute that the operator stays stopped
+        when: must_outlast && has(steps.size)
+        wait: vault.open-nodes
+        with: *or_scaled_up
+        until: result.open || result.scaled_up || (!result.scale_unknown && age(steps.size.at_seconds) >= 70)
+        every: 1s
+        timeout: 2m
+        onFailure: continue
+      - id: not_outlasted
+        title: The seal may not last
+        when: must_outlast && !has(steps.outlasted)
+        say: sealwatch has not seen that ${k8s.operator} leaves the cluster closed. A new run resumes the watch.
+        offer: self
+        finish: stopped
       - id: taken_over
         title: Check every node
         check: vault.open-nodes
@@ -575,7 +639,8 @@ steps:
             say: Stolen tokens work as soon as ${count(nodes.quorum, "node is", "nodes are")} unsealed.
           - else: Stolen tokens can read secrets now.
           - "Stand by: the step that closes it follows in seconds."
-          - { when: shamir, say: Find out who entered key shares. }
+          - { when: unsealer != "", say: "`${unsealer}` unseals every pod that runs." }
+          - { elseWhen: shamir, say: Find out who entered key shares. }
           - else: "Find what started it: a supervisor, a probe, an autoscaler, configuration management or a reboot."
       - id: healers_now
         title: Check self-healing
@@ -587,6 +652,10 @@ steps:
         when: has(steps.healers_now) && steps.healers_now.active.size() > 0
         do: kubernetes.stop-self-healing
         shows: Find out who switched it on.
+      - use: stop-operator
+        when: is_owned && !(can_scale && k8s.operator_deployment != "")
+        with: { operator: "${k8s.operator}" }
+        ids: { stop_operator: stop_operator_again }
       - { id: scale_again, title: Stop every pod again, when: can_scale, do: kubernetes.scale-to-zero, shows: *scaled }
       - id: election
         title: Wait for an election
@@ -623,6 +692,8 @@ steps:
           - *keep_claims
           - *scale_down
           - *no_claim
+          - *no_lasting
+          - *if_refused
           - Switch off what brought it back.
           - { when: "!shamir", say: "With auto-unseal, disable the KMS key.", warning: Do not delete the key. }
         textFirst: may_lose_data
@@ -658,3 +729,7 @@ onCancel:
         - If the cluster is to stay open, switch back on what you switched off, above all any KMS key.
         - *quota_left
         - { when: has(steps.stop_healers), say: Self-healing is still off. The runbook reopen-after-seal restores it. }
+        - {
+            when: has(steps.stop_operator),
+            say: 'To resume the operator, which reopens the cluster: `${operatorCommand("resume")}`',
+          }

@@ -250,7 +250,8 @@ steps:
         say: This starts only the pod ${kube.stateful_set}-0. If that is another node, abort and restore into that one.
     textFirst: true
     commands:
-      - when: kube.configured
+      - { when: kube.maintenance_annotation != "", run: "${scaleCommand(0)} && ${scaleCommand(1)}" }
+      - elseWhen: kube.configured
         run: >-
           kubectl patch statefulset ${kube.stateful_set} -n ${kube.namespace} --type merge
           --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
@@ -331,7 +332,7 @@ steps:
       - else: Until it has restarted, it asks for one key share and rejects the right ones.
     secrets: true
     commands:
-      - { when: kube.configured, run: "kubectl delete pod ${kube.stateful_set}-0 -n ${kube.namespace}" }
+      - { when: kube.configured, run: '${deletePodCommand(kube.stateful_set + "-0")}' }
       - else: ${stopCommand(inputs.node)}
     labels: { skip: It has already restarted }
     ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.

@@ -700,3 +700,50 @@ tests:
       gates: [{ step: rotate, outcome: agreed }]
       neverReaches: ["standbys[1].reload"]
       outcome: aborted
+
+  - name: a sidecar unseals without the key holders, and the operator is resumed last
+    cluster:
+      &bank_vaults {
+        faults: [],
+        kubernetes: { replicas: 0, owner: vault.vault.banzaicloud.com/vault, unsealer: bank-vaults },
+      }
+    changes: [{ when: by_sidecar, after: 5s, do: [{ unseal: [vault-0, vault-1, vault-2] }] }]
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: scale_up, by: [approver, second], approve: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: credentials, confirm: true }
+      - { at: let_in, confirm: true }
+      - { at: resume_operator, confirm: true }
+    expect:
+      {
+        neverReaches: [first.shares],
+        calls: [scale to 3],
+        gates: [{ step: scale_up, outcome: agreed }],
+        outcome: resolved,
+      }
+
+  - name: the key holders stand in for a sidecar that fails, and a stopped operator is not resolved
+    cluster: *bank_vaults
+    changes: [{ when: "first[0].shares", after: 5s, do: [{ unseal: [vault-0, vault-1, vault-2] }] }]
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: scale_up, by: [approver, second], approve: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: credentials, confirm: true }
+      - { at: let_in, confirm: true }
+      - { at: resume_operator, skip: later }
+    expect:
+      calls: [scale to 3]
+      gates: [{ step: scale_up, outcome: agreed }]
+      failures: [{ step: by_sidecar, reason: timeout }]
+      says: [normally unseals its pod]
+      outcome: stopped

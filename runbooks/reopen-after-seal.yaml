@@ -68,6 +68,7 @@ names:
   rekey_target: 'keys.auto_unseal ? "recovery" : "barrier"'
   rotation_unanswered: has(steps.rotate) && !has(steps.rotate.replaced_term)
   still_suspended: "!has(steps.restore_healers) && has(steps.healers) && steps.healers.stopped.size() > 0"
+  resumes_by_hand: k8s.owner != "" && (k8s.operator_deployment == "" || !k8s.acts)
   api: nodes.api
   is_hidden: nodes.blind_spot != ""
   api_ports: '(api.ports + (is_hidden || api.ports.size() == 0 ? ["NODE_PORT"] : [])).join(", ")'
@@ -84,6 +85,7 @@ names:
   skipped: >-
     (has(steps.cut_off) ? [] : ["keeping clients out"]) + skipped_revocations + skipped_changes
     + (has(steps.cut_off) && !clients_are_in ? ["letting clients in"] : [])
+    + (resumes_by_hand && !has(steps.resume_operator) ? ["resuming the operator"] : [])
 goal:
   - check: vault.cluster-nodes
     expect: result.unsealed == result.expected
@@ -146,6 +148,10 @@ steps:
       - when: '!k8s.configured && nodes.balancer != ""'
         say: sealwatch needs the load balancer `${nodes.balancer}`, so restrict that in the same way.
       - Leave automatic restarts off.
+      - {
+          when: k8s.owner != "",
+          say: "Keep ${k8s.operator} stopped, or it undoes the patch. Skip Services of single pods: raft may use them.",
+        }
       - { when: at_zero, say: Enable the KMS key if it was disabled. }
     textFirst: true
     secrets: true
@@ -156,7 +162,11 @@ steps:
           sudo nft 'add table inet sealwatch; add chain inet sealwatch api { type filter hook prerouting priority -150; };
           flush chain inet sealwatch api; add rule inet sealwatch api iif != lo fib daddr type local
           tcp dport {' ${api_ports} '} drop'
-      - when: k8s.configured
+      - when: k8s.maintenance_annotation != ""
+        run: >-
+          kubectl annotate --overwrite service -n ${k8s.namespace} NAME ${k8s.maintenance_annotation}=true &&
+          kubectl patch service -n ${k8s.namespace} NAME --type merge --patch '{"spec":{"selector":{"incident":"closed"}}}'
+      - elseWhen: k8s.configured
         run: >-
           kubectl patch service -n ${k8s.namespace} NAME --type merge
           --patch '{"spec":{"selector":{"incident":"closed"}}}'
@@ -198,17 +208,26 @@ steps:
     with: { replicas: "${set.replicas_with_data}" }
     gate: { approvals: 2 }
     meanwhile: >-
-      With auto-unseal every node opens at once. There are data claims for ${set.names_with_data}. If one is a leftover,
-      reject and skip this step to choose the number yourself.
+      With auto-unseal or an unsealing sidecar, every node opens at once. There are data claims for
+      ${set.names_with_data}. If one is a leftover, reject and skip this step to choose the number yourself.
     shows: Kubernetes starts the pods.
   - id: scale_by_hand
     title: Scale the StatefulSet up
     when: has(set) && set.replicas == 0 && !has(steps.scale_up)
     manual:
-      - Use as many replicas as it had. With auto-unseal, the pods serve secrets as soon as they run.
+      - Use as many replicas as it had. With auto-unseal or an unsealing sidecar, the pods serve secrets as soon as they run.
       - { when: "!at_zero", say: "There is no data claim. If the data was on volumes, *the new pods start empty*." }
     commands: [{ when: at_zero, run: "${scaleCommand(set.replicas_with_data)}" }, else: "${scaleCommand(-1)}"]
     watch: { check: kubernetes.stateful-set, every: 2s, until: result.replicas > 0 }
+  - id: by_sidecar
+    title: Wait for `${k8s.unsealer}` to unseal a quorum
+    when: k8s.unsealer != ""
+    wait: vault.cluster-nodes
+    until: result.unsealed >= quorum
+    every: 1s
+    timeout: 2m
+    onFailure: continue
+    help: Restore its access to the key shares, if you revoked that. Otherwise the key holders are asked next.
   - id: first
     title: Unseal a quorum
     forEach: closed_nodes.filter(name, !(name in nodes.non_member_names))
@@ -518,6 +537,10 @@ steps:
                 6. Re-enable the audit devices for new HMAC keys only after your search: old hashes stop matching.
               - when: has(steps.keyring)
                 say: 7. If they had key shares or the KMS as well as the storage, treat every secret as read.
+              - {
+                  when: k8s.unsealer != "",
+                  say: "After a rekey, store the new shares where `${k8s.unsealer}` reads them.",
+                }
             textFirst: true
             secrets: true
             commands:
@@ -549,6 +572,8 @@ steps:
               - else: >-
                   sudo rm -f /run/systemd/system/openbao.service.d/90-incident.conf
                   /run/systemd/system/vault.service.d/90-incident.conf && sudo systemctl daemon-reload
+              - when: k8s.maintenance_annotation != ""
+                run: kubectl annotate service -n ${k8s.namespace} NAME ${k8s.maintenance_annotation}-
               - { when: "!k8s.configured && has(steps.cut_off)", run: sudo nft delete table inet sealwatch }
           - id: proof
             title: Check that every node is unsealed
@@ -574,6 +599,12 @@ steps:
             when: k8s.acts && has(steps.healers) && steps.healers.stopped.size() > 0
             do: kubernetes.restore-self-healing
             shows: Self-healing is on again.
+  - id: resume_operator
+    title: Resume the operator
+    when: resumes_by_hand
+    manual: Until then, ${k8s.operator} repairs and renews nothing. It applies every change made to `${k8s.owner}` since.
+    commands: ['${operatorCommand("resume")}']
+    labels: { done: It runs again }
   - id: done
     title: What comes next
     say:

@@ -54,3 +54,12 @@ tests:
   - name: standbys that a load balancer hides are not verified
     cluster: { balancer: true, unconfigured: [vault-1, vault-2] }
     expect: { outcome: stopped, says: ["Not verified: sealwatch cannot see the nodes behind"] }
+
+  - name: under openbao-operator the command passes its admission policy, and the task says who may run it
+    cluster: { kubernetes: { owner: openbaocluster.openbao.org/vault } }
+    people: [{ at: "each[0].restart", skip: no access }]
+    expect:
+      commands:
+        - kubectl annotate --overwrite pod vault-1 -n vault openbao.org/maintenance=true && kubectl delete pod vault-1 -n vault
+      says: ["system:masters"]
+      outcome: stopped

@@ -841,3 +841,150 @@ tests:
     cluster: { product: vault, version: 2.2.0+ent, faults: [{ replication: secondary }] }
     people: *declined
     expect: { outcome: aborted, says: [primary is newer than 2.1.0+ent] }
+
+  - name: nothing is rolled back while an operator runs
+    cluster: { kubernetes: { owner: vault.vault.banzaicloud.com/vault } }
+    people: [{ at: stop_operator, skip: no access }]
+    expect: { neverReaches: [order], outcome: stopped }
+
+  - name: an operator is stopped first, and gets the cluster back last
+    cluster:
+      {
+        seal: awskms,
+        version: 2.6.2,
+        faults: [{ upgrade: { vault-1: 2.7.2 } }],
+        kubernetes: { version: 2.7.2, owner: openbaocluster.openbao.org/vault },
+      }
+    changes:
+      - { when: image, after: 4s, do: [{ kubernetes: { version: 2.6.2 } }] }
+      - { when: "standbys[0].rejoin", after: 4s, do: [{ join: vault-1 }] }
+    people:
+      - { at: stop_operator, confirm: true }
+      - { at: "standbys[0].remove", by: [approver, second], approve: prod }
+      - { at: "standbys[0].delete", by: [approver, second], approve: prod }
+      - { at: "standbys[0].restart", by: approver, approve: true }
+      - { at: hand_back, confirm: true }
+    expect:
+      calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
+      gates:
+        - { step: "standbys[0].remove", outcome: agreed }
+        - { step: "standbys[0].delete", outcome: agreed }
+        - { step: "standbys[0].restart", outcome: agreed }
+      says: ["system:masters"]
+      saysNot: [helm]
+      outcome: resolved
+
+  - name: a rollback that leaves the operator stopped is not resolved
+    cluster:
+      {
+        seal: awskms,
+        version: 2.6.2,
+        faults: [{ upgrade: { vault-1: 2.7.2 } }],
+        kubernetes: { version: 2.7.2, owner: openbaocluster.openbao.org/vault },
+      }
+    changes:
+      - { when: image, after: 4s, do: [{ kubernetes: { version: 2.6.2 } }] }
+      - { when: "standbys[0].rejoin", after: 4s, do: [{ join: vault-1 }] }
+    people:
+      - { at: stop_operator, confirm: true }
+      - { at: "standbys[0].remove", by: [approver, second], approve: prod }
+      - { at: "standbys[0].delete", by: [approver, second], approve: prod }
+      - { at: "standbys[0].restart", by: approver, approve: true }
+      - { at: hand_back, skip: later }
+    expect:
+      calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
+      gates:
+        - { step: "standbys[0].remove", outcome: agreed }
+        - { step: "standbys[0].delete", outcome: agreed }
+        - { step: "standbys[0].restart", outcome: agreed }
+      outcome: stopped
+
+  - name: a pod that the resumed operator breaks is noticed
+    cluster:
+      {
+        seal: awskms,
+        version: 2.6.2,
+        faults: [{ upgrade: { vault-1: 2.7.2 } }],
+        kubernetes: { version: 2.7.2, owner: openbaocluster.openbao.org/vault },
+      }
+    changes:
+      - { when: image, after: 4s, do: [{ kubernetes: { version: 2.6.2 } }] }
+      - { when: "standbys[0].rejoin", after: 4s, do: [{ join: vault-1 }] }
+      - { when: hand_back, do: [{ stop: vault-2 }] }
+    people:
+      - { at: stop_operator, confirm: true }
+      - { at: "standbys[0].remove", by: [approver, second], approve: prod }
+      - { at: "standbys[0].delete", by: [approver, second], approve: prod }
+      - { at: "standbys[0].restart", by: approver, approve: true }
+      - { at: hand_back, confirm: true }
+      - { at: handed_back, after: 6m, abort: it stays down }
+    expect:
+      calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
+      gates:
+        - { step: "standbys[0].remove", outcome: agreed }
+        - { step: "standbys[0].delete", outcome: agreed }
+        - { step: "standbys[0].restart", outcome: agreed }
+      failures: [{ step: handed_back, reason: timeout }]
+      outcome: aborted
+
+  - name: the operator gets a restored cluster back
+    cluster: { kubernetes: { version: 2.6.2, owner: vault.vault.banzaicloud.com/vault } }
+    changes: &operated_restore
+      - { when: first, do: [{ empty: vault-0 }] }
+      - { when: throw_away, after: 4s, do: [{ initialize: vault-0 }] }
+      - { when: restore, after: 4s, do: [{ restore: vault-0 }] }
+      - { when: reopen, after: 4s, do: [{ unseal: vault-0 }] }
+      - {
+          when: join,
+          after: 4s,
+          do:
+            [
+              { empty: vault-1 },
+              { join: vault-1 },
+              { unseal: vault-1 },
+              { empty: vault-2 },
+              { join: vault-2 },
+              { unseal: vault-2 },
+            ],
+        }
+    people:
+      - { at: stop_operator, confirm: true }
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, confirm: true }
+      - { at: emptied, answer: true }
+      - { at: scale_to_one, by: approver, approve: true }
+      - { at: halt_pod, by: [approver, second], approve: prod }
+      - { at: start_pod, by: approver, approve: true }
+      - { at: data, confirm: true }
+      - { at: scale_to_all, by: approver, approve: true }
+      - { at: hand_back_restored, confirm: true }
+    expect:
+      calls: [scale to 0, scale to 1, scale to 0, scale to 1, scale to 3]
+      gates: &five_scalings
+        - { step: scale_down, outcome: agreed }
+        - { step: scale_to_one, outcome: agreed }
+        - { step: halt_pod, outcome: agreed }
+        - { step: start_pod, outcome: agreed }
+        - { step: scale_to_all, outcome: agreed }
+      outcome: resolved
+
+  - name: a restore that leaves the operator stopped is not resolved
+    cluster: { kubernetes: { version: 2.6.2, owner: vault.vault.banzaicloud.com/vault } }
+    changes: *operated_restore
+    people:
+      - { at: stop_operator, confirm: true }
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, confirm: true }
+      - { at: emptied, answer: true }
+      - { at: scale_to_one, by: approver, approve: true }
+      - { at: halt_pod, by: [approver, second], approve: prod }
+      - { at: start_pod, by: approver, approve: true }
+      - { at: data, confirm: true }
+      - { at: scale_to_all, by: approver, approve: true }
+      - { at: hand_back_restored, skip: later }
+    expect:
+      calls: [scale to 0, scale to 1, scale to 0, scale to 1, scale to 3]
+      gates: *five_scalings
+      outcome: stopped

@@ -63,6 +63,8 @@ names:
   acts: steps.kubernetes.acts
   space: steps.kubernetes.namespace
   stateful_set: steps.kubernetes.stateful_set
+  is_owned: steps.?kubernetes.?owner.orValue("") != ""
+  is_handed_back: has(steps.hand_back) || has(steps.hand_back_restored)
   lacks_old_image: has(steps.set) && (steps.set.version != inputs.version || steps.set.rolling)
   all_emptied: has(steps.emptied) && steps.emptied.answer
   all_stopped: has(steps.scale_down) || has(steps.stop_all)
@@ -89,6 +91,11 @@ goal:
         - when: result.target_older
           say: a node still runs ${result.newest}.
         - else: no version is reported by ${result.unknown_names}.
+    unverified:
+      - when: is_owned && !is_handed_back
+        say: &still_stopped >-
+          Do not resume ${steps.kubernetes.operator} until no node is newer and `${steps.kubernetes.owner}` names
+          ${inputs.version}. Then: `${operatorCommand("resume")}`
   - check: vault.leader
     expect: result.known
     shows:
@@ -117,6 +124,14 @@ steps:
     offer: kms-unavailable
     warning: true
   - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { use: stop-operator, when: is_owned, with: { operator: "${steps.kubernetes.operator}" } }
+  - id: operator_runs
+    title: The operator must be stopped
+    when: is_owned && !has(steps.stop_operator)
+    say: Nothing was changed. A running operator would undo the rollback, or start the old version on newer data.
+    offer: self
+    finish: stopped
+  - { id: operator_stopped, title: If this run ends early, when: is_owned, say: *still_stopped }
   # A failure ends the work on the standbys. After the recovery, the next round sees which are still newer.
   - id: pass
     repeat:
@@ -128,7 +143,7 @@ steps:
       - { id: set, title: Read the StatefulSet, when: reads, check: kubernetes.stateful-set }
       - id: preparation
         phase: Standbys
-        when: steps.order.leader_done && steps.order.newer_names.size() > 0 && lacks_old_image
+        when: steps.order.leader_done && (steps.order.newer_names.size() > 0 || is_owned) && lacks_old_image
         stop:
           { check: cluster.next-step, when: result.leader != steps.order.leader, say: "${result.summary}", ends: block }
         steps:
@@ -136,13 +151,15 @@ steps:
             title: Set the StatefulSet's image to ${inputs.version}
             manual: &set_old_image
               - "*Set `OnDelete` in the same change*: `RollingUpdate` starts the old version on the newer data at once."
-              - With Argo CD or Flux, change the values at their source. Do not delete a pod yet.
+              - { when: is_owned, say: Leave the owner as it is for now. Do not delete a pod yet. }
+              - else: With Argo CD or Flux, change the values at their source. Do not delete a pod yet.
               - when: steps.set.version == ""
                 say: The tag of `${steps.set.image}` names no version. Skip this step if that is the old image.
             commands: &apply_values
-              - >-
-                helm upgrade RELEASE CHART -n ${space} --version CHART_VERSION --reuse-values --set
-                server.updateStrategyType=OnDelete --set server.image.tag=OLD_TAG
+              - { when: is_owned, run: "${imageCommand(inputs.version)}" }
+              - else: >-
+                  helm upgrade RELEASE CHART -n ${space} --version CHART_VERSION --reuse-values --set
+                  server.updateStrategyType=OnDelete --set server.image.tag=OLD_TAG
             watch: &has_old_image
               check: kubernetes.stateful-set
               until: >-
@@ -326,6 +343,22 @@ steps:
             say: "Do not delete an upgraded pod without its claim: ${inputs.version} would start on the newer data."
             warning: true
           - { id: recovery, title: Recover the cluster, include: recover-cluster }
+      - { id: rolled_back, title: Is every node back?, when: is_owned, check: vault.upgrade-order, with: *target }
+      - id: hand_back
+        title: Hand the cluster back to the operator
+        when: has(steps.rolled_back) && steps.rolled_back.settled && steps.rolled_back.done_names.size() >= nodes.expected
+        manual: &hand_back
+          - Set ${inputs.version} in `${steps.kubernetes.owner}`, and at its source, or the operator upgrades again. Then resume it.
+          - It may restart the pods. If it has recorded the newer version, it may refuse the change; its status says so.
+        textFirst: true
+        commands: &hand_back_commands ["${ownerVersionCommand(inputs.version)}", '${operatorCommand("resume")}']
+      - id: handed_back
+        title: Wait for the cluster to settle
+        when: has(steps.hand_back)
+        wait: vault.upgrade-order
+        with: *target
+        until: result.settled
+        timeout: 5m
       - id: restore_needed
         title: Is anything left to roll back?
         check: vault.upgrade-order
@@ -427,7 +460,7 @@ steps:
     when: acts
     check: kubernetes.self-healing
     shows:
-      - when: result.unconfigured.size() > 0
+      - when: result.unconfigured.exists(name, !is_owned || name != "an operator")
         warning: "*Suspend ${result.unconfigured} yourself*, or the nodes may start while you move their data."
       - warning: "*Keep writers and automation away*: what they write from now on is lost."
   - id: stop_healing
@@ -742,6 +775,12 @@ steps:
         - A missing node can only join with ${inputs.version} and an empty data directory.
         - when: has(steps.stop_healing)
           say: Self-healing is still stopped. Resume it when every node is back and its source has the running image.
+  - id: hand_back_restored
+    title: Hand the cluster back to the operator
+    when: is_owned
+    manual: *hand_back
+    textFirst: true
+    commands: *hand_back_commands
   - id: restore_healing
     title: Start self-healing again
     when: has(steps.stop_healing)
@@ -766,3 +805,4 @@ onCancel:
             Any data that you moved aside is intact. Put back with the new binary while all nodes are down, it undoes the
             rollback, and loses only the writes since a restore. Do not mix restored and earlier data in one cluster.
         - *healing_is_off
+        - { when: has(steps.stop_operator) && !is_handed_back, say: *still_stopped }

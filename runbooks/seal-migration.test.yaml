@@ -558,3 +558,7 @@ tests:
       gates: [{ step: step_down, outcome: agreed }]
       outcome: resolved
       says: [DR secondaries (other), take one now]
+
+  - name: people are warned of an operator before anything changes
+    cluster: { faults: [{ stop: vault-2 }], kubernetes: { owner: vault.vault.banzaicloud.com/vault } }
+    expect: { reaches: [operated], outcome: stopped }

@@ -72,6 +72,14 @@ steps:
         Do not restart any node: they have different KMS seals (${result.types}), and this runbook migrates only between
         Shamir and one KMS. Ask who changed their configuration.
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - id: operated
+    title: An operator runs this cluster
+    when: steps.kube.owner != ""
+    say: >-
+      Do not change the seal in `${steps.kube.owner}` yet: ${steps.kube.operator} would restart the pods in its own order.
+      Stop it with `${operatorCommand("stop")}`, and edit the nodes' configuration directly. Resume it once the owner has
+      the new seal too.
+    warning: true
   - id: pending
     title: Resume the pending migration
     forEach: steps.start.waiting_names

@@ -208,3 +208,8 @@ tests:
     cluster: { commands: { install: "get {version}" } }
     people: *checked
     expect: { outcome: resolved, says: [your install command], saysNot: [./bao] }
+
+  - name: an operator's rollout is not paused
+    cluster: { kubernetes: { owner: openbaocluster.openbao.org/vault, strategy: RollingUpdate } }
+    people: [{ at: rehearsed, confirm: true }]
+    expect: { reaches: [operated], neverReaches: [pause], outcome: resolved }

@@ -154,9 +154,16 @@ steps:
       - ${result.summary}.
       - when: result.rolling && result.outdated_names.size() > 0
         warning: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever is active, and without a snapshot."
+  - id: operated
+    title: An operator replaces the pods
+    when: steps.kubernetes.owner != ""
+    say: >-
+      The StatefulSet belongs to ${steps.kubernetes.operator}. *sealwatch cannot pause its rollout, or make the active node
+      go last.* There is no approval or added step per node. This run backs up, watches and verifies.
+    warning: true
   - id: pause
     title: Pause the rolling update
-    when: steps.kubernetes.acts && has(steps.set) && steps.set.rolling
+    when: steps.kubernetes.acts && steps.kubernetes.owner == "" && has(steps.set) && steps.set.rolling
     do: kubernetes.pause-rollout
   - id: long_jump
     when: has(steps.versions) && crossed.filter(each, each.endsWith(".0")).size() > 2
@@ -189,7 +196,7 @@ steps:
       - "- Rehearse on a restored copy. *Isolate it*, or it revokes leases in the real databases."
       - when: on_raft
         say: "- Keep autopilot's `cleanup_dead_servers` off until the end."
-      - when: steps.kubernetes.configured && !has(steps.set)
+      - when: steps.kubernetes.configured && steps.kubernetes.owner == "" && !has(steps.set)
         say: "- Apply the new image together with the update strategy `OnDelete`. Do not delete a pod yet."
       - when: on_vault && on_raft && "1.20.0" in crossed
         say: "- Set `disable_mlock` explicitly on every node, or it will not start."

@@ -853,3 +853,46 @@ tests:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
+
+  - name: an operator's rollout is watched, and nothing is paused or evicted
+    cluster:
+      {
+        kubernetes:
+          &operated { owner: vault.vault.banzaicloud.com/vault, unsealer: bank-vaults, strategy: RollingUpdate },
+      }
+    changes:
+      - { when: owner_version, after: 4s, do: [{ kubernetes: { version: 2.7.2, recreate: [vault-2] } }] }
+      - { when: replaced, after: 8s, do: [{ unseal: vault-2 }] }
+      - {
+          when: replaced,
+          after: 20s,
+          do: [{ kubernetes: { recreate: [vault-1, vault-0] } }, { unseal: [vault-1, vault-0] }],
+        }
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }]
+    expect:
+      reaches: [operated, mounts]
+      neverReaches: [pause, image, rolling, stalled, shares_entered, last_recovery]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      saysNot: [helm, OnDelete]
+      outcome: resolved
+
+  - name: an operator's rollout that stalls is not resolved, and a rollback is offered
+    cluster: { kubernetes: *operated }
+    changes: [{ when: owner_version, after: 4s, do: [{ kubernetes: { version: 2.7.2 } }] }]
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }, { at: stalled, skip: it hangs }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      failures: [{ step: replaced, reason: timeout }]
+      says: [rollback-upgrade]
+      outcome: stopped
+
+  - name: no rollout is awaited if the operator was not given the version
+    cluster: { kubernetes: *operated }
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }, { at: owner_version, skip: not today }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      neverReaches: [replaced]
+      outcome: stopped

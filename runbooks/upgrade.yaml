@@ -56,7 +56,8 @@ names:
   has_snapshot: has(steps.snapshot) || has(steps.saved_by_hand)
   k8s: steps.kubernetes
   image_tag: 'inputs.version.contains("+") ? "TAG" : inputs.version'
-  image_is_set: has(steps.image) || steps.?pass.?image.orValue("") == "set" || steps.?set.?version.orValue("") == inputs.version
+  is_owned: steps.?kubernetes.?owner.orValue("") != ""
+  image_is_set: has(steps.image) || has(steps.owner_version) || steps.?pass.?image.orValue("") == "set" || steps.?set.?version.orValue("") == inputs.version
   rolls_by_itself: has(steps.rollout_before) && steps.rollout_before.rolling && steps.rollout_before.outdated_names.size() > 0
   # Of a reading of cluster.next-step:
   is_down: attended && result.leader == ""
@@ -65,7 +66,7 @@ names:
   node: steps.?order.?next.orValue("")
   node_is_leader: steps.?order.?next_is_leader.orValue(false)
   pod_name: steps.?pod.?name.orValue(node)
-  shamir: has(steps.seal) && !steps.seal.auto_unseal
+  shamir: has(steps.seal) && !steps.seal.auto_unseal && k8s.unsealer == ""
   is_tight: has(steps.order) && (!steps.order.settled || steps.order.margin < 1)
   objection: steps.?can_lead.?forbids.?step_down.orValue("")
   has_turn: node != "" && !is_tight
@@ -197,7 +198,7 @@ steps:
           - id: image
             phase: Upgrade
             title: Set the StatefulSet's image to ${inputs.version}
-            when: has(steps.set) && steps.set.version != inputs.version && steps.pass.image == ""
+            when: '!is_owned && has(steps.set) && steps.set.version != inputs.version && steps.pass.image == ""'
             manual:
               - >-
                 *Set `OnDelete` in the same change.* Helm, Argo CD and Flux overwrite a pause, and `RollingUpdate` replaces pods
@@ -212,9 +213,29 @@ steps:
               check: kubernetes.stateful-set
               every: 2s
               until: result.version == inputs.version || (result.version == "" && result.image != steps.set.image)
+          - id: owner_version
+            title: Have the operator install ${inputs.version}
+            when: is_owned && steps.?set.?version.orValue("") != inputs.version && steps.pass.image == ""
+            manual:
+              - "*This starts the rollout.* Once ${inputs.version} is active, a rollback loses every write since the backup."
+              - Set the version in `${k8s.owner}`, or at its source if Argo CD or Flux deploys it.
+            textFirst: true
+            commands: ["${ownerVersionCommand(inputs.version)}"]
+            help: >-
+              If nothing changes, check that the operator runs, and read the owner's status. A blue/green upgrade makes
+              another StatefulSet, which sealwatch does not follow.
+            watch:
+              check: kubernetes.stateful-set
+              every: 1s
+              until: result.version == inputs.version || (result.version == "" && result.image != k8s.image)
+      # The first pod may go before the task above has seen the image.
+      - { id: owned_set, title: Has the rollout begun?, when: is_owned, check: kubernetes.stateful-set }
+      - use: operator-rollout
+        when: has(steps.owned_set) && steps.owned_set.version in [inputs.version, ""]
+        with: { version: "${inputs.version}", nodes: "${nodes.expected}", stable: "${inputs.stable}" }
       - id: rolling
         title: Upgrade one node at a time
-        when: "!steps.?planning_stop.?stopped.orValue(false)"
+        when: "!is_owned && !steps.?planning_stop.?stopped.orValue(false)"
         forEach: steps.plan.remaining_names
         as: turn
         steps:
@@ -374,7 +395,7 @@ steps:
           - { id: proof, title: Check every node's version and health, check: vault.upgrade-order, with: *target }
           - id: rollout
             title: Is the rolling update paused?
-            when: is_proven && k8s.acts
+            when: is_proven && k8s.acts && !is_owned
             check: kubernetes.stateful-set
           - id: resume
             title: Restore the strategy `RollingUpdate`
@@ -404,6 +425,7 @@ steps:
       - { when: steps.proof.remaining_names.size() > 0, say: "Not upgraded: ${steps.proof.remaining_names}." }
       - { when: "!steps.proof.settled", say: "Not ready: ${steps.proof.waits_for}." }
       - *resume
+      - { when: is_owned, say: "To go back, use the runbook rollback-upgrade.", offer: rollback-upgrade }
     finish: stopped
   - point: after-upgrade
   - id: done
@@ -430,6 +452,7 @@ onCancel:
           say: All nodes run the same version.
         - else: Versions may be mixed. Do not restart the active node until you know the version of every node.
           warning: true
+        - { when: is_owned, warning: Aborting this run does not stop a rollout by the operator. }
         - when: image_is_set
           say: "The StatefulSet has the new image: any pod that is recreated is upgraded."
         - when: has(steps.pause) || steps.?set.?paused.orValue(false)

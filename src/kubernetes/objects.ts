@@ -11,6 +11,7 @@ import type {
   V1PodStatus,
   V1StatefulSet,
 } from "@kubernetes/client-node";
+import { dataVolumeOf, ownerOf, unsealerOf } from "./recognise.ts";
 import type { Budget, Claim, Host, Manager, ObjectEvent, Pod, Revision, StatefulSet } from "./workload.ts";
 
 /** Holds the update strategy while sealwatch has paused the rollout. */
@@ -27,19 +28,32 @@ function serverOf(spec: V1PodSpec | undefined, wanted: string | undefined): V1Co
   return containers.find(({ name }) => name === "vault" || name === "openbao") ?? containers[0];
 }
 
-export function toStatefulSet({ metadata, spec, status }: V1StatefulSet, container: string | undefined): StatefulSet {
-  const server = serverOf(spec?.template.spec, container);
+type Names = { readonly container?: string | undefined; readonly dataVolume: string };
+
+export function toStatefulSet({ metadata, spec, status }: V1StatefulSet, names: Names): StatefulSet {
   return {
     ...revisionOf(metadata),
     ...rolloutOf({ metadata, spec, status }),
     selector: spec?.selector.matchLabels ?? {},
     replicas: spec?.replicas ?? 1,
-    claimTemplates: (spec?.volumeClaimTemplates ?? []).map((template) => revisionOf(template.metadata).name),
-    image: server?.image ?? "",
-    hasLivenessProbe: server?.livenessProbe !== undefined,
+    ...templatesOf(spec, names),
     isOrdered: spec?.podManagementPolicy !== "Parallel",
     deletesClaimsWhenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete",
     managers: managersOf(metadata),
+    owner: ownerOf(metadata),
+  };
+}
+
+function templatesOf(spec: V1StatefulSet["spec"], { container, dataVolume }: Names) {
+  const server = serverOf(spec?.template.spec, container);
+  const claimTemplates = (spec?.volumeClaimTemplates ?? []).map((template) => revisionOf(template.metadata).name);
+  return {
+    claimTemplates,
+    dataVolume: dataVolumeOf(dataVolume, claimTemplates, server),
+    container: server?.name ?? "",
+    image: server?.image ?? "",
+    hasLivenessProbe: server?.livenessProbe !== undefined,
+    unsealer: unsealerOf(spec?.template.spec, server),
   };
 }
 

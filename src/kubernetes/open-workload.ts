@@ -48,15 +48,15 @@ export function openWorkload(settings: Settings, login: KubernetesLogin): Worklo
   };
 }
 
-function getStatefulSet({ namespace, statefulSet: name, container }: Settings): Request<StatefulSet> {
+function getStatefulSet({ namespace, statefulSet: name, container, dataVolume }: Settings): Request<StatefulSet> {
   return {
     task: `read the StatefulSet ${name}`,
     grant: { ...PERMISSIONS.getStatefulSet, namespace, name },
     send: async (client, configuration) =>
-      toStatefulSet(
-        await new client.AppsV1Api(configuration).readNamespacedStatefulSet({ namespace, name }),
+      toStatefulSet(await new client.AppsV1Api(configuration).readNamespacedStatefulSet({ namespace, name }), {
         container,
-      ),
+        dataVolume,
+      }),
   };
 }
 

@@ -69,6 +69,10 @@ export type StatefulSet = Revision & {
   readonly replicas: number;
   /** The names of its volume claim templates. A pod's claim is called `TEMPLATE-POD`. */
   readonly claimTemplates: readonly string[];
+  /** The template with the data: the configured one, unless another was recognised. It may not exist. */
+  readonly dataVolume: string;
+  /** The name of the server's container. */
+  readonly container: string;
   readonly strategy: "OnDelete" | "RollingUpdate";
   /** The whole `updateStrategy`, as JSON. */
   readonly strategySetting: string;
@@ -87,6 +91,10 @@ export type StatefulSet = Revision & {
   readonly deletesClaimsWhenScaled: boolean;
   /** Its managers, according to its labels, annotations and owners. */
   readonly managers: readonly Manager[];
+  /** Its controller, as kubectl names it; empty if it has none. */
+  readonly owner: string;
+  /** The container that enters key shares; empty if none seems to. */
+  readonly unsealer: string;
 };
 
 export type Manager = "Argo CD" | "Flux" | "an operator";

@@ -1,3 +1,10 @@
+import {
+  maintenancePrefix,
+  operatorOf,
+  setImageOnDelete,
+  setOwnerVersion,
+  switchOperator,
+} from "./kubernetes-operators.ts";
 import { shellWord } from "./shell-word.ts";
 import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
 
@@ -40,6 +47,7 @@ function locate(node: string, { placement = { nodes: [] } }: Site): { address: s
 
 const SOME_ARCHIVE = "/OTHER_DISK/NODE_NAME-raft.tar.gz";
 const RETAIN_CLAIMS = '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}';
+const RETAINS_CLAIMS = "jsonpath={.spec.persistentVolumeClaimRetentionPolicy.whenScaled}=Retain";
 
 const KMS_TESTS: ReadonlyMap<string, string> = new Map([
   ["awskms", "aws kms encrypt --key-id KEY_ID --plaintext dGVzdA=="],
@@ -79,10 +87,17 @@ const BUILDERS = {
       ? `${binary} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==`
       : (KMS_TESTS.get(seal) ?? ""),
   deletePod,
-  scale: ({ namespace, statefulSet }, replicas) => {
-    const object = `statefulset -n ${namespace} ${statefulSet}`;
+  operator: switchOperator,
+  ownerVersion: setOwnerVersion,
+  image: setImageOnDelete,
+  scale: (target, replicas) => {
+    const object = `statefulset -n ${target.namespace} ${target.statefulSet}`;
     const scale = `kubectl scale ${object} --replicas=${/^\d+$/u.test(replicas) ? replicas : "NUMBER"}`;
-    return replicas === "0" ? `kubectl patch ${object} --type merge --patch '${RETAIN_CLAIMS}' && ${scale}` : scale;
+    if (replicas !== "0") return scale;
+    // An admission policy refuses even a patch that changes nothing.
+    return operatorOf(target).maintenance === undefined
+      ? `kubectl patch ${object} --type merge --patch '${RETAIN_CLAIMS}' && ${scale}`
+      : `kubectl wait ${object} --timeout=5s --for='${RETAINS_CLAIMS}' && ${scale}`;
   },
 } satisfies Record<string, (target: Target, argument: string) => string | readonly string[]>;
 
@@ -91,8 +106,8 @@ export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
 
 /**
  * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
- * `argument` is the version for `install`, `verify` and `rejoin`, the JSON for `peers`, the seal's type for
- * `kmsTest`, and the replicas for `scale`.
+ * `argument` is the version for `install`, `verify`, `rejoin`, `image` and `ownerVersion`, the JSON for `peers`,
+ * the seal's type for `kmsTest`, `stop` or `resume` for `operator`, and the replicas for `scale`.
  */
 export function nodeCommand(
   name: NodeCommand,
@@ -112,8 +127,9 @@ function callNode({ inPod, namespace, pod, binary, address }: Target, subcommand
     : `${binary} ${subcommand} -address=${address}`;
 }
 
-function deletePod({ pod, namespace }: Target): string {
-  return `kubectl delete pod ${pod} -n ${namespace}`;
+function deletePod(target: Target): string {
+  const object = `pod ${target.pod} -n ${target.namespace}`;
+  return `${maintenancePrefix(target, object)}kubectl delete ${object}`;
 }
 
 function rejoin(target: Target, version: string): string | readonly string[] {

@@ -1,3 +1,5 @@
+import type { OperatorFacts } from "./kubernetes-operators.ts";
+
 type ServerCommand = "start" | "stop" | "restart" | "install" | "verify" | "log";
 
 /** A team's settings for manual work on one cluster. */
@@ -11,19 +13,21 @@ export type Site = {
 
 export type NodeLocation = { readonly name: string; readonly address: string; readonly pod?: string | undefined };
 
+type StatefulSetLocation = { readonly namespace: string; readonly statefulSet: string; readonly dataVolume: string };
+
 /** Where the nodes run. */
 type Placement = {
   readonly nodes: readonly NodeLocation[];
   /** The name of the only configured address, unless that is known to be a node's own. */
   readonly balancer?: string;
-  readonly kubernetes?: { readonly namespace: string; readonly statefulSet: string; readonly dataVolume: string };
+  readonly kubernetes?: StatefulSetLocation & OperatorFacts;
 };
 
 /** A cluster's configuration is one. */
 type PlacementSource = {
   readonly nodes: readonly NodeLocation[];
   readonly entry?: { readonly name: string; readonly kind: string } | undefined;
-  readonly kubernetes?: (Placement["kubernetes"] & { readonly pods?: ReadonlyMap<string, string> }) | undefined;
+  readonly kubernetes?: (StatefulSetLocation & { readonly pods?: ReadonlyMap<string, string> }) | undefined;
 };
 
 /** Copies only what commands need, because a run stores it. Undefined if that is nothing. */

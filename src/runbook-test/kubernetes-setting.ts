@@ -21,6 +21,11 @@ export const KubernetesChange = z.strictObject({
     .array(z.enum(["Argo CD", "Flux", "an operator"]))
     .optional()
     .describe("What the StatefulSet's labels say manages it; at first nothing."),
+  owner: z
+    .string()
+    .optional()
+    .describe("The StatefulSet's controller, like `vault.vault.banzaicloud.com/vault`. It changes nothing here."),
+  unsealer: z.string().optional().describe("The name of an unsealing sidecar. It unseals nothing here."),
   healing: z.enum(["active", "stopped"]).optional().describe("All of `selfHealing`; `stopped` by an earlier run."),
   maxUnavailable: z
     .union([z.int().min(0), z.literal("none")], "a number, or `none`")

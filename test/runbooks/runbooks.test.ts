@@ -286,6 +286,9 @@ describe("the runbooks", () => {
       "saved_by_hand",
       "storage_backup",
       "image",
+      "owner_version",
+      "shares_entered",
+      "stalled",
       "rolling",
       "resume",
     ]);

@@ -5,9 +5,9 @@ import { defineAction, type ActionContext, type Precondition, type Probe } from 
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import { memberIn } from "../shared/kubernetes/loss.ts";
 import {
-  dataClaimNameOf,
   KUBERNETES_LIMITS,
   readBeforeCall,
+  readDataClaimName,
   readPermittedFact,
   resolvePod,
   statefulSetText,
@@ -40,7 +40,7 @@ export const kubernetesDeleteVolume = defineAction({
   }),
   preconditions: async (context, { node, uid }) => {
     const target = resolvePod(context, node);
-    const name = target.claim;
+    const name = await readDataClaimName(context, node);
     const [claim, raft, permitted] = await Promise.all([
       readClaim(context, name),
       readActivePreconditions(context, async (active) =>
@@ -52,7 +52,7 @@ export const kubernetesDeleteVolume = defineAction({
   },
   perform: async (context, { node, uid }) => {
     const target = resolvePod(context, node);
-    const name = target.claim;
+    const name = await readDataClaimName(context, node);
     const [claim, view] = await readBeforeCall(context, async () => {
       const found = await readClaim(context, name);
       return [found, await readRaftView(context, await readActive(context))] as const;
@@ -66,10 +66,10 @@ export const kubernetesDeleteVolume = defineAction({
   manualCommand: async (context, { node, uid }) =>
     kubectlCommand(context, {
       kind: "delete-claim",
-      claim: { name: dataClaimNameOf(context, node), uid, resourceVersion: "" },
+      claim: { name: await readDataClaimName(context, node), uid, resourceVersion: "" },
     }),
   probe: async (context, { node, uid }) => {
-    const name = dataClaimNameOf(context, node);
+    const name = await readDataClaimName(context, node);
     return await orUnknown(context, async () => evaluateClaim(name, uid, await workloadOf(context).claims(context)));
   },
   verifyWithinMs: 10_000,

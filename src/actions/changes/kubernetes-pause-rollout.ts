@@ -25,7 +25,7 @@ export const kubernetesPauseRollout = defineAction({
   ...KUBERNETES_LIMITS,
   explain: (_, context) => ({
     call: `set the update strategy of ${statefulSetText(context)} to OnDelete, and keep the old one in an annotation`,
-    cost: "No pod is touched. The next `helm upgrade`, or a sync of Argo CD or Flux, puts the old strategy back.",
+    cost: "No pod is touched. The next `helm upgrade`, a sync of Argo CD or Flux, or an operator puts the old strategy back.",
     proof: "The StatefulSet's strategy is OnDelete.",
   }),
   preconditions: async (context) => {

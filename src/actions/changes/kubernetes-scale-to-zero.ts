@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { SelfHealerState, StatefulSet, Workload } from "../../kubernetes/workload.ts";
+import type { SelfHealerState, StatefulSet } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requireApproved } from "../shared/approved.ts";
@@ -41,14 +41,14 @@ export const kubernetesScaleToZero = defineAction({
       readHealers(workload, context),
       readPermittedFact(context, PERMISSIONS.scale),
     ]);
-    return [replicasFact(set), volumesFact(workload, set), healingFact(set, healers), permitted];
+    return [replicasFact(set), volumesFact(set), healingFact(set, healers), permitted];
   },
   perform: async (context) => {
     const workload = workloadOf(context);
     const statefulSet = await readBeforeCall(context, async () => await workload.statefulSet(context));
     requireApproved(context, { fact: "replicas", field: "uid" }, statefulSet.uid, statefulSetText(context));
     // The call carries this reading's resourceVersion, so the retention policy cannot change in between.
-    const { ok, text } = volumesFact(workload, statefulSet);
+    const { ok, text } = volumesFact(statefulSet);
     if (!ok) throw refusedCall(`cannot scale ${statefulSet.name} to 0: ${text}`);
     await workload.change({ kind: "scale", statefulSet, replicas: 0 }, context);
     return { from: statefulSet.replicas };
@@ -68,7 +68,8 @@ function replicasFact({ name, uid, replicas }: StatefulSet): Precondition {
   return { name: "replicas", ok: replicas > 0, value: { uid, replicas }, text };
 }
 
-function volumesFact({ settings: { dataVolume } }: Workload, set: StatefulSet): Precondition {
+function volumesFact(set: StatefulSet): Precondition {
+  const { dataVolume } = set;
   const fact = (ok: boolean, value: string, text: string) => ({ name: "volumes", ok, value, text });
   if (set.deletesClaimsWhenScaled)
     return fact(

@@ -36,7 +36,7 @@ export const kubernetesScaleUp = defineAction({
   ...KUBERNETES_LIMITS,
   explain: ({ replicas }, context) => ({
     call: `scale ${statefulSetText(context)} to ${replicas}`,
-    cost: `With ${replicas} replicas the missing nodes start. With auto-unseal they unseal themselves, and serve secrets immediately.`,
+    cost: `With ${replicas} replicas the missing nodes start. With auto-unseal or an unsealing sidecar they unseal themselves, and serve secrets immediately.`,
     proof: `The StatefulSet is scaled to ${replicas}. That does not prove that its pods work.`,
   }),
   preconditions: async (context, { replicas, emptied }) => {
@@ -48,7 +48,7 @@ export const kubernetesScaleUp = defineAction({
     ]);
     const image = { name: "image", ok: true, value: set.image, text: `the new pods run ${set.image}` };
     const data =
-      emptied === true ? [] : [dataFact(ordinalsWithData(workload, claims), replicas, await readNonVoters(context))];
+      emptied === true ? [] : [dataFact(ordinalsWithData(set, claims), replicas, await readNonVoters(context))];
     return [replicasFact(set, replicas), ...data, image, permitted];
   },
   perform: async (context, { replicas }) => {

@@ -1,6 +1,8 @@
 import { z } from "zod";
+import type { StatefulSet } from "../../kubernetes/workload.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { operatorOf } from "../../lib/kubernetes-operators.ts";
+import { PERMISSIONS, type SelfHealer } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 
@@ -18,26 +20,50 @@ export const kubernetesAccess = defineCheck({
     acts: z.boolean().describe("It reads, and `readOnly` is not set. Each action still checks its own permission."),
     namespace: z.string().describe("The StatefulSet's namespace; empty if none is configured."),
     stateful_set: z.string().describe("The StatefulSet's name; empty if none is configured."),
-    summary: z.string().describe("All of that as a sentence without a full stop, with the reason if it cannot read."),
+    owner: z.string().describe("Its controller, as kubectl names it; empty if it has none, or was not read."),
+    operator: z.string().describe("`Bank-Vaults`, `openbao-operator` or `the operator of OWNER`; else empty."),
+    operator_deployment: z.string().describe("The operator under `selfHealing`, as `NAMESPACE/NAME`; else empty."),
+    maintenance_annotation: z.string().describe("The operator is known to refuse changes without it; else empty."),
+    unsealer: z.string().describe("The container that seems to enter key shares; else empty."),
+    data_volume: z.string().describe("The claim template with the data; empty unless it reads."),
+    container: z.string().describe("The server's container; empty unless it reads."),
+    image: z.string().describe("The image that a new pod gets; empty unless it reads."),
+    summary: z.string().describe("Its access as a sentence without a full stop, with the reason if it cannot read."),
   }),
   sentence: (result) => asSentence(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async ({ cluster, services, signal }) => {
     const workload = services.workload?.(cluster.name);
-    const unable = { reads: false, acts: false };
+    const unable = { reads: false, acts: false, ...describeSet({}, []) };
     if (workload === undefined)
       return { configured: false, ...unable, namespace: "", stateful_set: "", summary: "Kubernetes is not configured" };
-    const { namespace, statefulSet, readOnly } = workload.settings;
+    const { namespace, statefulSet, readOnly, selfHealing } = workload.settings;
     const location = { configured: true, namespace, stateful_set: statefulSet };
     try {
-      await workload.statefulSet({ signal, timeoutMs: TIMEOUT_MS });
+      const set = await workload.statefulSet({ signal, timeoutMs: TIMEOUT_MS });
+      const may = readOnly ? "may only read" : "can act on";
+      const summary = `sealwatch ${may} the StatefulSet ${statefulSet} in namespace ${namespace}`;
+      return { ...location, ...describeSet(set, selfHealing), reads: true, acts: !readOnly, summary };
     } catch (error) {
       if (signal.aborted || !(error instanceof FailureError)) throw error;
       return { ...location, ...unable, summary: `sealwatch ${error.message}` };
     }
-    const may = readOnly ? "may only read" : "can act on";
-    const summary = `sealwatch ${may} the StatefulSet ${statefulSet} in namespace ${namespace}`;
-    return { ...location, reads: true, acts: !readOnly, summary };
   },
 });
+
+function describeSet(set: Partial<StatefulSet>, healers: readonly SelfHealer[]) {
+  const { owner = "", unsealer = "", dataVolume = "", container = "", image = "" } = set;
+  const { name, maintenance } = operatorOf({ owner });
+  const deployment = healers.findLast(({ kind }) => kind === "operator");
+  return {
+    owner,
+    operator: name,
+    operator_deployment: deployment === undefined ? "" : `${deployment.namespace}/${deployment.name}`,
+    maintenance_annotation: maintenance ?? "",
+    unsealer,
+    data_volume: dataVolume,
+    container,
+    image,
+  };
+}

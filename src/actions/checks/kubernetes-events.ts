@@ -5,7 +5,7 @@ import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { formatCount } from "../sentence.ts";
 import { redactLines, shorten, Since } from "../shared/kubernetes/untrusted-text.ts";
-import { dataClaimNameOf, KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
+import { KUBERNETES_LIMITS, podNameOf, readDataClaimName, workloadOf } from "../shared/kubernetes/workload.ts";
 
 const KINDS = new Set(["Pod", "PersistentVolumeClaim", "StatefulSet"]);
 
@@ -30,7 +30,7 @@ export const kubernetesEvents = defineCheck({
   ...KUBERNETES_LIMITS,
   read: async (context, { node, since, warnings, lines }) => {
     const workload = workloadOf(context);
-    const names = [podNameOf(context, node), dataClaimNameOf(context, node), workload.settings.statefulSet];
+    const names = [podNameOf(context, node), await readDataClaimName(context, node), workload.settings.statefulSet];
     const all = await Promise.all(names.map(async (name) => await workload.events(name, context)));
     const now = context.clock.now();
     const from = now - (parseDuration(since) ?? 0);

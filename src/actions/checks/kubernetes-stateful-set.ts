@@ -38,6 +38,7 @@ export const kubernetesStatefulSet = defineCheck({
       .describe("The server's container has a liveness probe, which may restart a sealed node."),
     keeps_volumes: z.boolean().describe("The data is on volume claims, and scaling down keeps them."),
     managers: Names.describe("What seems to manage it: `Argo CD`, `Flux`, `an operator`."),
+    at_seconds: z.int().describe("When this was read: Unix time in seconds."),
     summary: z.string().describe("Its pods, image and strategy as a sentence without a full stop."),
   }),
   sentence: (result) => asSentence(result.summary),
@@ -50,7 +51,7 @@ export const kubernetesStatefulSet = defineCheck({
     const pods = await workload.pods(set, context);
     const { name, replicas, image, strategy } = set;
     const ready = pods.filter(({ isReady }) => isReady).length;
-    const withData = ordinalsWithData(workload, claims);
+    const withData = ordinalsWithData(set, claims);
     const tag = /^[^@]*:(?<tag>[^:/@]+)(?:@|$)/u.exec(image)?.groups?.["tag"] ?? "";
     return {
       replicas,
@@ -66,8 +67,9 @@ export const kubernetesStatefulSet = defineCheck({
       paused: set.pausedFrom !== undefined,
       ordered: set.isOrdered,
       liveness_probe: set.hasLivenessProbe,
-      keeps_volumes: !set.deletesClaimsWhenScaled && set.claimTemplates.includes(workload.settings.dataVolume),
+      keeps_volumes: !set.deletesClaimsWhenScaled && set.claimTemplates.includes(set.dataVolume),
       managers: [...set.managers],
+      at_seconds: Math.floor(context.clock.now() / 1000),
       summary: `The StatefulSet ${name} has ${ready} of ${replicas} pods ready, the image ${image} and the strategy ${strategy}`,
     };
   },

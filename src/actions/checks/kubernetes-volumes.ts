@@ -4,7 +4,7 @@ import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { unlessFailed } from "../shared/calls.ts";
-import { dataClaimNameOf, KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
+import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 /**
  * How full a volume is comes from the kubelet's metrics in Prometheus. The API exposes it only through `nodes/proxy`,
@@ -39,8 +39,12 @@ export const kubernetesVolumes = defineCheck({
   ...KUBERNETES_LIMITS,
   read: async (context, { node }) => {
     const workload = workloadOf(context);
-    const [pod, dataName] = [podNameOf(context, node), dataClaimNameOf(context, node)];
-    const [{ claimTemplates }, all] = await Promise.all([workload.statefulSet(context), workload.claims(context)]);
+    const pod = podNameOf(context, node);
+    const [{ claimTemplates, dataVolume }, all] = await Promise.all([
+      workload.statefulSet(context),
+      workload.claims(context),
+    ]);
+    const dataName = `${dataVolume}-${pod}`;
     const own = claimTemplates.flatMap((template) => all.filter(({ name }) => name === `${template}-${pod}`));
     const claims = await Promise.all(own.map(async (claim) => await withUse(context, claim)));
     const descriptions = claims.map(({ name, phase, capacity, use_known: isKnown, used_percent: used }) =>

@@ -46,11 +46,8 @@ function evaluateNames({ settings }: Workload, { name }: StatefulSet, nodes: rea
     .map((node) => problem(`its pod is none of the StatefulSet ${name}`, "name it in clusters[].nodes[].pod", node));
 }
 
-function evaluateStatefulSet(
-  { settings: { dataVolume, selfHealing, readOnly } }: Workload,
-  set: StatefulSet,
-): readonly Verdict[] {
-  const { name, image, claimTemplates, managers } = set;
+function evaluateStatefulSet({ settings: { selfHealing, readOnly } }: Workload, set: StatefulSet): readonly Verdict[] {
+  const { name, image, claimTemplates, dataVolume, managers } = set;
   const verdicts = [
     image === "" && problem(`${name} has no container of the configured name`, "correct kubernetes.container"),
     claimTemplates.length > 0 &&

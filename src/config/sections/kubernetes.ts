@@ -18,7 +18,7 @@ export const Kubernetes = z.strictObject({
     "The server's container; default: `vault` or `openbao`, else the first.",
   ),
   dataVolume: KubernetesName.default("data").describe(
-    "The volume claim template that holds raft's data. No other volume is ever deleted.",
+    "The volume claim template that holds raft's data. If `data` does not exist, the one mounted at a usual data path, like `vault-raft`. No other volume is ever deleted.",
   ),
   readOnly: z
     .boolean()

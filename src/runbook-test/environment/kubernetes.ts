@@ -67,6 +67,8 @@ function conditionsOf(
     isOrdered: given.ordered,
     deletesClaimsWhenScaled: whenScaled && whenScaled === "Delete",
     managers,
+    owner: given.owner,
+    unsealer: given.unsealer,
     pressures,
     log,
     events: events && Object.entries(events).map(([reason, message]) => ({ ...warning, reason, message })),

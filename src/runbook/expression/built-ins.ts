@@ -77,6 +77,15 @@ export const BUILT_IN_FUNCTIONS = {
     usage: "scaleCommand(replicas)",
     summary: "Scales the StatefulSet. For 0, it first makes it retain its claims.",
   },
+  operatorCommand: {
+    usage: 'operatorCommand("stop"), operatorCommand("resume")',
+    summary: "Stops or resumes the operator that `kubernetes.access` found.",
+  },
+  ownerVersionCommand: {
+    usage: "ownerVersionCommand(version)",
+    summary: "Sets the version in the StatefulSet's owner, or opens an unknown one in an editor.",
+  },
+  imageCommand: { usage: "imageCommand(version)", summary: "Sets the StatefulSet's image, and `OnDelete`." },
 } as const;
 
 /** Expressions have no clock. The compiler passes this variable as the first argument of the functions that need one. */

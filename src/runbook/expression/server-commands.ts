@@ -10,10 +10,18 @@ export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
 
 const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers", "kmsTest"]);
 
+/** The type of their only argument. */
+const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
+  scale: ["int"],
+  operator: ["string"],
+  ownerVersion: ["string"],
+  image: ["string"],
+};
+
 export function declareCommands(environment: Environment): Environment {
   environment.registerVariable(COMMANDS, "string");
   for (const [called, name] of COMMAND_FUNCTIONS)
-    for (const type of name === "scale" ? ["int"] : ["string", "list"])
+    for (const type of WITHOUT_NODE[name] ?? ["string", "list"])
       environment.registerFunction(
         `${called}(string, ${type}${WITH_ARGUMENT.has(name) ? ", string" : ""}): string`,
         (context: string, first: unknown, second?: string) =>
@@ -23,7 +31,7 @@ export function declareCommands(environment: Environment): Environment {
 }
 
 export function callCommand(name: NodeCommand, context: CommandContext, first: unknown, second?: string): string {
-  return name === "scale"
+  return name in WITHOUT_NODE
     ? nodeCommand(name, [], context, String(first))
     : nodeCommand(name, [first].flat().map(String), context, second);
 }

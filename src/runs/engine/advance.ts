@@ -17,6 +17,7 @@ import { withSummary } from "./failure-summary.ts";
 import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
+import { withOperatorNotes } from "./operator-notes.ts";
 import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import { passMarker } from "./repeat.ts";
 import { isCurrentRound, isHidden } from "./rounds.ts";
@@ -286,7 +287,14 @@ export function instructionOf(
   const text = annotations?.keyHolders
     ? withKeyHolders(written, showValue(scope.builtIn?.["key_holders"] ?? ""))
     : written;
-  return { type: "ManualBegun", at, step: path, text, annotations, commands, watch };
+  return {
+    type: "ManualBegun",
+    at,
+    step: path,
+    ...withOperatorNotes({ text, annotations }, commands, scope),
+    commands,
+    watch,
+  };
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */

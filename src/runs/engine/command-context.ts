@@ -7,11 +7,24 @@ export function commandContextIn(result: Values, run: OpenRun, step: string): Pi
   const { site, phase } = run;
   const product = productIn(result, run, step);
   if (site?.placement === undefined || (phase.name !== "checking" && phase.name !== "waiting")) return product;
+  const { kubernetes } = site.placement;
+  if (phase.call.name === "kubernetes.access" && kubernetes !== undefined) {
+    const placement = { ...site.placement, kubernetes: { ...kubernetes, ...statefulSetIn(result) } };
+    return { ...product, site: { ...site, placement } };
+  }
   const known = new Map(site.placement.nodes.map((node) => [node.name, node]));
   for (const node of nodesIn(result, phase.call, known)) known.set(node.name, { ...known.get(node.name), ...node });
   const balancer = phase.call.name === "vault.cluster-nodes" && (result as Outputs).balancer;
   const placement = { ...site.placement, nodes: [...known.values()], ...(balancer && { balancer }) };
   return { ...product, site: { ...site, placement } };
+}
+
+/** Nothing if the StatefulSet was not read, or the result is from an older release. */
+function statefulSetIn(result: Values): object {
+  const { owner, unsealer, container, image, operator_deployment: deployment, data_volume: dataVolume } = result;
+  return typeof dataVolume === "string" && dataVolume !== ""
+    ? { owner, unsealer, container, image, deployment, dataVolume }
+    : {};
 }
 
 type Outputs = {

@@ -27,8 +27,17 @@ export function simulateKubernetes(
   { servers, conditions }: { readonly servers: Servers; readonly conditions: Conditions },
 ): SimulatedKubernetes {
   const healers = settings.selfHealing.map((healer) => switched(healer, true));
-  const name = settings.statefulSet;
-  const state: KubernetesState = { name, servers, conditions, pods: new Map(), claims: new Map(), made: 0, healers };
+  const { statefulSet: name, dataVolume } = settings;
+  const state: KubernetesState = {
+    name,
+    dataVolume,
+    servers,
+    conditions,
+    pods: new Map(),
+    claims: new Map(),
+    made: 0,
+    healers,
+  };
   for (const kind of ["pods", "claims"] as const) for (const pod of podNames(state)) makeObject(state, kind, pod);
   // oxlint-disable-next-line typescript/promise-function-async -- a refusal is thrown at once, as the type says
   const apply = (change: Change): Promise<void> => {

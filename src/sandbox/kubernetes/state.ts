@@ -32,6 +32,8 @@ export type Conditions = {
   isOrdered: boolean;
   deletesClaimsWhenScaled: boolean;
   managers: readonly Manager[];
+  owner: string;
+  unsealer: string;
   /** `maxUnavailable` of the PodDisruptionBudget; undefined if there is none. */
   maxUnavailable: number | undefined;
   /** Pods whose host is unreachable: once deleted, they stay terminating. */
@@ -47,6 +49,7 @@ type SimulatedObject = { readonly uid: string; isTerminating: boolean };
 
 export type KubernetesState = {
   readonly name: string;
+  readonly dataVolume: string;
   readonly servers: Servers;
   readonly conditions: Conditions;
   /** By the name of the pod. */
@@ -70,6 +73,8 @@ export function defaultConditions(replicas: number, image: string): Conditions {
     isOrdered: false,
     deletesClaimsWhenScaled: false,
     managers: [],
+    owner: "",
+    unsealer: "",
     maxUnavailable: Math.floor((replicas - 1) / 2),
     stranded: [],
     broken: [],
@@ -108,7 +113,7 @@ export async function reconcile(state: KubernetesState): Promise<void> {
 
 const OWNER = "stateful-set-1";
 
-export function statefulSetOf({ name, conditions }: KubernetesState): StatefulSet {
+export function statefulSetOf({ name, dataVolume, conditions }: KubernetesState): StatefulSet {
   const { replicas, image, strategy, isPaused, hasLivenessProbe, isOrdered, deletesClaimsWhenScaled } = conditions;
   return {
     name,
@@ -118,6 +123,8 @@ export function statefulSetOf({ name, conditions }: KubernetesState): StatefulSe
     selector: {},
     replicas,
     claimTemplates: ["data"],
+    dataVolume,
+    container: "vault",
     strategy,
     strategySetting: JSON.stringify({ type: strategy }),
     pausedFrom: isPaused && strategy === "OnDelete" ? JSON.stringify({ type: "RollingUpdate" }) : undefined,
@@ -127,7 +134,10 @@ export function statefulSetOf({ name, conditions }: KubernetesState): StatefulSe
     hasLivenessProbe,
     isOrdered,
     deletesClaimsWhenScaled,
-    managers: conditions.managers,
+    managers:
+      conditions.owner === "" ? conditions.managers : [...new Set([...conditions.managers, "an operator" as const])],
+    owner: conditions.owner,
+    unsealer: conditions.unsealer,
   };
 }
 

@@ -3,7 +3,7 @@ import { FailureError, toFailure } from "../../../lib/failure.ts";
 import { describeGrant, grantsFor, type KubernetesNeed } from "../../../lib/kubernetes-role.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { requiredService } from "../../services.ts";
-import { refusedCall } from "../calls.ts";
+import { refusedCall, unlessFailed } from "../calls.ts";
 
 /** Longer than the ten seconds of a request, so that an error names the API server instead of the step. */
 export const KUBERNETES_LIMITS = { readWithinMs: 25_000 } as const;
@@ -30,7 +30,7 @@ export function podNameOf(context: ActionContext, node: string): string {
 }
 
 /** The target of an action on a pod. A pod that is no known node's has its own name as `node`. */
-export type PodTarget = { readonly node: string; readonly pod: string; readonly claim: string };
+export type PodTarget = { readonly node: string; readonly pod: string };
 
 /** SAFETY: the guard checks `node` in raft, and the call goes to `pod`. Throws `refused` if the name is ambiguous. */
 export function resolvePod(context: ActionContext, name: string): PodTarget {
@@ -43,22 +43,25 @@ export function resolvePod(context: ActionContext, name: string): PodTarget {
   const unplaced = nodes.find((node) => ordinalOf(pods.get(node) ?? node, statefulSet) === undefined);
   if (meant.length === 0 && unplaced !== undefined)
     throw refusedCall(`cannot tell whose pod ${pod} is: it may be that of ${unplaced}; give that node its \`pod\``);
-  return { node: meant[0] ?? pod, pod, claim: dataClaimNameOf(context, name) };
+  return { node: meant[0] ?? pod, pod };
 }
 
 export function nodeNameOf({ settings }: Workload, pod: Pick<Pod, "name">): string {
   return [...settings.pods].find(([, name]) => name === pod.name)?.[0] ?? pod.name;
 }
 
-export function dataClaimNameOf(context: ActionContext, node: string): string {
-  return `${workloadOf(context).settings.dataVolume}-${podNameOf(context, node)}`;
+/** The configured name serves while the StatefulSet cannot be read, so callers need not declare that permission. */
+export async function readDataClaimName(context: ActionContext, node: string): Promise<string> {
+  const [workload, pod] = [workloadOf(context), podNameOf(context, node)];
+  const set = await unlessFailed(context, async () => await workload.statefulSet(context));
+  return `${(set ?? workload.settings).dataVolume}-${pod}`;
 }
 
 /** The ordinals of the pods whose data claim exists, whether or not the pod does. */
-export function ordinalsWithData({ settings }: Workload, claims: readonly Claim[]): readonly number[] {
+export function ordinalsWithData(set: StatefulSet, claims: readonly Claim[]): readonly number[] {
   return claims
     .filter(({ isTerminating }) => !isTerminating)
-    .flatMap(({ name }) => ordinalOf(name, `${settings.dataVolume}-${settings.statefulSet}`) ?? [])
+    .flatMap(({ name }) => ordinalOf(name, `${set.dataVolume}-${set.name}`) ?? [])
     .sort((left, right) => left - right);
 }
 
