@@ -357,6 +357,20 @@ groups:
           summary: "{{ $labels.vault_node }} was elected leader of {{ $labels.vault_cluster }}, but is not active yet: until it is, all requests fail."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}` $labels.vault_cluster $labels.vault_node | query }}Read its log. If it has `acquired lock` and no `post-unseal setup complete` after it, the node is waiting, usually for an audit device: restore the reader of its pipe, or the disk under its file, and it becomes active at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. If it has `acquired lock` and no `post-unseal setup complete` after it, the node is waiting, usually for an audit device: restore the reader of its pipe, or the disk under its file, and it becomes active at once. If two other nodes are unsealed, and either only the disk of {{ $labels.vault_node }} is affected or the setup did complete, kill its process with SIGKILL: another node is elected.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, but quorum holds. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultInjectorFailing
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="injector-failing"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultInjectorFailing", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="injector-failing"}) == 0
+        for: 3m
+        labels:
+          severity: warning
+          runbook: clients-failing
+        annotations:
+          summary: "The Agent Injector of {{ $labels.vault_cluster }} does not work: new pods get no secrets."
+          description: "Next: Fix its Deployment or its webhook's CA. Do not restart application pods until then."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultIssuerExpiresSoon
         expr: |
           max by (vault_cluster, mount) (sealwatch_problem{problem="issuer-expires"}) == 1
@@ -683,6 +697,34 @@ groups:
           summary: "A namespace of {{ $labels.vault_cluster }} is sealed, so every request to that namespace fails."
           description: "Next: Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name. The cluster's own key shares do not fit."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSecretStoreFailing
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="secret-store-failing"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSecretStoreFailing", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="secret-store-failing"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: clients-failing
+        annotations:
+          summary: "A secret store or its operator cannot sync from {{ $labels.vault_cluster }}: Kubernetes Secrets keep their old values."
+          description: "Next: Fix the store or operator that `sealwatch status {{ $labels.vault_cluster }}` names. Do not delete the Secrets."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSecretsNotSynced
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="secrets-not-synced"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSecretsNotSynced", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="secrets-not-synced"}) == 0
+        for: 15m
+        labels:
+          severity: warning
+          runbook: clients-failing
+        annotations:
+          summary: "Some Kubernetes Secrets are not synced from {{ $labels.vault_cluster }}: they are missing or keep their old values."
+          description: "Next: Check the path, role and policy of those that `sealwatch status {{ $labels.vault_cluster }}` names."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultSeveralClusters
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="several-clusters"}) == 1

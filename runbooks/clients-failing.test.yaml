@@ -151,3 +151,36 @@ tests:
     expect:
       neverReaches: [fix_caller]
       outcome: resolved
+
+  - name: the injector's webhook has no CA, and pods were created meanwhile
+    cluster: { faults: [{ delivery: no ca }] }
+    changes: [{ when: fix_delivery, after: 1m, do: [{ delivery: works }] }]
+    people: [{ at: recreate_pods, confirm: true }]
+    expect:
+      reaches: [recreate_pods]
+      outcome: resolved
+      commands: [kubectl rollout restart -n vault deployment/vault-agent-injector]
+
+  - name: pods are not recreated while the injector is down
+    cluster: { faults: [{ delivery: injector down }] }
+    people: [{ at: fix_delivery, skip: not mine }]
+    expect: { neverReaches: [recreate_pods], outcome: stopped }
+
+  - name: a store's alert goes before another failure, and a secret still fails afterwards
+    inputs: { alert: VaultSecretStoreFailing }
+    cluster: { faults: [{ delivery: store fails }, { pki: issuer too short }] }
+    changes: [{ when: fix_delivery, after: 1m, do: [{ delivery: secret fails }] }]
+    expect:
+      reaches: [more_delivery]
+      neverReaches: [fix, recreate_pods]
+      outcome: resolved
+      says: [permission denied, shop/database]
+
+  - name: a failure in Vault goes before a secret that is not synced
+    cluster: { faults: [{ delivery: secret fails }, { pki: issuer too short }] }
+    changes: [{ when: fix, after: 1m, do: [{ pki: good }] }]
+    expect: { neverReaches: [fix_delivery], outcome: resolved }
+
+  - name: no store points at this cluster
+    cluster: { faults: [{ delivery: no store }] }
+    expect: { outcome: stopped, says: [secretDelivery.addresses] }

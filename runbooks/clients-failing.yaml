@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: clients-failing
-aliases: [logins fail, cannot log in, no credentials, cannot issue certificates, mount failing]
+aliases:
+  [logins fail, cannot log in, no credentials, cannot issue certificates, mount failing, secrets not synced, injector]
 title: Clients are failing
 alerts: []
 meaning: >-
   Clients fail while the nodes are healthy. The usual causes are a backend that refuses Vault or does not answer, an
-  issuer or token that has expired, a changed policy, quota or mount, and locked-out users.
+  issuer or token that has expired, a changed policy, quota or mount, locked-out users, and secret delivery in Kubernetes.
 impact: Applications cannot log in, or get no credentials or certificates. Those that still hold some fail when they expire.
 verify: The clients that failed succeed again, and the cause that sealwatch found is gone.
 byHand:
@@ -63,14 +64,25 @@ names:
   standbys_lock: unlocks && product != "vault" && steps.look.nodes.unsealed > 1
   is_watched: is_seen && !standbys_lock
   clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
+  delivery: steps.delivery
+  is_delivery_alert: has(steps.delivery) && delivery.is_alerted
+  # A secret may have been broken for months, so a failure in Vault goes first.
+  is_delivery: >-
+    has(steps.delivery) && delivery.state == "there" && (delivery.is_alerted || (!is_seen && cause == "" && mount == ""))
 goal:
-  - when: is_audited
+  - when: is_delivery
+    check: cluster.secret-delivery
+    with: &fault { id: "${delivery.id}" }
+    expect: result.state == "not-there"
+    shows: { yes: Kubernetes no longer reports the fault., no: "${result.says}" }
+    timeout: 2m
+  - when: is_audited && !is_delivery
     check: cluster.client-recovery
     with: &callers { ids: "${found.log_topics}" }
     expect: result.state != "failing"
     shows: { yes: "${result.says}", no: "${result.says}" }
     unverified: [{ when: result.state == "unknown", say: "${result.says}" }]
-  - when: "!is_audited"
+  - when: "!is_audited && !is_delivery"
     check: cluster.client-problems
     with: &wanted { mount: "${inputs.mount}", alert: "${inputs.alert}" }
     expect: result.state == "not-there"
@@ -100,28 +112,37 @@ steps:
     offer: recover-cluster
     finish: stopped
   - { id: clients, title: Which clients fail?, check: cluster.client-problems, with: *wanted }
+  - id: delivery
+    title: Do secrets reach Kubernetes?
+    when: found.watches_delivery && inputs.mount == ""
+    check: cluster.secret-delivery
+    with: { alert: "${inputs.alert}" }
+    onFailure: continue
   - id: waiting
     title: Do requests hang?
+    when: "!is_delivery_alert"
     check: vault.oldest-requests
     with: { mount: "${found.mount}" }
     onFailure: continue
   - id: status
     title: Ask the mount
-    when: (found.mount != "" || hangs) && !is_ambiguous
+    when: (found.mount != "" || hangs) && !is_ambiguous && !is_delivery_alert
     check: vault.mount-status
     with: { mount: "${hangs ? steps.waiting.mount : found.mount}" }
     onFailure: continue
   - id: log
     title: Listen to the log
-    when: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain
+    when: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain && !is_delivery_alert
     check: vault.server-log
     with: *there
     onFailure: continue
     fold: true
   - id: nothing
     title: No failure found
-    when: '!is_seen && cause == ""'
+    when: '!is_delivery && (is_delivery_alert || (!is_seen && cause == ""))'
     say:
+      - { when: has(steps.delivery), say: "${delivery.says}" }
+      - { elseWhen: found.watches_delivery && inputs.mount == "", say: Secret delivery could not be checked. }
       - ${found.says}
       - when: steps.look.problems.critical > 0
         say: "But: ${steps.look.problems.says} Start the runbook diagnose."
@@ -138,7 +159,7 @@ steps:
   - id: fix
     phase: Fix
     title: Fix ${target}
-    when: is_watched && !is_audited
+    when: is_watched && !is_audited && !is_delivery
     manual: &advice
       - when: from_status
         say: >
@@ -257,7 +278,7 @@ steps:
   - id: fix_unwatched
     phase: Fix
     title: Fix ${target}
-    when: "!is_watched && !is_audited"
+    when: "!is_watched && !is_audited && !is_delivery"
     manual: *advice
     textFirst: true
     secrets: *secrets
@@ -267,7 +288,7 @@ steps:
   - id: fix_caller
     phase: Fix
     title: Fix ${target}
-    when: is_audited
+    when: is_audited && !is_delivery
     manual: *advice
     textFirst: true
     secrets: *secrets
@@ -281,7 +302,72 @@ steps:
       until: result.state == "recovered"
       progress: ${result.says}
       every: 5s
+  - id: fix_delivery
+    phase: Fix
+    title: Fix secret delivery
+    when: is_delivery
+    manual:
+      - ${delivery.says} Seen for ${delivery.age}.
+      - when: delivery.message != ""
+        say: >
+          *It reports:* `${delivery.message}`
+      - { when: delivery.problem == "injector-failing", say: Do not restart application pods yet., warning: true }
+      - { else: Do not delete the Secrets., warning: true }
+      - { when: delivery.cause == "scaled-to-zero", say: "Unless that is intended, start it:" }
+      - { elseWhen: delivery.cause == "unavailable", say: "Find out why its pods are not ready:" }
+      - {
+          elseWhen: delivery.cause == "missing",
+          say: "Apply its Helm release again, or correct `secretDelivery.injector`.",
+        }
+      - { elseWhen: delivery.cause == "auto-tls", say: "Restart the injector, which then writes a new CA:" }
+      - {
+          elseWhen: delivery.cause == "tls",
+          say: "Give it a valid certificate, and set `injector.certs.caBundle` to its CA.",
+        }
+      - { elseWhen: delivery.cause == "store", say: "Check its address, CA and role:" }
+      - else: "Check its path, role and policy. Its events have the full error:"
+    textFirst: true
+    commands:
+      - when: delivery.cause == "scaled-to-zero"
+        run: kubectl scale -n ${delivery.namespace} ${delivery.object} --replicas=1
+      - when: delivery.cause == "auto-tls"
+        run: kubectl rollout restart -n ${delivery.namespace} ${delivery.object}
+      - when: delivery.cause in ["unavailable", "store", "secrets"] && delivery.namespace != ""
+        run: kubectl describe -n ${delivery.namespace} ${delivery.object}
+      - { when: delivery.cause == "unavailable", run: "kubectl get pods -n ${delivery.namespace}" }
+      - { when: delivery.namespace == "", run: "kubectl describe ${delivery.object}" }
+    help:
+      - { when: delivery.message != "", say: A fix can take seven minutes to show. }
+      - when: delivery.cause == "auto-tls"
+        say: If it comes back, stop Argo CD or Flux from resetting `caBundle`, and check that the injector may patch it.
+      - { when: delivery.others != "", say: "Also: ${delivery.others}" }
+    watch:
+      check: cluster.secret-delivery
+      with: *fault
+      until: result.state == "not-there"
+      progress:
+        - { when: result.says == delivery.says, say: Still failing. }
+        - else: ${result.says}
+      every: 15s
+  - id: recreate_pods
+    phase: Fix
+    title: Recreate pods without secrets
+    when: has(steps.fix_delivery) && steps.fix_delivery.state == "not-there" && delivery.problem == "injector-failing"
+    manual: "A pod that was created meanwhile never gets its agent. List them, and restart their workloads:"
+    textFirst: true
+    commands:
+      - >-
+        kubectl get pods -A -o go-template='{{range $p := .items}}{{with .metadata.annotations}}{{$on := or (index .
+        "vault.hashicorp.com/agent-inject") (index . "openbao.org/agent-inject") ""}}{{if and (eq $on "true") (not (or (index .
+        "vault.hashicorp.com/agent-inject-status") (index . "openbao.org/agent-inject-status")))}}{{println
+        $p.metadata.namespace $p.metadata.name}}{{end}}{{end}}{{end}}'
+    labels: { done: None is left }
   - point: after-fix
+  - id: more_delivery
+    title: Other secrets fail too
+    when: has(steps.fix_delivery) && steps.fix_delivery.others != ""
+    say: "${steps.fix_delivery.others} Start this runbook again."
+    offer: self
   - id: more
     title: Other clients fail too
     when: has(steps.fix_caller) && steps.fix_caller.others > 0

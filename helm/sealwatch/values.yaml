@@ -106,7 +106,7 @@ serviceAccount:
 rbac:
   # -- Creates the Roles and bindings that `config` and the runbooks need.
   create: true
-  # -- Creates the ClusterRole that reads Kubernetes nodes. Without it, their state is unknown to runbooks.
+  # -- Creates the ClusterRole that reads Kubernetes nodes and the objects of `secretDelivery`. Without it, they are not checked.
   clusterRole: true
   # -- Checks and actions to grant although the chart sees no runbook use them, such as `kubernetes.pod`.
   # @schema { items: { type: string } }

@@ -45,6 +45,7 @@ import { clusterBusiestCaller } from "./checks/cluster-busiest-caller.ts";
 import { clusterClientProblems } from "./checks/cluster-client-problems.ts";
 import { clusterClientRecovery } from "./checks/cluster-client-recovery.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
+import { clusterSecretDelivery } from "./checks/cluster-secret-delivery.ts";
 import { clusterNextStep } from "./checks/cluster-next-step.ts";
 import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
@@ -124,6 +125,7 @@ const CHECKS = [
   clusterClientProblems,
   clusterClientRecovery,
   clusterProblems,
+  clusterSecretDelivery,
   clusterRemedy,
   clusterNextStep,
   withBlindSpot(disks),

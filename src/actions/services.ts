@@ -283,6 +283,7 @@ export type ActionServices = {
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];
   readonly lastServed?: Diagnosis["lastServed"];
+  readonly refreshDelivery?: Diagnosis["refreshDelivery"];
   readonly findLastGood?: FindLastGood | undefined;
   readonly exec?: ExecCommands;
   readonly http?: HttpCalls;

@@ -47,10 +47,11 @@ type ClustersOptions = Pick<ClusterDependencies, "identityMemory" | "observe" | 
 
 /** Makes no request and starts no discovery yet. */
 export function openClusters(configured: readonly ClusterConfig[], options: ClustersOptions): Clusters {
-  // A change of backup destinations, the restore drill or KMS keys does not reopen the cluster.
+  // A change of backup destinations, the restore drill, KMS keys or secret delivery does not reopen the cluster.
   const opened = createLiveList(
     (config: ClusterConfig) => openCluster(config, options),
-    (config) => JSON.stringify({ ...config, backups: [], restoreDrill: undefined, kmsKeys: [] }),
+    (config) =>
+      JSON.stringify({ ...config, backups: [], restoreDrill: undefined, kmsKeys: [], secretDelivery: undefined }),
   );
   const byName = new Map<string, VaultCluster>();
   const all: VaultCluster[] = [];

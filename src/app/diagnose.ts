@@ -32,17 +32,18 @@ export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,
 ): ActionServices & { readonly diagnose: PollCluster } {
-  const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
+  const { lastProgress, lastLayout, lastProduct, lastServed, refreshDelivery } = diagnosis;
   return {
     diagnose: createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh"),
     lastProgress,
     lastLayout,
     lastProduct,
     lastServed,
+    refreshDelivery,
   };
 }
 
-type TerminalDiagnosis = {
+type TerminalDiagnosis = Pick<Diagnosis, "refreshDelivery"> & {
   /** The cluster ids known to the store. New ones are kept in memory only. */
   readonly identityMemory: IdentityMemory;
   /** Polls again if one observation is inconclusive and the store has no earlier one. */
@@ -68,9 +69,11 @@ export function createTerminalDiagnosis(
   const view = viewUnopened(config.store, options);
   const open = (memories: Pick<DiagnosisStore, "list">) =>
     openDiagnosis({ ...options, config: () => config, memories, view, readKeys });
-  const pollOnce = createPollCluster(open({ list }).forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
+  const { forStatus } = open({ list });
+  const pollOnce = createPollCluster(forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
+    refreshDelivery: forStatus.refreshDelivery,
     poll: async (cluster, call) =>
       await pollUntilDecided(async () => await pollOnce(cluster, call), {
         ...call,

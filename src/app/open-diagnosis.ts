@@ -16,6 +16,7 @@ import { siteOf } from "../lib/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { hasLogSource } from "./log-targets.ts";
+import { createDeliverySources } from "./secret-delivery.ts";
 import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
@@ -55,6 +56,7 @@ const STORE_MS = 2000;
 const LOGS_MS = 2500;
 const STORED_LOGS_MS = 500;
 const AUDIT_LOGS_MS = 1700;
+const DELIVERY_MS = 2500;
 const RECALL_MS = 1000;
 const RECALL_EVERY_MS = 15_000;
 
@@ -62,16 +64,18 @@ const RECALL_EVERY_MS = 15_000;
 export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const { config, memories: store, logger, watches } = options;
   const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
+  const delivery = createDeliverySources(config, options.env, watches === undefined ? DELIVERY_MS : 0);
   const { subscribe, ...diagnosis } = withListeners(
     createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory),
   );
   const [runsOf, keysOf, logsOf] = [runSource(options), keySource(options), logSource(options)];
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
-    withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
+    withSources({ ...diagnosis, refreshDelivery: delivery.refresh }, ({ cluster, cluster: { name }, collectors }) => ({
       logs: logsOf(cluster),
       auditDevice: config().auditLog?.recoverErrors,
       backups: backupsOf(options, name),
       keys: keysOf(name, isFresh()),
+      delivery: delivery.sourceOf(name),
       runs: runsOf(name, storeMs),
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,

@@ -7,6 +7,7 @@ import { scratchPodGrants } from "../backup/drill/pod/grants.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
+import { deliveryGrants } from "../lib/delivery-grants.ts";
 import { grantsFor, PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
 import { withIncluded } from "../runbook/catalog/load.ts";
 
@@ -21,7 +22,9 @@ export function kubernetesGrants({ runbooks, config }: InUse, name: string): rea
   return distinct([
     ...discoveryGrants(cluster, config),
     ...podLogGrants(cluster, config),
+    ...placementGrants(cluster, config),
     ...cronJobGrants(cluster),
+    ...deliveryGrants(cluster.secretDelivery),
     ...scratchPodGrants(cluster),
     ...(kubernetes === undefined ? [] : grantsFor(kubernetesNeedsFor(sources, kubernetes), kubernetes)),
   ]);
@@ -39,6 +42,13 @@ function podLogGrants(cluster: ClusterConfig, config: Config): readonly Grant[] 
   const { namespace } = podLogLocation(cluster, config) ?? {};
   if (namespace === undefined) return [];
   return grantsFor([PERMISSIONS.getPod, PERMISSIONS.getLog], { namespace, statefulSet: "", selfHealing: [] });
+}
+
+function placementGrants({ discovery, kubernetes }: ClusterConfig, { exporter }: Config): readonly Grant[] {
+  const { namespace } = (discovery?.type === "kubernetes" ? discovery : kubernetes) ?? {};
+  if (namespace === undefined || exporter.hardening?.kubernetesNodes !== true) return [];
+  const pods = discovery?.type === "kubernetes" ? [] : [PERMISSIONS.getPod];
+  return grantsFor([...pods, PERMISSIONS.getHost], { namespace, statefulSet: "", selfHealing: [] });
 }
 
 function cronJobGrants({ backups }: ClusterConfig): readonly Grant[] {

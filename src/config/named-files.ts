@@ -226,7 +226,8 @@ export function filesOfCalls({ calls }: Config) {
 
 /** Only warnings: discovery and listings retry, and the listed nodes are watched meanwhile. */
 export function kubeconfigsOf({ clusters }: Config): readonly ConfigReference<string>[] {
-  const holders = clusters.flatMap(({ discovery, kubernetes, backups, restoreDrill }, index) => [
+  const holders = clusters.flatMap(({ discovery, kubernetes, backups, restoreDrill, secretDelivery }, index) => [
+    { path: ["clusters", index, "secretDelivery"], of: secretDelivery },
     { path: ["clusters", index, "restoreDrill", "pod"], of: restoreDrill?.pod },
     { path: ["clusters", index, "kubernetes"], of: kubernetes },
     { path: ["clusters", index, "discovery"], of: discovery?.type === "kubernetes" ? discovery : undefined },

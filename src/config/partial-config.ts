@@ -33,7 +33,9 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["clusters", "*", "backups", "*"],
   ["clusters", "*", "kmsKeys", "*"],
   ["clusters", "*", "kmsKeys"],
+  ["clusters", "*", "clients", "secrets"],
   ["clusters", "*", "clients"],
+  ["clusters", "*", "secretDelivery"],
   ["clusters", "*"],
   ["exporter", "modules", "*"],
   ["exporter", "modules"],
@@ -227,7 +229,7 @@ function nameOf(
     const name = valueAt(whole, [...at, "name"]);
     return typeof name === "string" ? redact(name).slice(0, 60) : String(Number(at.at(-1)) + 1);
   };
-  if (["backups", "kmsKeys", "clients"].includes(third ?? ""))
+  if (["backups", "kmsKeys", "clients", "secretDelivery"].includes(third ?? ""))
     return { part: `${clusterPart(path, named(path))} of cluster ${named(path.slice(0, 2))}`, section };
   const label = path.length === 2 && first !== undefined ? ITEM_LABELS[first] : undefined;
   if (label === undefined) {
@@ -250,7 +252,7 @@ function secretsOf(file: string, text: string): readonly SkippedConfigPart[] {
 }
 
 function clusterPart(path: DocumentPath, name: string): string {
-  if (path[2] === "clients") return "the section clients";
+  if (path[2] === "clients" || path[2] === "secretDelivery") return `the section ${path.slice(2).join(".")}`;
   if (path[2] === "backups") return `backup ${name}`;
   return path.length === 3 ? "the KMS keys" : `KMS key ${name}`;
 }

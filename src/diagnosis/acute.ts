@@ -44,7 +44,10 @@ export function isAcuteAlert({
   runbook,
 }: Pick<FiringAlertSummary, "name" | "severity" | "runbook">): boolean {
   if (isAuditEventAlert(name) || name.startsWith("Sealwatch")) return false;
-  return severity === "critical" || isAcuteRunbook(runbook) || ALERTS_OF_A_SEAL.has(name);
+  const mayLast = PROBLEMS.some(
+    ({ alert, traits }) => alert === name && (traits?.impact === "advisory" || traits?.impact === "maintenance"),
+  );
+  return severity === "critical" || (isAcuteRunbook(runbook) && !mayLast) || ALERTS_OF_A_SEAL.has(name);
 }
 
 /** While a cluster is up, the diagnosis sees all that this alert stands for, and sees its end sooner. */

@@ -34,6 +34,8 @@ export type DiagnosisMemory = {
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly poll: (reads: Reads) => Promise<Evaluation>;
+  /** Reads `secretDelivery` now. A poll only takes the last reading. */
+  readonly refreshDelivery?: ((cluster: string) => Promise<void>) | undefined;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last reported. Makes no request. */
   readonly lastLayout: (cluster: string) => Promise<Pick<ClusterState["last"], "layout" | "members" | "raftHistory">>;
@@ -110,7 +112,13 @@ export function createDiagnosis(
       const observation = await withLeaderStatus(reads, view);
       const [facts, logs] = await Promise.all([
         readFacts(
-          { ...reads, observation, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
+          {
+            ...reads,
+            observation,
+            slowly: slowReads(cluster.name, clock),
+            foundBefore: before?.since,
+            hadOutage: hadOutage(problems, before),
+          },
           { before, denials },
         ),
         readLogs(reads, observation),
@@ -130,6 +138,11 @@ export function createDiagnosis(
       return result.evaluation;
     },
   };
+}
+
+function hadOutage(problems: readonly Problem[], before: ClusterMemory | undefined): boolean {
+  const names = Object.keys(before?.since ?? {}).map((key) => key.split(" ")[0]);
+  return problems.some(({ name, traits }) => traits?.impact === "outage" && names.includes(name));
 }
 
 function createLogReader(): (

@@ -1,8 +1,8 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
-import type { Failure } from "../lib/failure.ts";
 import { canRuleOut, isShownByAuditLog, withAuditFindings } from "./audit/findings.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
+import { uncheckedParts } from "./delivery/verdict.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { sealAndVersion } from "./facts/layout.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
@@ -10,7 +10,15 @@ import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
 import { leaderOf } from "./leader-status.ts";
 import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
 import { findLogEvidence } from "./logs/evidence.ts";
-import { fill, followsFrom, type Finding, type Problem, type Remedy, type ClusterState } from "./problem.ts";
+import {
+  fill,
+  followsFrom,
+  type Doubt,
+  type Finding,
+  type Problem,
+  type Remedy,
+  type ClusterState,
+} from "./problem.ts";
 import { updateRaftHistory } from "./raft-history.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
 import { topologyOf } from "./topology.ts";
@@ -50,6 +58,7 @@ export function evaluateCluster(
     .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { state, since })))
     .toSorted(bySeverityThenAge);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
+  const delivery = "value" in state.facts.delivery ? state.facts.delivery.value : undefined;
   const carriedOver = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
     evaluation: withSafeAdvice(problems, {
@@ -68,7 +77,8 @@ export function evaluateCluster(
         consequences: found.filter(isConsequence),
       }),
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
-      unchecked: unknown.filter(({ reason }) => reason === "collector-off"),
+      unchecked: [...unknown.filter(({ reason }) => reason === "collector-off"), ...uncheckedParts(delivery)],
+      delivery,
       ...(state.logs && { logs: findLogEvidence(state, state.logs, found) }),
       ...(state.audit && { audit: state.audit }),
       clients: buildClientDependencyStatus(state),
@@ -139,7 +149,8 @@ function evaluateFacts(problem: Problem, state: ClusterState): Verdict {
   return { findings, unknown: explainMissing(state.last.missingMetrics?.value, problem.metrics) ?? doubt };
 }
 
-function explainUnknown(cause: Failure | string): Omit<UnknownProblem, "name"> {
+function explainUnknown(cause: Doubt): Omit<UnknownProblem, "name"> {
+  if (typeof cause === "object" && "notChecked" in cause) return { why: cause.notChecked, reason: "not-reported" };
   return typeof cause === "string"
     ? { why: cause, reason: "inconclusive" }
     : { why: cause.message, reason: cause.subreason ?? "read-failed" };

@@ -59,7 +59,7 @@ export type Evaluation = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
-  /** Problems that were not checked, because their collector is off. */
+  /** Problems that were not checked, because their collector is off, and such parts of secret delivery. */
   readonly unchecked?: readonly UnknownProblem[];
   /** The operations that people are running on the cluster through sealwatch. */
   readonly operations?: Facts["operations"] | undefined;
@@ -71,6 +71,7 @@ export type Evaluation = {
   /** Absent without an audit log. */
   readonly audit?: AuditEvidence;
   readonly clients?: ClientDependencyStatus;
+  readonly delivery?: Facts["delivery"] | undefined;
   readonly auditing?: ClusterState["facts"]["auditing"];
   readonly namespaces?: ClusterState["facts"]["namespaces"];
   readonly outcomes?: ClusterState["facts"]["outcomes"];

@@ -43,6 +43,8 @@ export type FactReads = Reads & {
   readonly slowly: SlowRead;
   /** When each of the last poll's problems began, by `NAME NODE`. For reads that are made only on suspicion. */
   readonly foundBefore?: Readonly<Record<string, Timestamp>> | undefined;
+  /** One of those problems made the cluster Down. */
+  readonly hadOutage?: boolean;
 };
 
 /**

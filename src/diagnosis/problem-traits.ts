@@ -7,6 +7,7 @@ export type DoctorRule =
   | "members"
   | "certificate"
   | "kms-keys"
+  | "secret-delivery"
   | "clock"
   | "version"
   | "telemetry";
@@ -45,6 +46,8 @@ export type ProblemTraits = {
   readonly urgency?: "by-nodes" | "when-settled";
   /** During an `upgrade` it raises no alert of sealwatch's own. During a `rebuild` it does not forbid unsealing. */
   readonly expectedDuring?: "upgrade" | "rebuild";
+  /** Other teams' work, which may take weeks. Only a run that was started for its alert shows it and waits for it. */
+  readonly isBacklog?: true;
   /** Alerts that single out a case of its own alert. */
   readonly narrowerAlerts?: readonly string[];
   /** Requests to a cluster that is up are slow or fail, so a status update says so. Default: if it has a `clientRank`. */

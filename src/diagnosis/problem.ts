@@ -76,6 +76,9 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly isUnaudited?: true;
 };
 
+/** With `notChecked`, the cluster can still be Healthy. */
+export type Doubt = Failure | string | { readonly notChecked: string };
+
 /**
  * Something that can be wrong with a cluster. `status`, `doctor`, metrics, alerts, Slack, the web pages and runbooks
  * all use these definitions.
@@ -110,7 +113,7 @@ export type Problem = {
    */
   readonly hasOwnRule?: true;
   /** Why the problem cannot be ruled out at this poll even if nothing is found; undefined if it can. */
-  readonly doubt?: (state: ClusterState) => Failure | string | undefined;
+  readonly doubt?: (state: ClusterState) => Doubt | undefined;
   /** If a telemetry filter hides one of these, finding nothing proves nothing. */
   readonly metrics?: readonly ExpectedMetric[];
   /** How long a healthy cluster can look like this, for example during an election. */

@@ -8,6 +8,7 @@ import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { Deadline } from "./call-budget.ts";
+import type { DeliverySource } from "./delivery/source.ts";
 import type { NodeProbe } from "./probe-nodes.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 
@@ -33,6 +34,8 @@ export type Sources = {
   readonly backups?: (() => readonly BackupWatch[]) | undefined;
   /** Absent if no KMS key is configured. */
   readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
+  /** Absent without `secretDelivery`. */
+  readonly delivery?: DeliverySource | undefined;
   /** The runs that are open or have ended since then; absent without a store. */
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */

@@ -35,10 +35,10 @@ export type Requests = {
 };
 
 /** Loads the client at the first request. After a failure the kubeconfig is read again, as it may have been renewed. */
-export function createRequests(login: KubernetesLogin): Requests {
+export function createRequests(login: KubernetesLogin, setting = "kubernetes.kubeconfigFile"): Requests {
   let opened: Kubernetes | undefined;
   const attempt = async <T>(request: Request<T>, options: Options, recover: (error: unknown) => T): Promise<T> => {
-    opened ??= await openKubernetes(login, "kubernetes.kubeconfigFile");
+    opened ??= await openKubernetes(login, setting);
     const { client, until } = opened;
     const { signal, timeoutMs } = options;
     const bounded = timeoutMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);

@@ -127,6 +127,10 @@ export const Change = z
     keyring: z.literal("rotated").optional().describe("The key that encrypts storage is rotated, but not by the run."),
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),
     kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),
+    delivery: z
+      .enum(["works", "injector down", "no ca", "store fails", "secret fails", "no store"])
+      .optional()
+      .describe("What `cluster.secret-delivery` finds; without it `secretDelivery` is not configured."),
     kmsKey: KeySetting.optional().describe("What `kms.keys` finds from now on; what is left out stays as it is."),
     audit: z
       .enum(["works", "slow", "very slow", "blocks", "one blocks", "fails"])

@@ -1,4 +1,5 @@
 import type { Dated, Reading } from "../../src/diagnosis/fact.ts";
+import { NO_DELIVERY } from "../../src/diagnosis/facts/delivery.ts";
 import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/index.ts";
 import type { Member } from "../../src/diagnosis/facts/members.ts";
 import { updateLeaderless, updateProgress } from "../../src/diagnosis/facts/progress.ts";
@@ -78,6 +79,7 @@ export function buildClusterState({
     leaderStatus: sketch.leaderStatus ?? findLeaderStatus(views),
   };
   const known: Partial<Facts> = {
+    delivery: NO_DELIVERY,
     leaderless: updateLeaderless(observation, last.leaderless),
     progress: updateProgress(observation, last.progress),
     shares: updateShares(observation, last.shares),

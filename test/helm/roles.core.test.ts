@@ -76,6 +76,11 @@ const selfHealing = ["argocd", "flux-helm-release", "flux-kustomization", "opera
 }));
 const kubernetes = { namespace: "vault", statefulSet: "vault", selfHealing };
 const restoreDrill = { pod: { namespace: "drills" } };
+const secretDelivery = {
+  injector: { namespace: "vault", deployment: "injector" },
+  externalSecrets: { namespace: "eso", deployment: "eso" },
+  secretsOperator: { namespace: "vso", deployment: "vso" },
+};
 const ofNode = { node: "${inputs.node}" };
 const STEPS = [...checks.values(), ...actions.values()].flatMap((step) => (step.kubernetes?.length ? step.name : []));
 
@@ -99,10 +104,12 @@ describeWith(["helm"], "the chart's Roles", () => {
   it.each([
     { name: "the shipped runbooks and one of yours", values: values([cluster({ kubernetes })], { extra: NESTED }) },
     {
-      name: "clusters in several namespaces, with discovery, a CronJob, drills, and one read-only",
+      name: "clusters in several namespaces, with discovery, a CronJob, drills, secret delivery, and one read-only",
       values: values(
         [
           cluster({ kubernetes, restoreDrill, discovery: { type: "kubernetes", namespace: "vault" } }),
+          cluster({ name: "outside", secretDelivery }),
+          cluster({ name: "hook", secretDelivery: { injector: { ...secretDelivery.injector, webhook: "hook" } } }),
           cluster({ name: "second", kubernetes: { namespace: "vault", statefulSet: "second" } }),
           cluster({
             name: "bao",
@@ -114,6 +121,17 @@ describeWith(["helm"], "the chart's Roles", () => {
         { builtin: false, extra: NESTED },
       ),
     },
+    ...[{ kubernetes }, { discovery: { type: "kubernetes", namespace: "vault" } }].map((pods) => ({
+      name: `the zones of the pods of ${Object.keys(pods).join("")}`,
+      values: {
+        config: {
+          clusters: [cluster(pods)],
+          serverLogs: { pods: false },
+          exporter: { hardening: { kubernetesNodes: true } },
+        },
+        runbooks: { builtin: false, extra: runbook("plain", [{ manual: "Look." }]) },
+      },
+    })),
     {
       name: "a runbook of yours that includes a shipped one",
       values: values([cluster({ kubernetes })], {

@@ -1,3 +1,4 @@
+import { SYNC_GRANTS } from "../../src/lib/delivery-grants.ts";
 import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/lib/kubernetes-role.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
 import { allIncludes } from "../../src/runbook/steps.ts";
@@ -27,6 +28,7 @@ export function kubernetesNeedsData({ runbooks, steps, scratchPod }: Facts): str
     runbooks: Object.fromEntries(runbooks.map((each) => [each.runbook.id, summarize(each)])),
     steps: Object.fromEntries(needing),
     selfHealers: SELF_HEALER_RESOURCES,
+    secretDelivery: SYNC_GRANTS,
     scratchPod: scratchPod.map(({ verb, apiGroup, resource }) => ({ verb, apiGroup, resource })),
   };
   return `${JSON.stringify(data, undefined, 2)}\n`;

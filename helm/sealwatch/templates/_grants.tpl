@@ -59,7 +59,7 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- end -}}
 
 {{/*
-What the service account needs for `kubernetes`, pod logs and `restoreDrill.pod` of all clusters: a JSON list of `verb`,
+What the service account needs for `kubernetes`, pod logs, `secretDelivery` and `restoreDrill.pod` of all clusters: a JSON list of `verb`,
 `apiGroup`, `resource`, `namespace` (not for the whole cluster) and `name` (not for any object).
 */}}
 {{- define "sealwatch.grants" -}}
@@ -80,6 +80,23 @@ What the service account needs for `kubernetes`, pod logs and `restoreDrill.pod`
     {{- range list "pods" "pods/log" -}}
       {{- $grants = append $grants (dict "verb" "get" "apiGroup" "" "resource" . "namespace" $pods.namespace) -}}
     {{- end -}}
+  {{- end -}}
+  {{- if and .secretDelivery (not .secretDelivery.kubeconfigFile) -}}
+    {{- range $key, $tool := pick .secretDelivery "injector" "externalSecrets" "secretsOperator" -}}
+      {{- if not (and ($tool).namespace ($tool).deployment) }}{{ fail (printf "secretDelivery.%s needs `namespace` and `deployment`" $key) }}{{ end -}}
+      {{- $grants = append $grants (dict "verb" "get" "apiGroup" "apps" "resource" "deployments" "namespace" $tool.namespace "name" $tool.deployment) -}}
+      {{- if eq $key "injector" -}}
+        {{- $name := $tool.webhook | default (printf "%s-cfg" $tool.deployment) -}}
+        {{- $needs = append $needs (dict "on" "cluster" "verb" "get" "apiGroup" "admissionregistration.k8s.io" "resource" "mutatingwebhookconfigurations" "name" $name) -}}
+      {{- else -}}
+        {{- range get $facts.secretDelivery $key }}{{ $needs = append $needs (merge (dict "on" "cluster") .) }}{{ end -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $placed := eq (toString (.discovery).type) "kubernetes" | ternary .discovery $place -}}
+  {{- if and $placed (not $placed.kubeconfigFile) (eq (toString (($.Values.config.exporter).hardening).kubernetesNodes) "true") -}}
+    {{- $needs = append $needs (dict "on" "cluster" "verb" "get" "apiGroup" "" "resource" "nodes") -}}
+    {{- if not $placed.type }}{{ $needs = append $needs (dict "on" "namespace" "verb" "get" "apiGroup" "" "resource" "pods") }}{{ end -}}
   {{- end -}}
   {{- $pod := (.restoreDrill).pod -}}
   {{- if and $pod (not $place.readOnly) (not $place.kubeconfigFile) -}}

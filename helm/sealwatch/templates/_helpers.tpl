@@ -208,6 +208,7 @@ capabilities:
 {{- if not (.kubernetes).kubeconfigFile -}}
 {{- $needs = or $needs .kubernetes (and $pod (not $pod.kubeconfigFile)) -}}
 {{- end -}}
+{{- $needs = or $needs (and .secretDelivery (not .secretDelivery.kubeconfigFile)) -}}
 {{- $logins := list .auth (default dict .operator).auth (default dict .restoreDrill).auth -}}
 {{- range .backups -}}
 {{- $logins = append $logins (default dict .take).auth -}}

@@ -34,6 +34,7 @@ export const clusterClientProblems = defineCheck({
     helps: z.string().describe("What helps against it."),
     quota: z.string().describe("The rate limit quota that causes it; empty if none does."),
     others: z.int().describe("How many more such problems there are."),
+    watches_delivery: z.boolean().describe("Whether `cluster.secret-delivery` has anything to check."),
     has_audit_log: z.boolean().describe("Whether the leader's audit log arrives."),
     cause: z
       .string()
@@ -69,7 +70,11 @@ export const clusterClientProblems = defineCheck({
     );
     const asked = found.find(({ name }) => alerted.includes(name));
     const failure = chooseFailure(evaluation, wanted, asked);
-    const common = { has_audit_log: evaluation.audit?.isCurrent === true, others: Math.max(0, found.length - 1) };
+    const common = {
+      watches_delivery: evaluation.delivery?.tools.length !== 0,
+      has_audit_log: evaluation.audit?.isCurrent === true,
+      others: Math.max(0, found.length - 1),
+    };
     if (failure === undefined) {
       const first = evaluation.audit?.failures.length ? (asked ?? found[0]) : found[0];
       return { ...common, ...NOT_AUDITED, ...describeProblem(first, evaluation, wanted) };

@@ -20,6 +20,7 @@ import { whyNoCluster } from "../choose-cluster.ts";
 import { checkAlertChain } from "../doctor/chain/check-chain.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
 import { evaluateKmsKeys } from "../doctor/kms-keys.ts";
+import { evaluateSecretDelivery } from "../doctor/secret-delivery.ts";
 import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
 import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
@@ -55,7 +56,11 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
   const { request } = createKeyServices({ clusters: wanted }, { env });
   const keys = new Map(wanted.map(({ name }) => [name, request(name, new AbortController())]));
   const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
-  const { identityMemory, poll } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env, keysOf);
+  const { identityMemory, poll, refreshDelivery } = createTerminalDiagnosis(
+    { ...settings.config, clusters: wanted },
+    env,
+    keysOf,
+  );
   const clusters = openClusters(wanted, {
     env,
     identityMemory,
@@ -64,6 +69,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     logger: { ...silentLogger, warn: printLog, error: printLog },
   });
   try {
+    await Promise.all(wanted.map(async ({ name }) => await refreshDelivery?.(name)));
     const chain = checkAlertChain(settings.config, {
       env,
       clusters: wanted.map(({ name }) => name),
@@ -128,6 +134,7 @@ async function checkCluster(
     ...rules.flatMap(({ name, evaluate }) => evaluate(exam).map((verdict) => toRow(cluster, name, verdict))),
     ...logins.map((verdict) => toRow(cluster, "snapshots", verdict)),
     ...evaluateKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
+    ...evaluateSecretDelivery(exam).map((verdict) => toRow(cluster, "secret-delivery", verdict)),
     ...(await kubernetes).map((verdict) => toRow(cluster, "kubernetes", verdict)),
   ];
   return { rows, view: buildStatusView(exam.evaluation) };

@@ -6,6 +6,7 @@ import { RestoreDrill } from "./backup/restore-drill.ts";
 import { Clients } from "./clients.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
+import { SecretDelivery } from "./secret-delivery.ts";
 import { NodeAuditLog, NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
@@ -95,6 +96,9 @@ export const Operator = z.strictObject({
 });
 export type Operator = z.infer<typeof Operator>;
 
+/** Azure numbers its zones, and YAML reads `1` as a number. */
+const FailureDomain = z.union([z.string().trim().min(1), z.int()]).transform((name) => String(name).toLowerCase());
+
 const Node = z.strictObject({
   name: z.string().min(1).describe("Name that people see, and the value of the label `vault_node`."),
   address: NodeAddress.describe(
@@ -106,6 +110,10 @@ const Node = z.strictObject({
   raftNodeId: z.string().optional().describe("Its node id in raft's configuration; default: its name."),
   serverName: z.string().optional().describe("Overrides tls.serverName for this node."),
   pod: KubernetesName.optional().describe("With `kubernetes`: the name of its pod; default: its name."),
+  zone: FailureDomain.optional().describe("Its availability zone or data centre, for `doctor --hardening`."),
+  host: FailureDomain.optional().describe(
+    "The machine under it, such as a hypervisor; default: the host name that it reports.",
+  ),
   log: NodeLog.optional().describe("Its log, if sealwatch can read that as a file."),
   auditLog: NodeAuditLog.optional().describe("Its audit log, if sealwatch can read that as a file."),
 });
@@ -162,6 +170,9 @@ export const Cluster = z.strictObject({
     "Who holds key shares or recovery keys: names, or a group and how to reach it.",
   ),
   clients: Clients.optional().describe("What clients depend on: their address, PKI mounts and tokens, and canaries."),
+  secretDelivery: SecretDelivery.optional().describe(
+    "What brings secrets to pods. Watching it needs a ClusterRole, but no access to Secrets.",
+  ),
   backups: z.array(Backup).default([]),
   restoreDrill: RestoreDrill.optional().describe(
     "How `sealwatch drill restore` restores a backup into a scratch server.",

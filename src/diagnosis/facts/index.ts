@@ -3,6 +3,7 @@ import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { canaries } from "./canaries.ts";
 import { ceremonies } from "./ceremonies.ts";
+import { delivery } from "./delivery.ts";
 import { dependencies } from "./dependencies.ts";
 import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
 import { notForwarding } from "./forwarding.ts";
@@ -18,6 +19,7 @@ import { processes } from "./processes.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
+import { secretAges } from "./secret-ages.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
 import { storageSpeed } from "./storage-speed.ts";
@@ -35,6 +37,7 @@ export const FACTS = {
   balancers,
   canaries,
   ceremonies,
+  delivery,
   dependencies,
   failingSeals,
   gaugeNames,
@@ -60,6 +63,7 @@ export const FACTS = {
   progress,
   replication,
   revocations,
+  secretAges,
   servedIndex,
   shares,
   storageSpeed,

@@ -29,6 +29,7 @@ import { forwardingFails } from "./forwarding-fails.ts";
 import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
+import { injectorFailing } from "./injector-failing.ts";
 import { irrevocableLeases } from "./irrevocable-leases.ts";
 import { issuerExpires } from "./issuer-expires.ts";
 import { keyServiceAway } from "./key-service-away.ts";
@@ -74,6 +75,9 @@ import { sealBackendFails } from "./seal-backend-fails.ts";
 import { sealedNamespace } from "./sealed-namespace.ts";
 import { sealedNode } from "./sealed-node.ts";
 import { sealedOnPurpose } from "./sealed-on-purpose.ts";
+import { secretStoreFailing } from "./secret-store-failing.ts";
+import { secretsNotSynced } from "./secrets-not-synced.ts";
+import { secretsOverdue } from "./secrets-overdue.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
 import { slowRequests } from "./slow-requests.ts";
@@ -130,6 +134,7 @@ export const PROBLEMS: readonly Problem[] = [
   gaugesWithHost,
   hangingLeader,
   hangingTakeover,
+  injectorFailing,
   irrevocableLeases,
   issuerExpires,
   keyringOld,
@@ -175,6 +180,8 @@ export const PROBLEMS: readonly Problem[] = [
   sealedNamespace,
   sealedNode,
   sealedOnPurpose,
+  secretStoreFailing,
+  secretsNotSynced,
   severalClusters,
   silentNode,
   slowRequests,
@@ -185,6 +192,7 @@ export const PROBLEMS: readonly Problem[] = [
   stoppedNode,
   storageDown,
   tokenExpires,
+  secretsOverdue,
   tokenExpiryImminent,
   tooFewVoters,
   twoLeaders,

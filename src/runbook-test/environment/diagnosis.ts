@@ -7,6 +7,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedAudit } from "./audit-log.ts";
+import { simulatedDelivery } from "./delivery.ts";
 import { simulatedKms } from "./kms.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
@@ -32,6 +33,7 @@ export function simulatedDiagnosis(
   });
   const diagnosis = withSources(createDiagnosis(), () => ({
     backups: () => [],
+    delivery: simulatedDelivery(cluster.delivery(), time.clock.now()),
     keys: async (deadline) => await request(name, deadline),
     runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
   }));

@@ -28,6 +28,7 @@ export type ExtraFaults = {
   readonly seals: SimulatedSeals;
   readonly audit: SimulatedAudit;
   kmsKey: KeySetting | undefined;
+  delivery?: Change["delivery"];
   drillLacks?: string;
   ownToken?: OwnTokenSetting;
 };
@@ -67,6 +68,7 @@ function changeServices(simulation: Simulation, change: Change, extra: ExtraFaul
   if (change.storage !== undefined) createControls(simulation).setStorage(change.storage === "up");
   if (change.kms !== undefined) createControls(simulation).setKms(change.kms === "up");
   if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
+  if (change.delivery !== undefined) extra.delivery = change.delivery;
   if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };
   for (const method of [change.mount, change.unmount].filter((each) => each !== undefined)) {
     const { namespace, path } = splitNamespace(state, method);

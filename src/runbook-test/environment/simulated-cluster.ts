@@ -38,6 +38,7 @@ export type InProcessCluster = {
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
   readonly certificateOf: (node: string) => CertificateKind;
   /** The key's state as the KMS reports it; undefined if no key is configured. */
+  readonly delivery: () => ExtraFaults["delivery"];
   readonly kmsKey: () => KeySetting | undefined;
   readonly kubernetes: TestKubernetes | undefined;
   readonly drillLacks: () => readonly string[];
@@ -91,6 +92,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     certificateOf: (name) => extra.certificates.get(name) ?? "good",
     state,
     kubernetes,
+    delivery: () => extra.delivery,
     kmsKey: () => extra.kmsKey,
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},

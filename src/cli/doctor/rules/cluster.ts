@@ -192,7 +192,7 @@ export const version: Rule = {
   },
 };
 
-/** The rules `backups` and `kms-keys` say why these are unknown. */
+/** Their own rules say why these are unknown. */
 const COVERED: ReadonlySet<string> = new Set(
   PROBLEMS.filter(({ traits }) => traits?.hasDoctorCheck).map(({ name }) => name),
 );

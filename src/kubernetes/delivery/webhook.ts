@@ -1,0 +1,106 @@
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { isIP } from "node:net";
+import { checkServerIdentity, connect } from "node:tls";
+import type { V1MutatingWebhook } from "@kubernetes/client-node";
+import { webhookGrant, type InjectorSettings } from "../../lib/delivery-grants.ts";
+import { nestedErrorCode } from "../../lib/failure.ts";
+import { unreadable, type ReadContext } from "./list.ts";
+import type { Webhook } from "./report.ts";
+
+const HANDSHAKE_MS = 2000;
+
+/** Only in the same Kubernetes cluster does the name of the webhook's Service mean this injector. */
+export async function readWebhook(
+  context: ReadContext,
+  settings: InjectorSettings,
+  isInCluster: boolean,
+): Promise<Webhook | "missing"> {
+  const webhook = await getWebhook(context, settings);
+  if (webhook === undefined) return "missing";
+  const { caBundle = "", service, url = "" } = webhook.clientConfig;
+  const refusesPods = webhook.failurePolicy === "Fail";
+  const cas = parseBundle(caBundle);
+  if (cas.length === 0) return { refusesPods, caExpiresAt: undefined };
+  const called =
+    service === undefined ? url : `https://${service.name}.${service.namespace}.svc:${service.port ?? 443}`;
+  const address = settings.address ?? (isInCluster ? called : undefined);
+  return {
+    refusesPods,
+    caExpiresAt: Math.max(...cas.map(({ validTo }) => Date.parse(validTo))),
+    verifyError: await context.attempt(verify(address, hostOf(called), cas)),
+  };
+}
+
+/** The injector keeps the CA of the first webhook only. */
+async function getWebhook(
+  { requests, signal }: ReadContext,
+  settings: InjectorSettings,
+): Promise<V1MutatingWebhook | undefined> {
+  const grant = webhookGrant(settings);
+  const { name } = grant;
+  const found = await requests.readUnless(
+    [404],
+    {
+      task: `read the webhook ${name}`,
+      grant,
+      send: async (client, configuration) =>
+        await new client.AdmissionregistrationV1Api(configuration).readMutatingWebhookConfiguration({ name }),
+    },
+    { signal },
+  );
+  return found?.webhooks?.[0];
+}
+
+/** Skips what is no certificate, as the API server does. */
+function parseBundle(base64: string): readonly X509Certificate[] {
+  const blocks = Buffer.from(base64, "base64")
+    .toString()
+    .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu);
+  return (blocks ?? []).flatMap((pem) => {
+    try {
+      return [new X509Certificate(pem)];
+    } catch {
+      return [];
+    }
+  });
+}
+
+function hostOf(address: string): string {
+  return new URL(address).hostname.replaceAll(/[[\]]/gu, "");
+}
+
+/** Makes the API server's handshake and sends nothing. Returns why the certificate is not valid, if it is not. */
+async function verify(
+  address: string | undefined,
+  name: string,
+  cas: readonly X509Certificate[],
+): Promise<string | undefined> {
+  const failure = (why: string, advice: string): Error =>
+    unreadable("refused", `cannot verify the injector's certificate: ${why}; ${advice}`);
+  if (address === undefined)
+    throw failure("its Service cannot be reached with a kubeconfig", "set secretDelivery.injector.address");
+  const { host, port } = new URL(address);
+  const socket = connect({
+    host: hostOf(address),
+    port: Number(port || 443),
+    ...(isIP(name) === 0 && { servername: name }),
+    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+    ca: cas.map(String),
+    // Go accepts an intermediate CA as the anchor.
+    allowPartialTrustChain: true,
+  });
+  try {
+    await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
+    return undefined;
+  } catch (error) {
+    if (socket.authorizationError) return String(socket.authorizationError);
+    const why = (error as Error).name === "AbortError" ? "timed out" : (nestedErrorCode(error) ?? "failed");
+    throw failure(
+      `no TLS connection to ${host} (${why})`,
+      "check its Service, and that NetworkPolicies let sealwatch in",
+    );
+  } finally {
+    socket.destroy();
+  }
+}

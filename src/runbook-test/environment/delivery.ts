@@ -1,0 +1,52 @@
+import type { DeliverySource } from "../../diagnosis/delivery/source.ts";
+import type { InjectorReport, SyncReport } from "../../kubernetes/delivery/report.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import type { Change } from "../change.ts";
+
+type State = Change["delivery"];
+
+const ADDRESS = "https://vault.vault.svc:8200";
+
+/** An Agent Injector, and External Secrets with one store and one secret. */
+export function simulatedDelivery(state: State, at: Timestamp): DeliverySource | undefined {
+  if (state === undefined) return undefined;
+  const report = { at, injector: injectorIn(state), syncs: [syncIn(state)] };
+  return {
+    tools: ["injector", "externalSecrets"],
+    addresses: [ADDRESS],
+    latest: async () => await Promise.resolve(report),
+  };
+}
+
+function injectorIn(state: State): InjectorReport {
+  return {
+    controller: { kind: "Deployment", namespace: "vault", name: "vault-agent-injector" },
+    deployment: { replicas: 1, available: state === "injector down" ? 0 : 1, hasAutoTls: true },
+    webhookName: "vault-agent-injector-cfg",
+    webhook: { refusesPods: false, caExpiresAt: state === "no ca" ? undefined : Infinity },
+    unread: [],
+  };
+}
+
+function syncIn(state: State): SyncReport {
+  const store = { kind: "ClusterSecretStore", namespace: "", name: "vault" };
+  const failure = (when: State, message: string) => (state === when ? { message } : undefined);
+  const objects = [
+    { ...store, isSecret: false, address: ADDRESS, uses: [], notReady: failure("store fails", "permission denied") },
+    {
+      kind: "ExternalSecret",
+      namespace: "shop",
+      name: "database",
+      isSecret: true,
+      uses: [store],
+      notReady: failure("secret fails", "no such path"),
+    },
+  ];
+  return {
+    tool: "externalSecrets",
+    controller: { kind: "Deployment", namespace: "external-secrets", name: "external-secrets" },
+    deployment: { replicas: 1, available: 1 },
+    objects: state === "no store" ? [] : objects,
+    unread: [],
+  };
+}
