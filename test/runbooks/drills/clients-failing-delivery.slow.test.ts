@@ -63,7 +63,7 @@ describeOnBoth(DELIVERY_NEEDS, "clients-failing with secret delivery", (product)
     };
     const beginning = alert
       ? { alert, labels: { runbook: "clients-failing" } }
-      : { command: "run clients-failing cluster=prod" };
+      : { command: "runbook clients-failing prod" };
     const carried = await runDrill(fixture, beginning, {
       fix_delivery: follow(cure),
       recreate_pods: follow(doneBy("alice")),
