@@ -4,7 +4,9 @@ import type { Config } from "../config/schema.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
+import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
 import { isRequired, mergePolicy, USUAL_PKI_MOUNTS, type PolicyRule } from "../lib/vault-policy.ts";
+import { secretMetadataPolicy } from "../vault/endpoints/kv.ts";
 import { pkiPolicy } from "../vault/endpoints/pki.ts";
 import { TOKEN_LOOKUP_POLICY } from "../vault/endpoints/tokens.ts";
 import { policyOfDestinations } from "./reporting-destinations.ts";
@@ -41,10 +43,11 @@ function policyOfErrors({ auditLog }: Pick<Config, "auditLog">): readonly Policy
   return device === undefined ? [] : [{ path: `sys/audit-hash/${device}`, capabilities: ["update"], isOptional: true }];
 }
 
-/** The policy rules that the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */
+/** The policy rules that the diagnosis needs for the PKI mounts, tokens and secrets of `clusters[].clients`. */
 export function policyOfClients({ clients }: Pick<Config["clusters"][number], "clients">): readonly PolicyRule[] {
   return [
     ...(clients?.pkiMounts ?? USUAL_PKI_MOUNTS).flatMap((mount) => pkiPolicy(`${mount}/`)),
     ...((clients?.tokens.length ?? 0) > 0 ? [TOKEN_LOOKUP_POLICY] : []),
+    ...(clients?.secrets ?? []).map(resolveSecretPrefix).flatMap(secretMetadataPolicy),
   ];
 }

@@ -132,7 +132,7 @@ function addExpiryCommand(program: Command, cli: Cli): void {
   program
     .command("expiry [cluster]")
     .description(
-      "list by date when PKI issuers, CRLs, named tokens, certificates, KMS keys and the licence expire; exit code 1 if some could not be read",
+      "list by date when PKI issuers, CRLs, named tokens, certificates, KMS keys and the licence expire, and which secrets are due for rotation; exit code 1 if some could not be read",
     )
     .addOption(configOption(env))
     .addOption(jsonOption())

@@ -1,5 +1,6 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
+import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
 import { NOBODY } from "../people/access/person.ts";
 import type { Config } from "./schema.ts";
 import { DESTINATION_KINDS, type Backup } from "./sections/backup/backup.ts";
@@ -40,6 +41,7 @@ export function checkNames({
       ...duplicates("backup of this cluster", field(["clusters", index, "backups"], backups, "name")),
       ...duplicates("key of this cluster", field(["clusters", index, "kmsKeys"], kmsKeys, "name")),
       ...duplicates("token", field(["clusters", index, "clients", "tokens"], clients?.tokens ?? [], "name")),
+      ...duplicates("entry", field(["clusters", index, "clients", "secrets"], resolvedPrefixes(clients), "prefix")),
       ...duplicates("canary", field(["clusters", index, "clients", "canaries"], clients?.canaries ?? [], "name")),
     ]),
     ...duplicates("schedule", field(["schedule"], schedule, "name")),
@@ -82,6 +84,10 @@ function checkPeople({ people, groups, oidc }: Config["access"], hasProxy: boole
 /** Several people may declare that they have no such id. */
 function withoutNone(named: readonly Named[]): readonly Named[] {
   return named.filter(({ value }) => value !== NOBODY);
+}
+
+function resolvedPrefixes(clients: Config["clusters"][number]["clients"]): readonly { readonly prefix: string }[] {
+  return (clients?.secrets ?? []).map((each) => ({ prefix: resolveSecretPrefix(each).name }));
 }
 
 function field<K extends string>(

@@ -1,5 +1,6 @@
 import type { Canary, Clients } from "../config/sections/clients.ts";
 import { FailureError } from "../lib/failure.ts";
+import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
 import { createTokenSource, type LoginDependencies } from "./cluster-tokens.ts";
@@ -27,7 +28,7 @@ const REVOKE_MS = 2000;
 
 /** Opens no connection yet. sealwatch's own tokens are NEVER sent to the client address. */
 export function openClients(
-  { address, tls, tokens, canaries }: Clients,
+  { address, tls, tokens, secrets = [], canaries }: Clients,
   dependencies: ClientDependencies,
 ): ClusterClients & { readonly close: () => Promise<void> } {
   const entry =
@@ -47,6 +48,7 @@ export function openClients(
   return {
     address: entry && createVaultNode(entry, CLIENT_ADDRESS),
     tokens,
+    secrets: secrets.map(resolveSecretPrefix),
     canaries: canaries.map((canary) => createCanary(canary, canaryDependencies, revoking)),
     close: async () => {
       await Promise.all(revoking);

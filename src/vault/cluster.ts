@@ -1,4 +1,5 @@
 import type { FailureError } from "../lib/failure.ts";
+import type { SecretPrefix } from "../lib/secret-prefix.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
@@ -51,6 +52,7 @@ export type ClusterClients = {
   /** The address that clients use. It is queried without a token. */
   readonly address: VaultNode | undefined;
   readonly tokens: readonly { readonly name: string; readonly accessor: string }[];
+  readonly secrets: readonly SecretPrefix[];
   readonly canaries: readonly ClientCanary[];
 };
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createPollCluster, diagnosisServices } from "../../src/app/diagnose.ts";
 import { systemTimers } from "../../src/app/system.ts";
+import type { Clients } from "../../src/config/sections/clients.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
@@ -22,11 +23,11 @@ type Watched = {
   readonly caFile?: string;
 };
 
-type Options = Pick<ServeOptions, "passthrough"> & { readonly intervalMs?: number };
+type Options = Pick<ServeOptions, "passthrough"> & { readonly intervalMs?: number; readonly clients?: Clients };
 
 /** The exporter with its default collectors, a page and a gate, on a clock that moves only by `pass`. */
 export async function startCachedWatch({ nodes, rootToken, caFile }: Watched, options: Options = {}) {
-  const { intervalMs = INTERVAL_MS, passthrough } = options;
+  const { intervalMs = INTERVAL_MS, passthrough, clients } = options;
   let now = Date.now();
   let identity: ClusterIdentity | undefined;
   const clock = { now: () => now };
@@ -37,6 +38,7 @@ export async function startCachedWatch({ nodes, rootToken, caFile }: Watched, op
       nodes: nodes.map(({ name, address }) => ({ name, address })),
       tls: caFile === undefined ? {} : { caFile },
       token: { env: "TOKEN" },
+      clients,
     },
     {
       env: { TOKEN: rootToken },

@@ -35,7 +35,9 @@ export const clusterProblems = defineCheck({
   output: z.object({
     count: z
       .int()
-      .describe("How many problems are there, without consequences of others and without those that have no alert."),
+      .describe(
+        "How many problems are there, without consequences of others and without those that have no alert. Overdue secrets count only for their own `alert`.",
+      ),
     critical: z.int().describe("How many of them are critical."),
     worst_names: z
       .array(z.string())
@@ -82,7 +84,7 @@ export const clusterProblems = defineCheck({
     if (node !== undefined) cluster.node(node);
     const evaluation = await diagnose(cluster, { signal });
     return {
-      ...toOutput(evaluation, node),
+      ...toOutput(evaluation, node, alert.trim()),
       ...aboutAlert(evaluation, alert.trim()),
       ...aboutOperations(evaluation, node),
     };
@@ -114,11 +116,11 @@ function aboutOperations({ problems, operations, at }: Evaluation, node: string 
   };
 }
 
-function toOutput(evaluation: Evaluation, node: string | undefined) {
+function toOutput(evaluation: Evaluation, node: string | undefined, ownAlert: string) {
   const { problems: all, consequences, unknown, unchecked = [] } = evaluation;
   const every = [...all, ...consequences];
   // A problem without an alert, such as an old version, may last for months. No run should wait for it to end.
-  const found = all.filter(({ alert }) => alert !== undefined);
+  const found = all.filter(({ alert, traits }) => (traits?.isBacklog ? alert === ownAlert : alert !== undefined));
   const of = (wanted: string): readonly FoundProblem[] => every.filter(({ name }) => name === wanted);
   const verdict = (name: string): z.infer<typeof Verdict> =>
     of(name).length > 0

@@ -1,6 +1,8 @@
 import type { ConfigSettings } from "../../app/load-settings.ts";
+import { systemClock } from "../../app/system.ts";
 import { expiryTitle, type Expiry } from "../../diagnosis/clients/expiry.ts";
 import type { Evaluation } from "../../diagnosis/evaluate.ts";
+import type { PrefixSummary } from "../../diagnosis/rotation/summary.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { formatIsoTime, formatMinute } from "../../lib/iso-time.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
@@ -19,15 +21,23 @@ export async function expiry(io: Io, settings: ConfigSettings, { cluster, env, j
     return EXIT.badInput;
   }
   const evaluations = await readClusters({ ...settings.config, clusters: wanted }, env, "readAnew");
+  const now = systemClock.now();
   const rows = evaluations
-    .flatMap(({ cluster: name, at, clients }) =>
-      (clients?.expiries ?? []).map((each): Row => ({ ...each, cluster: name, now: at })),
+    .flatMap(({ cluster: name, clients, secrets }) =>
+      [clients, ...secrets]
+        .flatMap((source) => source?.expiries ?? [])
+        .map((each): Row => ({ ...each, cluster: name, now })),
     )
     .toSorted((left, right) => left.at - right.at);
-  const unread = evaluations.flatMap((each) => gapsOf(each).map((why) => ({ cluster: each.cluster, why })));
+  const unread = evaluations.flatMap((each) =>
+    [...gapsOf(each), ...each.secrets.flatMap(gapOfPrefix)].map((why) => ({ cluster: each.cluster, why })),
+  );
   if (json) io.out(JSON.stringify({ expiries: rows.map(toReport), unread }, undefined, 2));
   else for (const line of [...render(rows), ...unread.map((each) => `${each.cluster}: ${each.why}`)]) io.out(line);
-  const isWhole = evaluations.every(({ clients }) => clients?.unread === undefined);
+  const isWhole = evaluations.every(
+    ({ clients, secrets }) =>
+      clients?.unread === undefined && secrets.every(({ gap }) => gap === undefined || gap.kind === "denied"),
+  );
   return isWhole ? EXIT.fine : EXIT.failed;
 }
 
@@ -39,6 +49,10 @@ function gapsOf({ clients }: Evaluation): readonly string[] {
       : [`${subject} has more issuers or roles than are read`];
   });
   return [...(clients?.unread === undefined ? [] : [`the list is incomplete: ${clients.unread}`]), ...gaps];
+}
+
+function gapOfPrefix({ prefix, gap }: PrefixSummary): readonly string[] {
+  return gap === undefined ? [] : [`the secrets in ${prefix} are not checked: ${gap.why}`];
 }
 
 function toReport({ cluster, kind, subject, name, at, note, isGone }: Row) {
@@ -56,8 +70,9 @@ function toReport({ cluster, kind, subject, name, at, note, isGone }: Row) {
 function render(rows: readonly Row[]): readonly string[] {
   if (rows.length === 0) return ["No expiry date was found."];
   const cells = rows.map((row) => {
-    const { cluster, at, now, note, isGone } = row;
-    const left = at > now ? formatDuration(at - now) : "expired";
+    const { cluster, kind, at, now, note, isGone } = row;
+    const past = kind === "secret" ? "overdue" : "expired";
+    const left = at > now ? formatDuration(at - now) : past;
     const title = `${expiryTitle(row)}${note === undefined ? "" : ` (${note})`}`;
     return [isGone === true ? "-" : formatMinute(at), isGone === true ? "gone" : left, cluster, title];
   });

@@ -1,6 +1,7 @@
 import type { CanaryResult } from "../facts/canaries.ts";
 import type { Dependency } from "../facts/dependencies.ts";
 import { thresholdsOf, type Finding, type ClusterState } from "../problem.ts";
+import type { PrefixSummary } from "../rotation/summary.ts";
 import { expiryHelp, describeExpiry, urgencyOf, type Expiry, type ExpiryUrgency } from "./expiry.ts";
 
 /** Limits the alerts of one problem. The list has the others. */
@@ -55,6 +56,8 @@ export type ClientDependencyStatus = {
   readonly dependencies: readonly Dependency[] | undefined;
   /** Empty if they could not be tried at this poll. */
   readonly canaries: readonly CanaryResult[];
+  /** As they were last known. */
+  readonly secrets: readonly PrefixSummary[];
 };
 
 export function buildClientDependencyStatus(state: ClusterState): ClientDependencyStatus {
@@ -67,7 +70,14 @@ export function buildClientDependencyStatus(state: ClusterState): ClientDependen
         : explainUnknownDates(state, ["pki", "token"]),
     dependencies: state.last.dependencies?.value.all,
     canaries: ("unknown" in canaries ? canaries.first?.value : canaries.value) ?? [],
+    secrets: lastSecretAges(state),
   };
+}
+
+function lastSecretAges({ facts: { secretAges }, last }: ClusterState): readonly PrefixSummary[] {
+  if ("value" in secretAges) return secretAges.value;
+  const gap = { kind: "failed", why: secretAges.unknown.message } as const;
+  return (last.secretAges?.value ?? []).map((each) => ({ ...each, gap }));
 }
 
 function listExpiries(state: Pick<ClusterState, "nodes" | "last">): readonly Expiry[] {

@@ -3,13 +3,13 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 
-/** Something that stops working at a known time. */
+/** Something that stops working at a known time, or a secret that is due for rotation then. */
 export type Expiry = {
   /** `role`: from then on a PKI role's certificates would outlive their issuer, so Vault refuses them. */
-  readonly kind: "issuer" | "role" | "crl" | "token" | "certificate" | "kms-key" | "license";
-  /** The PKI mount with its slash, or the name of the token, node or key. */
+  readonly kind: "issuer" | "role" | "crl" | "token" | "certificate" | "kms-key" | "license" | "secret";
+  /** The mount with its slash, or the name of the token, node or key. */
   readonly subject: string;
-  /** The issuer or role within the mount; otherwise empty. */
+  /** The issuer, role or secret within the mount; otherwise empty. */
   readonly name: string;
   readonly at: Timestamp;
   /** The longest useful warning period: before it, a routine renewal is still likely. Absent: never warn. */
@@ -37,7 +37,13 @@ const EXPIRY_LABELS: Readonly<Record<Expiry["kind"], (expiry: Expiry) => string>
   certificate: ({ subject }) => `TLS certificate of ${subject}`,
   "kms-key": ({ subject }) => `KMS key ${subject}`,
   license: () => "licence",
+  secret: ({ subject, name }) => `secret ${escapeUnprintable(subject + name)}`,
 };
+
+/** Whoever writes a secret chooses its name, which must not steer a terminal. */
+function escapeUnprintable(text: string): string {
+  return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, (character) => encodeURIComponent(character.toWellFormed()));
+}
 
 export function expiryTitle(expiry: Expiry): string {
   return EXPIRY_LABELS[expiry.kind](expiry);

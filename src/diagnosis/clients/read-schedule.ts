@@ -20,7 +20,8 @@ export type ScheduledRead = {
 };
 
 /** The pause for each request. Routine reads thus add 0.1 audited requests per 15 s. */
-const PAUSE_MS = { routine: 150_000, urgent: 10_000 };
+export const ROUTINE_PAUSE_MS = 150_000;
+const URGENT_PAUSE_MS = 10_000;
 
 /** No read causes a longer pause, so a longer one means that the clock was wrong. */
 const MAX_PAUSE_MS = 12 * 3_600_000;
@@ -58,6 +59,6 @@ export function advanceSchedule(
 ): ReadSchedule {
   if (read.lastAt === undefined) return schedule;
   return read.isUrgent
-    ? { ...schedule, urgentAt: at + requests * PAUSE_MS.urgent }
-    : { ...schedule, routineAt: at + requests * PAUSE_MS.routine };
+    ? { ...schedule, urgentAt: at + requests * URGENT_PAUSE_MS }
+    : { ...schedule, routineAt: at + requests * ROUTINE_PAUSE_MS };
 }

@@ -1,4 +1,11 @@
-import { addCanary, addToken, CANARY_POLICY, mountPki, reconfigure } from "../../diagnosis/clients/real-clients.ts";
+import {
+  addCanary,
+  addToken,
+  CANARY_POLICY,
+  mountKv,
+  mountPki,
+  reconfigure,
+} from "../../diagnosis/clients/real-clients.ts";
 import { findBinary, requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { write } from "../../incidents/operator.ts";
@@ -60,6 +67,18 @@ const TEST_CASES = [
   ),
   tokenTestCase("VaultTokenExpiresSoon", "A named token is renewed for only 30 of its 400 hours", "30h"),
   tokenTestCase("VaultTokenExpiryImminent", "A named token is renewed for only one hour", "1h"),
+  {
+    alert: "VaultSecretsOverdue",
+    how: "A KV secret grows older than its maximum age of 30 seconds",
+    for: "1m",
+    provoke: async (environment) => {
+      const rotate = async () => await write(environment.cluster, "kv/data/shop/db", { data: { password: "new" } });
+      await mountKv(environment.cluster, "kv");
+      await rotate();
+      await reconfigure(environment, { secrets: [{ prefix: "kv/shop", maxAge: "30s" }] });
+      return rotate;
+    },
+  },
   {
     alert: "VaultCanaryFailing",
     how: "The canary's policy loses its path",

@@ -19,6 +19,15 @@ export async function mountPki(cluster, mount, { ttl, roleTtl, crl = "72h" }) {
   await write(cluster, [mount, "root/generate/internal"].join("/"), root);
 }
 
+/** KV version 2 refuses requests for a moment after it was mounted. */
+export async function mountKv(cluster, mount, namespace = "") {
+  await write(cluster, `${namespace}sys/mounts/${mount}`, { type: "kv-v2" });
+  await waitFor(`${mount} to serve`, async () => {
+    await write(cluster, `${namespace}${mount}/config`, { max_versions: 5 });
+    return true;
+  });
+}
+
 export async function addToken(cluster, ttl) {
   const { accessor } = (await write(cluster, "auth/token/create", { ttl, policies: ["default"] })).auth;
   const renew = async (increment) => await write(cluster, "auth/token/renew-accessor", { accessor, increment });

@@ -1,0 +1,57 @@
+import { cacheAge } from "../../lib/clock.ts";
+import type { ClusterClients } from "../../vault/cluster.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact } from "../fact.ts";
+import { createRotationSchedule } from "../rotation/schedule.ts";
+import { createSecretTrees, readEntry, type SecretTree } from "../rotation/secret-tree.ts";
+import { summarizeTree, type PrefixSummary } from "../rotation/summary.ts";
+
+type Watch = { readonly trees: readonly SecretTree[]; readonly readDue: ReturnType<typeof createRotationSchedule> };
+
+const MAX_ENTRIES = 20_000;
+const DEADLINE_SHARE = 0.25;
+
+/** No request begins later in a poll, so a slow cluster gets fewer. */
+const READING_MS = 500;
+
+const MAX_SUMMARY_AGE_MS = 600_000;
+
+/** A fact's value is stored at every poll, so the trees stay in memory, for as long as their configuration. */
+const watches = new WeakMap<ClusterClients, Watch>();
+
+/** The age of the secrets of `clusters[].clients.secrets`. Most polls make no request. */
+export const secretAges = defineFact<readonly PrefixSummary[]>({
+  policy: [],
+  read: async (reads, before) => {
+    const { cluster, clock, observation, signal, isFresh = false } = reads;
+    if (cluster.clients === undefined || cluster.clients.secrets.length === 0) return [];
+    const { trees, readDue } = watchOf(cluster.clients);
+    const { at } = observation;
+    const context = { node: await reads.active(), call: callBudget(reads, DEADLINE_SHARE), at };
+    const lastStart = Math.min(clock.now() + READING_MS, at + reads.timeoutMs - context.call.timeoutMs);
+    await readDue({
+      at,
+      isFresh,
+      hasTime: () => !signal.aborted && clock.now() < lastStart,
+      read: async (tree, entry) => await readEntry(tree, entry, context),
+    });
+    return trees.map((tree) => orStored(tree, summarizeTree(tree, at), before?.value ?? []));
+  },
+});
+
+function watchOf(clients: ClusterClients): Watch {
+  const known = watches.get(clients);
+  if (known !== undefined) return known;
+  const trees = createSecretTrees(clients.secrets, MAX_ENTRIES);
+  const watch = { trees, readDue: createRotationSchedule(trees) };
+  watches.set(clients, watch);
+  return watch;
+}
+
+/** During its first walk, a command or a restarted server uses what the server has just stored, if that was complete. */
+function orStored({ mount, entries }: SecretTree, own: PrefixSummary, stored: readonly PrefixSummary[]): PrefixSummary {
+  if (own.gap?.kind !== "pending" || [mount, ...entries.values()].every(({ clearUntil }) => clearUntil > 0)) return own;
+  const same = stored.find(({ prefix, maxAgeMs }) => prefix === own.prefix && maxAgeMs === own.maxAgeMs);
+  if (same === undefined || same.gap !== undefined || same.overdue < own.overdue) return own;
+  return cacheAge(same.at, own.at) < MAX_SUMMARY_AGE_MS ? same : own;
+}

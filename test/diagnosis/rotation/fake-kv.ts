@@ -1,0 +1,58 @@
+import { Clients } from "../../../src/config/sections/clients.ts";
+import type { Dated, FactReads } from "../../../src/diagnosis/fact.ts";
+import { secretAges } from "../../../src/diagnosis/facts/secret-ages.ts";
+import type { PrefixSummary } from "../../../src/diagnosis/rotation/summary.ts";
+import { resolveSecretPrefix, type SecretPrefix } from "../../../src/lib/secret-prefix.ts";
+import type { Endpoint } from "../../../src/vault/endpoint.ts";
+import { DAY, failure } from "../clients/fake-vault.ts";
+import { evaluateSketch, NOW } from "../cluster-state.ts";
+
+export function parsePrefixes(...entries: readonly object[]): readonly SecretPrefix[] {
+  const { secrets = [] } = Clients.parse({ secrets: entries.map((entry) => ({ maxAge: "90d", ...entry })) });
+  return secrets.map(resolveSecretPrefix);
+}
+
+/** The mount kv/ with secrets of these ages in days, and a clock that each poll advances. */
+export function watchKv(ages: Readonly<Record<string, number>>, prefixes = parsePrefixes({ prefix: "kv" })) {
+  const written = new Map(Object.entries(ages).map(([path, days]) => [path, NOW - days * DAY]));
+  const kv = { written, at: NOW, requests: 0, fail: (_path: string): Error | undefined => undefined };
+  const respond = ({ path, query }: Endpoint<unknown>): object | undefined => {
+    if (path === "sys/mounts") return { "kv/": { type: "kv", options: { version: "2" } } };
+    const name = decodeURIComponent(path.slice("kv/metadata/".length));
+    if (query !== undefined) {
+      const below = [...written.keys()].filter((each) => each.startsWith(name));
+      const keys = [...new Set(below.map((each) => each.slice(name.length).replace(/\/.*/u, "/")))];
+      return keys.length === 0 ? undefined : { keys };
+    }
+    const at = written.get(name);
+    if (at === undefined) return undefined;
+    const version = { created_time: new Date(at).toISOString(), deletion_time: "", destroyed: false };
+    return { current_version: 1, versions: { 1: version } };
+  };
+  const read = async (endpoint: Endpoint<unknown>) => {
+    kv.requests += 1;
+    const data = kv.fail(endpoint.path) ?? respond(endpoint) ?? failure("not-found");
+    if (data instanceof Error) throw data;
+    return await Promise.resolve(endpoint.response.parse({ data }));
+  };
+  const cluster = { clients: { secrets: prefixes }, activeNode: async () => await Promise.resolve({ read }) };
+  const { signal } = new AbortController();
+  let last: Dated<readonly PrefixSummary[]> | undefined;
+  const poll = async (afterMs = 15_000): Promise<PrefixSummary | undefined> => {
+    const at = (kv.at += afterMs);
+    const reads = { cluster, signal, clock: { now: () => at }, timeoutMs: 9000, observation: { at } };
+    last = { at, value: await secretAges.read({ ...reads, active: cluster.activeNode } as unknown as FactReads, last) };
+    return last.value[0];
+  };
+  return Object.assign(kv, {
+    cluster,
+    poll,
+    /** Returns the summary of the first prefix. */
+    after: async (minutes: number, everyMs = 15_000) => {
+      for (let passed = 0; passed < minutes * 60_000; passed += everyMs) await poll(everyMs);
+      return last?.value[0];
+    },
+    restart: () => void (cluster.clients = { secrets: prefixes }),
+    evaluation: () => evaluateSketch({ at: kv.at, facts: { secretAges: last?.value ?? [] } }),
+  });
+}
