@@ -6,6 +6,7 @@ import { kindOfDestination } from "../diagnosis/hardening/checklist.ts";
 import { readCluster, type ClusterReading, type ReadOptions } from "../diagnosis/hardening/read.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
 import type { HardeningOptions } from "../exporter/collectors/hardening.ts";
+import { readPodPlacement } from "../kubernetes/pod-placement.ts";
 import type { KubernetesLogin } from "../lib/kubernetes.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { discoveredStatefulSet } from "../vault/discovery/create-discovery.ts";
@@ -37,7 +38,10 @@ export async function readHardening(
     discovery?.type === "kubernetes"
       ? async () => await readPodNetwork({ ...discovery, statefulSet, env }, signal)
       : undefined;
-  return await readCluster({ ...rest, ...limits, cluster, probes, active, network, ...TIME });
+  const podSource = discovery?.type === "kubernetes" ? discovery : config.kubernetes;
+  const pods: ReadOptions["pods"] =
+    podSource && (async (names) => await readPodPlacement({ ...podSource, env }, names, signal));
+  return await readCluster({ ...rest, ...limits, cluster, probes, active, network, pods, ...TIME });
 }
 
 type HardeningDependencies = Pick<HardeningOptions, "logger"> & {

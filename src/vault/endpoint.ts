@@ -87,6 +87,11 @@ function leadsElsewhere(): FailureError {
   });
 }
 
+/** What Go's `ParseBool` takes as true. */
+export function isGoTrue(value: unknown): boolean {
+  return /^(?:1|t|true)$/iu.test(String(value));
+}
+
 /** What Go writes for "never". */
 const ZERO_YEAR = "0001-";
 

@@ -71,6 +71,12 @@ const HardeningLimits = z.strictObject({
     .positive()
     .default(5000)
     .describe("At most this many tokens are read, and as many policies; with more, the point is not good but unknown."),
+  kubernetesNodes: z
+    .boolean()
+    .optional()
+    .describe(
+      "Adds the cluster-wide `get` of Kubernetes nodes to the printed Roles and the chart, to read the pods' zones.",
+    ),
 });
 export type HardeningLimits = z.infer<typeof HardeningLimits>;
 

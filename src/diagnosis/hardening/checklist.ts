@@ -2,7 +2,9 @@ import type { Backup } from "../../config/sections/backup/backup.ts";
 import { plain } from "../../lib/plain-text.ts";
 import type { Assessment, Destination, Evidence, HardeningPoint } from "./point.ts";
 import { auditDevices } from "./points/audit-devices.ts";
+import { auditLogRaw } from "./points/audit-log-raw.ts";
 import { autoUnseal } from "./points/auto-unseal.ts";
+import { failureDomains } from "./points/failure-domains.ts";
 import { mlock } from "./points/mlock.ts";
 import { networkPolicy } from "./points/network-policy.ts";
 import { rootTokens } from "./points/root-tokens.ts";
@@ -15,10 +17,12 @@ import { wildcardPolicies } from "./points/wildcard-policies.ts";
 export const POINTS: readonly HardeningPoint[] = [
   tls,
   auditDevices,
+  auditLogRaw,
   wildcardPolicies,
   networkPolicy,
   mlock,
   autoUnseal,
+  failureDomains,
   snapshotsElsewhere,
   testedRestores,
   rootTokens,

@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { PodNetwork } from "../../vault/discovery/network-policies.ts";
-import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
+import { declaredAuditDevices, sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { policySource } from "../../vault/endpoints/hardening.ts";
 import { policyNames } from "../../vault/endpoints/inventory.ts";
 import { childNamespaces } from "../../vault/endpoints/namespaces.ts";
@@ -13,16 +13,19 @@ import type { NodeProbe } from "../probe-nodes.ts";
 import { attempt, type ReadResult } from "./attempt.ts";
 import { grantsOf, type Grant } from "./policy-grants.ts";
 import { readNodes, type NodeReading } from "./read-nodes.ts";
+import { readPlacement, type Placement, type PlacementSources } from "./read-placement.ts";
 import { walk, type WalkThrottle, type Walk } from "./walk.ts";
 
 /** The policy rules for every point except `root-tokens`. */
 export const HARDENING_POLICY: readonly PolicyRule[] = [
   { path: "sys/audit", capabilities: ["read", "sudo"] },
   { path: "sys/config/state/sanitized", capabilities: ["read"] },
+  { path: "sys/ha-status", capabilities: ["read"], isOptional: true },
   { path: "sys/host-info", capabilities: ["read"] },
   { path: "sys/namespaces/", capabilities: ["list"] },
   { path: "sys/policies/acl/", capabilities: ["list"] },
   { path: "sys/policies/acl/*", capabilities: ["read"] },
+  { path: "sys/storage/raft/configuration", capabilities: ["read"], isOptional: true },
 ];
 
 /** These show every token, so no collector requests them: granting them is a decision of its own. */
@@ -37,11 +40,14 @@ export type RootToken = Pick<FoundToken, "path" | "expires"> & { readonly access
 export type Policy = { readonly name: string; readonly grants: readonly Grant[] | undefined };
 
 export type ClusterReading = {
-  readonly config: Pick<ClusterConfig, "name" | "namespace" | "discovery" | "restoreDrill">;
+  readonly config: Pick<ClusterConfig, "name" | "namespace" | "nodes" | "discovery" | "restoreDrill">;
   readonly product: Product;
   readonly expectedNodes: number;
   readonly nodes: readonly NodeReading[];
   readonly auditDevices: ReadResult<readonly AuditDevice[]>;
+  /** The paths of the audit devices that OpenBao is known to have from its configuration file. */
+  readonly declaredDevices: readonly string[];
+  readonly placement: ReadResult<Placement>;
   readonly rootTokens: ReadResult<Walk<RootToken>>;
   readonly policies: ReadResult<Walk<Policy>>;
   readonly namespaces: ReadResult<readonly string[]>;
@@ -56,6 +62,7 @@ export type ReadOptions = WalkThrottle & {
   readonly probes: () => Promise<readonly NodeProbe[]>;
   readonly active: () => Promise<VaultNode>;
   readonly network: (() => Promise<PodNetwork>) | undefined;
+  readonly pods: PlacementSources["pods"];
   /** Called before a walk, with the number of requests that it will make. */
   readonly onWalk?: (what: "tokens" | "policies", requests: number) => void;
 };
@@ -74,10 +81,12 @@ export async function readCluster(options: ReadOptions): Promise<ClusterReading>
   const call = { signal, timeoutMs: CALL_MS };
   const onActive = async <T>(read: (node: VaultNode) => Promise<T>): Promise<ReadResult<T>> =>
     await attempt(options.active().then(read));
-  const [product, nodes, auditDevices, namespaces, network] = await Promise.all([
+  const [product, nodes, auditDevices, declared, placement, namespaces, network] = await Promise.all([
     cluster.product(call).catch((): Product => "unknown"),
     options.probes().then(async (probes) => await readNodes(probes, call)),
     onActive(async (node) => await node.read(sysAudit, call)),
+    onActive(async (node) => await node.read(declaredAuditDevices, call)),
+    onActive(async (node) => await readPlacement(node, options, call)),
     onActive(async (node) => await node.read(childNamespaces, call).catch(noneIfNotFound)),
     options.network && attempt(options.network()),
   ]);
@@ -85,7 +94,20 @@ export async function readCluster(options: ReadOptions): Promise<ClusterReading>
   const policies = await onActive(async (node) => await walkPolicies(node, options));
   const rootTokens = await onActive(async (node) => await walkTokens(node, options));
   const { expectedNodes } = cluster;
-  return { config, product, expectedNodes, nodes, auditDevices, rootTokens, policies, namespaces, network };
+  const declaredDevices = "value" in declared ? declared.value : [];
+  return {
+    config,
+    product,
+    expectedNodes,
+    nodes,
+    auditDevices,
+    declaredDevices,
+    placement,
+    rootTokens,
+    policies,
+    namespaces,
+    network,
+  };
 }
 
 async function walkPolicies(node: VaultNode, options: ReadOptions): Promise<Walk<Policy>> {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, escapePath, READ_INTERVALS, type Change, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, isGoTrue, READ_INTERVALS, type Change, type Endpoint } from "../endpoint.ts";
 
 export type AuditDevice = {
   /** With a trailing slash: `file/`. */
@@ -14,9 +14,11 @@ export type AuditDevice = {
   readonly isDiscarded?: true;
   /** Performance replication leaves it out. */
   readonly isLocal?: true;
+  /** Only with `log_raw`: its other options, for a replacement. The value is null unless that can simply repeat it. */
+  readonly rawOptions?: Readonly<Record<string, string | null>>;
 };
 
-const Options = z.object({
+const Options = z.looseObject({
   filter: z.string().optional(),
   fallback: z.string().optional(),
   mode: z.string().optional(),
@@ -33,7 +35,20 @@ function keepsNothing({ file_path, path }: z.infer<typeof Options>): boolean {
   return /^(?:discard|\/dev\/null)$/iu.test(file_path ?? path ?? "");
 }
 
-/** `GET sys/audit` (`read`, `sudo`). The devices' options may hold secrets and are not kept. */
+/** Others may hold a secret, such as the headers of an HTTP device, or name the file with the raw records. */
+const REPEATED = new Set(
+  "address elide_list_responses facility format hmac_accessor mode socket_type tag write_timeout".split(" "),
+);
+
+function withRawOptions({ log_raw, ...others }: z.infer<typeof Options>): Pick<AuditDevice, "rawOptions"> {
+  if (!isGoTrue(log_raw)) return {};
+  const options = Object.entries(others)
+    .filter(([key, value]) => /^[a-z_]+$/u.test(key) && value !== "")
+    .map(([key, value]) => [key, REPEATED.has(key) || value === "stdout" ? String(value) : null] as const);
+  return { rawOptions: Object.fromEntries(options) };
+}
+
+/** `GET sys/audit` (`read`, `sudo`). Options that may hold secrets are not kept. */
 export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   path: "sys/audit",
   token: "read",
@@ -41,10 +56,11 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   response: enveloped(
     z.record(z.string(), z.object({ type: z.string(), local: z.boolean().nullish(), options: Options.nullish() })),
   ).transform((devices) =>
-    Object.entries(devices).map(([path, { type, local, options }]) => {
-      const isPartial = (options?.filter ?? "") !== "" || options?.fallback === "true";
-      const isExecutable = type === "file" && hasExecuteBit(options?.mode);
-      const isDiscarded = type === "file" && keepsNothing(options ?? {});
+    Object.entries(devices).map(([path, { type, local, options: given }]) => {
+      const options = given ?? {};
+      const isPartial = (options.filter ?? "") !== "" || isGoTrue(options.fallback);
+      const isExecutable = type === "file" && hasExecuteBit(options.mode);
+      const isDiscarded = type === "file" && keepsNothing(options);
       return {
         path,
         type,
@@ -52,6 +68,7 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
         ...(isExecutable && { isExecutable }),
         ...(isDiscarded && { isDiscarded }),
         ...(local === true && { isLocal: local }),
+        ...withRawOptions(options),
       };
     }),
   ),

@@ -1,12 +1,10 @@
 import { z } from "zod";
-import { enveloped, escapePath, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, escapePath, isGoTrue, type Endpoint, type Parsed } from "../endpoint.ts";
 
 /* The endpoints that the hardening checklist reads besides audit devices, tokens and the host. */
 
 /** The server repeats the value as its file has it, and reads it with Go's `ParseBool`. */
-const Switch = z
-  .union([z.boolean(), z.number(), z.string()])
-  .transform((value) => /^(?:1|t|true)$/iu.test(String(value)));
+const Switch = z.union([z.boolean(), z.number(), z.string()]).transform(isGoTrue);
 
 const Listener = z
   .object({

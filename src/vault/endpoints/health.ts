@@ -193,6 +193,8 @@ const HaNode = z
     api_address: z.string(),
     /** Where the other nodes are to reach it: `https://vault-0:8201`. */
     cluster_address: z.string(),
+    /** Vault Enterprise's `autopilot_redundancy_zone`. */
+    redundancy_zone: z.string().optional(),
   })
   .transform(camel);
 export type HaNode = Parsed<typeof HaNode>;

@@ -1,8 +1,5 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it, jest } from "@jest/globals";
 import { parse } from "yaml";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
@@ -18,17 +15,19 @@ import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { prepareCheck, statesOf, type Checked } from "./checked-cluster.ts";
+import { openShell } from "./shell.ts";
 
 jest.setTimeout(400_000);
 
-const MAIN = fileURLToPath(new URL("../../../src/main.ts", import.meta.url));
+/** One node cannot pass the first, and without a device it cannot fail the second. Each has a test file of its own. */
+const TESTED_APART = /failure-domains|audit-log-raw/u;
 
 describe("the advice of sealwatch doctor --hardening", () => {
   describeOnBoth(
     ["vault", "openbao", "openssl", "etcd", "kube-apiserver", "kubectl", "moto"],
     "followed",
     (product) => {
-      it("turns a cluster that breaks every point into one that breaks none, for the command and the metric", async () => {
+      it("turns a cluster that breaks nine points into one that passes them, for the command and the metric", async () => {
         await using directory = await temporaryDirectory();
         const home = directory.path;
         const machine = await machineWithSwap(product, home);
@@ -67,8 +66,10 @@ describe("the advice of sealwatch doctor --hardening", () => {
         const expectAll = async (state: string): Promise<Checked> => {
           await expectMetric(checked.configFile, state);
           const result = await checked.check();
-          expect(Object.values(result.points).filter((each) => each.state !== state)).toEqual([]);
-          expect(result.code).toBe(state === "bad" ? 1 : 0);
+          expect(
+            Object.values(result.points).filter((each) => each.state !== state && !TESTED_APART.test(each.point)),
+          ).toEqual([]);
+          expect(result.code).toBe(1);
           return result;
         };
 
@@ -237,31 +238,16 @@ async function runPod({ admin, kubeconfigOf }: KubernetesApi) {
   return { file: await kubeconfigOf("vault", "sealwatch"), permit };
 }
 
-/** A shell with the product's binary, kubectl and sealwatch. A command throws unless it exits with 0. */
-async function openShell(product: ServerProduct, home: string, env: Readonly<Record<string, string>>) {
-  await symlink(requireBinary(product), join(home, product === "vault" ? "vault" : "bao"));
-  await symlink(requireBinary("kubectl"), join(home, "kubectl"));
-  await writeFile(join(home, "sealwatch"), `#!/bin/sh\nexec "${process.execPath}" "${MAIN}" "$@"\n`, { mode: 0o700 });
-  return async (command: string): Promise<void> => {
-    const child = spawn("sh", ["-c", command], {
-      cwd: home,
-      env: { ...env, HOME: home, PATH: `${home}:/usr/bin:/bin` },
-    });
-    let printed = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (printed += String(piece)));
-    const [code] = await once(child, "close");
-    if (code !== 0) throw new Error(`${command} ended with ${code}: ${printed}`);
-  };
-}
-
-/** Serves until the metric gives this state to all nine points. */
+/** Serves until the metric gives this state to the other nine points. */
 async function expectMetric(configFile: string, state: string): Promise<void> {
   const served = await serveProcess(configFile, {});
   try {
     await waitFor(`nine points ${state}`, async () => {
       const page = await (await fetch(`${served.address}/metrics`)).text();
       const lines = page.match(/^sealwatch_hardening\{.* 1$/gmu) ?? [];
-      expect(lines).toEqual(Array.from({ length: 9 }, () => expect.stringContaining(`state="${state}"`)));
+      expect(lines.filter((line) => !TESTED_APART.test(line))).toEqual(
+        Array.from({ length: 9 }, () => expect.stringContaining(`state="${state}"`)),
+      );
       return true;
     });
   } finally {

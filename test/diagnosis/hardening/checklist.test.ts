@@ -3,7 +3,10 @@ import { evaluateHardening } from "../../../src/diagnosis/hardening/checklist.ts
 import type { Destination, Evidence, PointState } from "../../../src/diagnosis/hardening/point.ts";
 import { grantsOf } from "../../../src/diagnosis/hardening/policy-grants.ts";
 import type { NodeReading } from "../../../src/diagnosis/hardening/read-nodes.ts";
+import { readPlacement } from "../../../src/diagnosis/hardening/read-placement.ts";
 import type { PodNetwork } from "../../../src/vault/discovery/network-policies.ts";
+import { sysAudit } from "../../../src/vault/endpoints/audit.ts";
+import { sysHaStatus } from "../../../src/vault/endpoints/health.ts";
 import { T0 } from "../../runs/runner/manual-time.ts";
 import { BUCKET, HARDENED, HOUR, NODE, PASSED, POD } from "./evidence.ts";
 import { POLICIES } from "./policies.ts";
@@ -33,9 +36,9 @@ const at = (...destinations: readonly Partial<Destination>[]): Change => ({
 });
 
 describe("the hardening checklist", () => {
-  it("finds a hardened cluster good in nine points, with nothing to fix", () => {
+  it("finds a hardened cluster good in eleven points, with nothing to fix", () => {
     expect(evaluateHardening(HARDENED).map(({ state, mend }) => [state, mend])).toEqual(
-      Array.from({ length: 9 }, () => ["good", []]),
+      Array.from({ length: 11 }, () => ["good", []]),
     );
   });
 
@@ -44,6 +47,7 @@ describe("the hardening checklist", () => {
       ...HARDENED,
       nodes: [{ ...NODE, seal: DENIED, settings: DENIED, swapBytes: DENIED }],
       auditDevices: DENIED,
+      placement: DENIED,
       rootTokens: DENIED,
       policies: DENIED,
       namespaces: DENIED,
@@ -203,4 +207,62 @@ describe("root-tokens", () => {
     ["a short walk without one", "unknown", { rootTokens: { value: { ...short, found: [] } } }, "2 of 9 tokens"],
     ["a short walk with one", "bad", { rootTokens: { value: { ...short, found: [root] } } }, "abcd1234… (from"],
   ]);
+});
+
+describe("failure-domains", () => {
+  /** A letter for each voter; `?` is unknown. */
+  const placed = (zones: string, hosts = "1234567"): Change => {
+    const known = (letter: string | undefined) => (letter === "?" ? undefined : letter);
+    const voters = zones.split("").map((zone, at) => ({ name: `v${at}`, zone: known(zone), host: known(hosts[at]) }));
+    return { placement: { value: { voters, isOnKubernetes: false, failures: [] } } };
+  };
+  testPoint("failure-domains", [
+    ["five voters in three zones", "good", placed("aabbc", "11223"), "3 hosts in 3 zones"],
+    ["three of five in a zone", "bad", placed("aaabc"), "zone a"],
+    ["two of four in a zone", "bad", placed("abcc"), "zone c"],
+    ["two of three on a host, whatever else is unknown", "bad", placed("???", "1?1"), "host 1"],
+    ["two voters", "bad", placed("??"), "2 voters"],
+    ["unknown zones", "unknown", placed("a??"), "zone of v1, v2"],
+    ["an unknown host", "unknown", placed("abc", "12?"), "host of v2"],
+    ["other storage", "not-applicable", { ...placed(""), ...sealed({ storageType: "consul" }) }, "consul"],
+  ]);
+
+  it("takes redundancy zones from Vault Enterprise, and counts voters that are not configured", async () => {
+    const servers = ["a", "b", "c"].map((nodeId) => ({ nodeId, address: `${nodeId}:8201`, voter: nodeId !== "c" }));
+    const nodes = [{ hostname: "A", api_address: "", cluster_address: "https://a:8201", redundancy_zone: "east" }];
+    const active = {
+      raftConfiguration: async () => await Promise.resolve({ servers }),
+      read: async () => await Promise.resolve(sysHaStatus.response.parse({ data: { nodes } })),
+    };
+    const { voters } = await readPlacement(
+      active as never,
+      { config: { nodes: [] }, cluster: { nodes: [] }, pods: undefined },
+      {},
+    );
+
+    expect(voters).toEqual([{ name: "a", host: "a", zone: "east" }, { name: "b" }]);
+  });
+});
+
+describe("audit-log-raw", () => {
+  const beside = (others: object): Change => {
+    const data = { "a b/": { type: "http", options: { log_raw: "T", headers: "Bearer hidden" } }, ...others };
+    return { product: "openbao", auditDevices: { value: sysAudit.response.parse({ data }) } };
+  };
+
+  it("keeps no option that may hold a secret", () => {
+    expect(JSON.stringify(beside({}))).not.toContain("hidden");
+    expect(advice("audit-log-raw", beside({}))).toContain('headers = "<HEADERS_1>"');
+  });
+
+  it.each([
+    [{ file_path: "/log" }, true],
+    [{ file_path: "discard" }, false],
+    [{ file_path: "/log", filter: "mount_type == kv" }, false],
+    [{ file_path: "/log", log_raw: "1" }, false],
+  ])("has the old device disabled beside a replacement with %j: %s", (options, isDisabled) => {
+    const steps = advice("audit-log-raw", beside({ "a b-hashed/": { type: "file", options } }));
+
+    expect(steps.includes("bao audit disable -- 'a b/'")).toBe(isDisabled);
+  });
 });

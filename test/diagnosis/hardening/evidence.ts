@@ -40,6 +40,14 @@ export const HARDENED: Evidence = {
       { path: "siem/", type: "socket" },
     ],
   },
+  declaredDevices: [],
+  placement: {
+    value: {
+      voters: ["a", "b", "c"].map((name) => ({ name, host: name, zone: name })),
+      isOnKubernetes: true,
+      failures: [],
+    },
+  },
   rootTokens: { value: { listed: 3, read: 3, found: [] } },
   policies: { value: { listed: 1, read: 1, found: [{ name: "default", grants: [] }] } },
   namespaces: { value: [] },

@@ -39,7 +39,7 @@ describe("the collector hardening", () => {
 
   it("calls every point unknown until it has read the cluster, a minute after the start", async () => {
     await using started = start({ auditDevices: { value: [] }, rootTokens: { why: "denied" } });
-    expect(Object.values(await started.states())).toEqual(Array.from({ length: 9 }, () => "unknown"));
+    expect(Object.values(await started.states())).toEqual(Array.from({ length: 11 }, () => "unknown"));
 
     await started.time.advance(60_000);
 

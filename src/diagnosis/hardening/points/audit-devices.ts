@@ -38,6 +38,11 @@ function enable(number: number): FixStep {
   };
 }
 
+export const RELOAD: FixStep = {
+  text: "Have each node read its configuration again:",
+  command: 'kill -HUP "${SERVER_PID:?}"',
+};
+
 /** OpenBao refuses to enable a device through its API. */
 function declare(numbers: readonly number[]): readonly FixStep[] {
   return [
@@ -45,6 +50,6 @@ function declare(numbers: readonly number[]): readonly FixStep[] {
       text: `Add this to every node's configuration, the same everywhere, with ${WHERE}:`,
       config: `audit "file" "audit-${number}" {\n  options {\n    file_path = "<AUDIT_FILE_${number}>"\n  }\n}`,
     })),
-    { text: "Have each node read its configuration again:", command: 'kill -HUP "${SERVER_PID:?}"' },
+    RELOAD,
   ];
 }
