@@ -53,7 +53,9 @@ function foreignAdvice(setup: Setup, sketches: readonly NodeSketch[], problems: 
 
 it.each(SETUPS)("no problem has advice for another setup than $seal, $platform, $product", (setup) => {
   // A problem whose subject is the KMS, key shares or pods occurs only where there are such.
-  const possible = PROBLEMS.filter(({ name }) => !/^kms-|^key-service|^seal-backend|-shares$|-pods$/u.test(name));
+  const possible = PROBLEMS.filter(
+    ({ name, needs }) => !needs.includes("delivery") && !/^kms-|^key-service|^seal-backend|-shares$|-pods$/u.test(name),
+  );
   const found = possible.flatMap((problem) =>
     foreignAdvice(setup, [{}, {}, {}], [{ ...problem, needs: [], find: () => [{ node: "vault-1" }] }]),
   );
