@@ -108,7 +108,6 @@ describeWith(["helm"], "the chart's Roles", () => {
       values: values(
         [
           cluster({ kubernetes, restoreDrill, discovery: { type: "kubernetes", namespace: "vault" } }),
-          cluster({ name: "outside", secretDelivery }),
           cluster({ name: "hook", secretDelivery: { injector: { ...secretDelivery.injector, webhook: "hook" } } }),
           cluster({ name: "second", kubernetes: { namespace: "vault", statefulSet: "second" } }),
           cluster({
@@ -174,6 +173,7 @@ describeWith(["helm"], "the chart's Roles", () => {
       name: "a drill that takes its image from the StatefulSet",
       values: values([cluster({ kubernetes, restoreDrill })], { builtin: false }),
     },
+    { name: "secret delivery alone", values: values([cluster({ secretDelivery })], { builtin: false }) },
   ])("grant exactly what sealwatch needs for $name", async (row) => {
     const release = await render(row.values);
 
@@ -203,7 +203,11 @@ describeWith(["helm"], "the chart's Roles", () => {
   });
 
   it("are not made, and no token is mounted, when a kubeconfig says as whom", async () => {
-    const elsewhere = cluster({ kubernetes: { ...kubernetes, kubeconfigFile: "/kubeconfig" }, restoreDrill });
+    const elsewhere = cluster({
+      kubernetes: { ...kubernetes, kubeconfigFile: "/kubeconfig" },
+      restoreDrill,
+      secretDelivery: { ...secretDelivery, kubeconfigFile: "/kubeconfig" },
+    });
 
     const release = await render(values([elsewhere], { extra: NESTED }));
 
