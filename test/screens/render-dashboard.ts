@@ -84,7 +84,8 @@ const text = (content: string, x: number, y: number, more = ""): string =>
 
 function lines(field: Field, series: readonly Series[], marks: readonly Mark[], { x, view, bottom }: Plot): string[] {
   const values = series.flatMap(({ points }) => points.map(([, value]) => value)).filter(Number.isFinite);
-  const levels = valueTicks([0, field.custom.axisSoftMax ?? 0, ...values], field.decimals === 0 ? 1 : 1e-6, 4);
+  const range = [0, field.custom.axisSoftMax ?? 0, ...values];
+  const levels = valueTicks(range, field.decimals === 0 || range.every((value) => value === 0) ? 1 : 1e-6, 4);
   const y = linear([levels[0] ?? 0, levels.at(-1) ?? 1], [bottom, 8]);
   const grid = levels.flatMap((level) => [
     `<path stroke="#2c3036" d="M${x(view.from)} ${y(level)}H${x(view.to)}"/>`,
