@@ -1,5 +1,5 @@
 import { readdir, readFile, readlink, stat } from "node:fs/promises";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { hclTokens, unquote } from "../../lib/hcl.ts";
 import { sysAudit } from "../../vault/endpoints/audit.ts";
@@ -66,10 +66,19 @@ async function readServer(process: string, auditPath: string | undefined): Promi
     tokens.find((_token, at) => tokens[at - 2] === key && tokens[at - 1] === "=");
   // Only stderr has panics and exit messages.
   const log = await firstFile(folder, [await readlink(join(process, "fd/2")), setting("log_file")]);
-  const auditLog = await firstFile(folder, [
-    auditPath === "stdout" ? await readlink(join(process, "fd/1")) : auditPath,
-  ]);
+  const auditLog =
+    auditPath === "stdout"
+      ? await firstFile(folder, [await readlink(join(process, "fd/1"))])
+      : await auditFile(folder, auditPath);
   return { setting, files: { ...(log && { log }), ...(auditLog && { auditLog }) } };
+}
+
+/** A Vault node creates the file only when it first becomes active. */
+async function auditFile(folder: string, path: string | undefined): Promise<LogFiles["auditLog"]> {
+  if (path === undefined) return undefined;
+  const file = resolve(folder, path);
+  const [own, parent] = await Promise.all([file, dirname(file)].map((each) => stat(each).catch(() => undefined)));
+  return (own?.isFile() ?? parent?.isDirectory()) === true ? { file } : undefined;
 }
 
 async function firstFile(folder: string, paths: readonly (string | undefined)[]): Promise<LogFiles["log"]> {

@@ -43,6 +43,10 @@ it.each([
   const found = (await findLogFiles(NODES, "audit.log", at("proc"))).get("vault-0");
   expect(found?.log?.file).toBe(expected && at(expected));
   expect(found?.auditLog.file).toBe(found && at("audit.log"));
+  const auditFileOf = async (path: string) =>
+    (await findLogFiles(NODES, path, at("proc"))).get("vault-0")?.auditLog?.file;
+  expect(await auditFileOf("not-yet.log")).toBe(found && at("not-yet.log"));
+  expect([await auditFileOf("no-folder/audit.log"), await auditFileOf("etc")]).toEqual([undefined, undefined]);
 });
 
 it.each([
