@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const secretsNotSynced = defineProblem({
   ...fromDelivery("secrets-not-synced"),
   severity: "warning",
-  traits: { doctorRule: "secret-delivery", hasDoctorCheck: true, impact: "advisory" },
+  traits: { doctorRule: "secret-delivery", hasDoctorCheck: true, impact: "advisory", isBacklog: true },
   says: "Some Kubernetes Secrets are not synced from {cluster}: they are missing or keep their old values.",
   helps: "Check the path, role and policy of those that `sealwatch status {cluster}` names.",
   runbook: "clients-failing",

@@ -26,7 +26,7 @@ const OTHER = "https://vault.staging.svc:8200";
 const [GOOD, BAD] = [ready(EARLIER), ready(EARLIER, "denied")];
 const times = (length, make) => Array.from({ length }, (_, index) => make(index));
 
-function contextOf(objects, events, at): any {
+function contextOf(objects, events, at) {
   const listed = objects.map((each) => ({
     ...each,
     metadata: { ...each.metadata, uid: each.metadata.name, creationTimestamp: iso(EARLIER) },
@@ -39,7 +39,7 @@ function contextOf(objects, events, at): any {
 }
 
 /** One poll, from the API's objects to the problems. The first object's tool is the configured one. */
-async function poll(objects, { at = NOW, events = [], available = 1, unread = [], before, nodes, ...more }: any = {}) {
+async function poll(objects, { at = NOW, events = [], available = 1, unread = [], before, nodes, ...more } = {}) {
   const context = contextOf(objects, events, at);
   const tool = objects[0].kind.startsWith("Vault") ? "secretsOperator" : "externalSecrets";
   const read = await (tool === "secretsOperator" ? readSecretsOperator(context, "vso") : readExternalSecrets(context));
@@ -103,7 +103,7 @@ describe("External Secrets", () => {
   const stale = { ...GOOD, refreshTime: iso(EARLIER) };
   const fromStore = { secretStoreRef: {}, dataFrom: [{ sourceRef: { storeRef: { name: "own" } } }] };
 
-  it.each<any>([
+  it.each([
     [
       "a broken store with 200 secrets",
       [store("vault", BAD), ...times(200, (n) => externalSecret(`shop/s${n}`, BAD))],
@@ -151,7 +151,7 @@ describe("the Vault Secrets Operator", () => {
     conditions: [condition("SecretSynced", "Code: 403", EARLIER), condition("Healthy", undefined, NOW)],
   };
 
-  it.each<any>([
+  it.each([
     ["conditions", vso("VaultStaticSecret", "shop/app", failing), [], "403"],
     ["only events", vso("VaultStaticSecret", "shop/app"), [event(NOW)], "403"],
     [
@@ -174,7 +174,7 @@ describe("the Vault Secrets Operator", () => {
     });
   });
 
-  it.each<any>([
+  it.each([
     ["a condition and an event from before its recovery", recovered, event(NOW - MINUTE)],
     ["an old event", {}, event(NOW - 8 * MINUTE)],
     ["a single event", {}, event(NOW, { count: 1 })],
@@ -185,7 +185,7 @@ describe("the Vault Secrets Operator", () => {
     ).toMatchObject({ found: [], unknown: [] });
   });
 
-  it.each<any>([
+  it.each([
     [{}, [SECRETS]],
     [{ vaultConnectionRef: "vso/default" }, [SECRETS]],
     [{ vaultConnectionRef: "default" }, []],
@@ -248,7 +248,7 @@ describe("the problems of secret delivery", () => {
     });
   });
 
-  it.each<any>([
+  it.each([
     ["its list is denied", [store("vault", GOOD)], [denied]],
     ["its store breaks", [store("vault", BAD), externalSecret("shop/app", BAD)], []],
     ["its store is deleted", [store("ours", GOOD), store("other", GOOD, OTHER), externalSecret("shop/app", BAD)], []],
@@ -260,7 +260,7 @@ describe("the problems of secret delivery", () => {
     expect((await poll([store("vault", GOOD), externalSecret("shop/app", GOOD)], { before })).unknown).toEqual([]);
   });
 
-  it.each<any>([
+  it.each([
     { nodes: { "vault-0": "closed", "vault-1": "closed", "vault-2": "closed" } },
     { hadOutage: true },
     { foundBefore: { "mount-failing auth/kubernetes/": NOW } },
