@@ -76,6 +76,14 @@ describe("what is left of a configuration that is wrong in a part", () => {
         void Object.assign(at(clusters, 0), { kmsKeys: [{ name: "unseal", aws: { keyId: "alias/vault" } }] }),
       parts: ["KMS key unseal of cluster prod"],
     },
+    {
+      name: "a prefix of secrets that is listed in two spellings",
+      change: ({ clusters }) => {
+        const secrets = ["kv/a", "/kv/data/a/*"].map((prefix) => ({ prefix, maxAge: "90d" }));
+        Object.assign(at(clusters, 0), { clients: { secrets } });
+      },
+      parts: ["the section clients.secrets of cluster prod"],
+    },
     { name: "slack, whose groups access names", change: ({ slack }) => void (slack.channel = "#x"), parts: ["slack"] },
     {
       name: "Alertmanager's API, without which the webhook still works",

@@ -89,7 +89,7 @@ describeOnBoth(["vault", "openbao", "etcd", "kube-apiserver"], "the hardening po
     await until("good", "3 zones");
   });
 
-  it("names the zone whose loss does end the quorum, and is unknown then", async () => {
+  it("counts only voters, and is unknown once their zone is lost", async () => {
     await place(["A", "b", "a", "c", "d"]);
     await until("bad", "zone a ends the quorum: it has 2 of 3 voters");
 

@@ -21,6 +21,10 @@ const ODD_NAMES = ["a b?c#d%2F*", "ü/+/<!here>", "a..b", "data/x"];
 
 type Listing = { expiries: Record<"subject" | "item" | "expires", string>[]; unread: { why: string }[] };
 
+async function untilOverdue(writtenAt: number): Promise<void> {
+  await waitFor("the maximum age", async () => await Promise.resolve(Date.now() > writtenAt + 2000 || undefined));
+}
+
 describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (product) => {
   const stack = new AsyncDisposableStack();
   const env = { TOKEN: "none" };
@@ -36,9 +40,11 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
   });
   afterAll(async () => await stack.disposeAsync());
 
-  /** Returns the time of the new version. */
+  /** Returns the time of the new version, in whole seconds like the JSON. */
   const put = async (path: string): Promise<number> =>
-    Date.parse((await write(server, escapePath(path), { data: { password: "p" } })).data.created_time);
+    Date.parse(
+      (await write(server, escapePath(path), { data: { password: "p" } })).data.created_time.replace(/\.\d+/u, ""),
+    );
   const run = async (...args: readonly string[]) => await call([...args, "--config", join(home, "config.yaml")], env);
   const configure = async (secrets: readonly object[]): Promise<void> => {
     const nodes = server.nodes.map(({ name, address }) => ({ name, address }));
@@ -59,11 +65,12 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
   it("dates each live secret by its current version, with a policy that reads no data", async () => {
     const due: Record<string, number> = {};
     await write(server, "kv/metadata/shop/expiring", { delete_version_after: "24h" });
-    for (const name of ["shop/rotated", "shop/deleted", "shop/destroyed", "shopping/other"])
-      await put(`kv/data/${name}`);
-    for (const name of [...ODD_NAMES, "edited", "expiring", "rotated"])
+    for (const name of ["shop/deleted", "shop/destroyed", "shopping/other"]) await put(`kv/data/${name}`);
+    for (const name of [...ODD_NAMES, "edited", "expiring"])
       due[`kv/shop/${name}`] = (await put(`kv/data/shop/${name}`)) + 1000;
-    const overdueAt = Math.max(...Object.values(due));
+    await untilOverdue(await put("kv/data/shop/rotated"));
+    const rotatedAt = await put("kv/data/shop/rotated");
+    due["kv/shop/rotated"] = rotatedAt + 1000;
     due["kv/shop/slow/a"] = (await put("kv/data/shop/slow/a")) + 90 * DAY;
     due["team/kv/one"] = (await put("team/kv/data/one")) + DAY;
     for (const name of ["edited", "unwritten"]) await write(server, `kv/metadata/shop/${name}`, { max_versions: 3 });
@@ -81,7 +88,7 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
       secrets.push({ prefix: "kv", namespace: "sales", maxAge: "1d" });
     }
     await grant(secrets);
-    await waitFor("the maximum age", async () => await Promise.resolve(Date.now() > overdueAt || undefined));
+    await untilOverdue(rotatedAt);
 
     expect(await list()).toEqual({ code: 0, due, unread: [] });
     expect((await run("expiry", "prod")).out.match(/ overdue /gu)).toHaveLength(7);
