@@ -1,5 +1,5 @@
 /* Vault runs outside Kubernetes. The API server is real, and the tests do what the controllers would. */
-import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
+import { afterAll, afterEach, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { deliveryGrants } from "../../../src/lib/delivery-grants.ts";
 import { externalSecret, leased, ready, store, unhealthy, vso } from "../../diagnosis/delivery/objects.ts";
@@ -35,6 +35,10 @@ describeOnBoth(DELIVERY_NEEDS, "clients-failing with secret delivery", (product)
     kubernetes = stack.use(await startDelivery());
     ({ api } = kubernetes);
     fixture = { ...stack.use(await startDrill({ product, nodes: 1 }, kubernetes.options)), api };
+  });
+  afterEach(async () => {
+    await kubernetes.setCa("right");
+    await apply(api, deployment("injector"), deployment("externalSecrets"));
   });
   afterAll(async () => await stack.disposeAsync());
 
@@ -135,9 +139,10 @@ describeOnBoth(DELIVERY_NEEDS, "clients-failing with secret delivery", (product)
   it("starts a stopped controller whose stores still say Ready", async () => {
     await apply(api, deployment("externalSecrets", 0, 0));
 
-    await drill("controller-stopped", "", async () => await apply(api, { ...deployment("externalSecrets"), spec: {} }));
-
-    expect((await api.admin("GET", pathTo(deployment("externalSecrets")))).spec.replicas).toBe(1);
+    await drill("controller-stopped", "", async () => {
+      expect((await api.admin("GET", pathTo(deployment("externalSecrets")))).spec.replicas).toBe(1);
+      await apply(api, deployment("externalSecrets"));
+    });
   });
 
   it("reports a store with two pages of secrets once, with Vault's answer as plain text", async () => {
