@@ -1058,3 +1058,15 @@ tests:
         failures: [{ step: "rounds[0].outlasted", reason: timeout }],
         outcome: stopped,
       }
+
+  - name: a person who has stopped the operator is not told to stop it again
+    cluster: &read_only { kubernetes: { owner: openbaocluster.openbao.org/vault, readOnly: true } }
+    changes: &scaled_by_hand [{ when: scale_by_hand, after: 4s, do: [{ kubernetes: { replicas: 0 } }] }]
+    people: [*everything, *stopped, *end_watch]
+    expect: { saysNot: [scales back up], outcome: resolved }
+
+  - name: a command that a running operator would undo says so
+    cluster: *read_only
+    changes: *scaled_by_hand
+    people: [*everything, { at: stop_operator, skip: later }, *end_watch]
+    expect: { says: [scales back up], outcome: stopped }

@@ -441,6 +441,7 @@ steps:
     textFirst: true
     commands: ["${scaleCommand(0)}"]
     ifSkipped: The run seals the nodes instead.
+    help: *checklist
     watch: { check: kubernetes.stateful-set, until: result.replicas == 0 && result.pods == 0, every: 1s }
   - { id: leader_now, title: Find the active node again, when: must_close && !scaled_first, check: vault.leader }
   - id: seal_all

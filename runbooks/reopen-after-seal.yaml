@@ -152,7 +152,7 @@ steps:
           when: k8s.owner != "",
           say: "Keep ${k8s.operator} stopped, or it undoes the patch. Skip Services of single pods: raft may use them.",
         }
-      - { when: at_zero, say: Enable the KMS key if it was disabled. }
+      - { when: at_zero && k8s.unsealer == "", say: Enable the KMS key if it was disabled. }
     textFirst: true
     secrets: true
     commands:

@@ -6,7 +6,7 @@ steps:
   - id: stop_operator
     title: Stop the operator
     manual:
-      - While it runs, ${inputs.operator} undoes changes to the StatefulSet. This stops no ${service} pod.
+      - While it runs, ${inputs.operator} undoes changes to the StatefulSet. The cluster's own pods keep running.
       - when: operatorCommand("stop").contains("OPERATOR")
         say: Find its Deployment with `kubectl get deployments -A`.
     commands: ['${operatorCommand("stop")}']

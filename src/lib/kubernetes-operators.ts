@@ -6,6 +6,8 @@ export type OperatorFacts = {
   readonly owner?: string;
   /** The operator's Deployment under `selfHealing`, as `NAMESPACE/NAME`. */
   readonly deployment?: string;
+  /** A person has confirmed a task that stops the operator. */
+  readonly isStopped?: boolean;
   readonly unsealer?: string;
   readonly container?: string;
   readonly image?: string;
@@ -80,6 +82,7 @@ export function operatorNotes(commands: readonly string[], target: Target): read
   const annotated = has(/\bkubectl annotate /u) ? "" : `, on an object with the annotation \`${maintenance}=true\``;
   return [
     name !== "" &&
+      target.isStopped !== true &&
       has(/\bkubectl scale statefulset .*--replicas=[01]\b/u) &&
       `First stop ${name}, or it scales back up: \`${switchOperator(target, "stop")}\`. Once the cluster is back in service: \`${switchOperator(target, "resume")}\``,
     maintenance !== undefined &&

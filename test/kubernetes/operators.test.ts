@@ -43,7 +43,7 @@ describe("a StatefulSet that an operator runs", () => {
     ["chosen", { "vault-raft": "/vault/file" }, "chosen"],
   ])("configured with %s and mounting %j has its data on %s", (configured, mounts, expected) => {
     const volumeMounts = Object.entries(mounts).map(([name, mountPath]) => ({ name, mountPath }));
-    expect(dataVolumeOf(configured, Object.keys(mounts), { ...server, volumeMounts })).toBe(expected);
+    expect(dataVolumeOf(configured, Object.keys(mounts), { name: "vault", volumeMounts })).toBe(expected);
   });
 
   it.each([

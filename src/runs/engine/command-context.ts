@@ -1,3 +1,4 @@
+import { switchOperator } from "../../lib/kubernetes-operators.ts";
 import type { NodeLocation } from "../../lib/site.ts";
 import { productIn } from "./blocks.ts";
 import type { OpenRun, ResolvedCall, Values } from "./run.ts";
@@ -6,17 +7,25 @@ import type { OpenRun, ResolvedCall, Values } from "./run.ts";
 export function commandContextIn(result: Values, run: OpenRun, step: string): Pick<OpenRun, "product" | "site"> {
   const { site, phase } = run;
   const product = productIn(result, run, step);
+  const operated = withOperatorFacts(result, run);
+  if (operated !== undefined) return { ...product, site: operated };
   if (site?.placement === undefined || (phase.name !== "checking" && phase.name !== "waiting")) return product;
-  const { kubernetes } = site.placement;
-  if (phase.call.name === "kubernetes.access" && kubernetes !== undefined) {
-    const placement = { ...site.placement, kubernetes: { ...kubernetes, ...statefulSetIn(result) } };
-    return { ...product, site: { ...site, placement } };
-  }
   const known = new Map(site.placement.nodes.map((node) => [node.name, node]));
   for (const node of nodesIn(result, phase.call, known)) known.set(node.name, { ...known.get(node.name), ...node });
   const balancer = phase.call.name === "vault.cluster-nodes" && (result as Outputs).balancer;
   const placement = { ...site.placement, nodes: [...known.values()], ...(balancer && { balancer }) };
   return { ...product, site: { ...site, placement } };
+}
+
+/** Undefined unless the step has read the StatefulSet, or stopped its operator. */
+function withOperatorFacts(result: Values, { site, phase }: OpenRun): OpenRun["site"] {
+  if (site?.placement?.kubernetes === undefined) return undefined;
+  const { kubernetes } = site.placement;
+  const isStopped = phase.name === "manual" && phase.commands.includes(switchOperator(kubernetes, "stop"));
+  const wasRead = phase.name === "checking" && phase.call.name === "kubernetes.access";
+  if (!isStopped && !wasRead) return undefined;
+  const facts = isStopped ? { isStopped } : statefulSetIn(result);
+  return { ...site, placement: { ...site.placement, kubernetes: { ...kubernetes, ...facts } } };
 }
 
 /** Nothing if the StatefulSet was not read, or the result is from an older release. */
