@@ -28,7 +28,9 @@ describeWith(["promtool"], "promtool check metrics", () => {
     const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `));
     // This fixture has no clients, no server process and no unsafe advice. Those families get a sample here.
     expect(
-      missing.filter(({ name }) => !/^sealwatch_(?:mount|expiry|canary|audit_log|server|problem_advice)_/u.test(name)),
+      missing.filter(
+        ({ name }) => !/^sealwatch_(?:mount|expiry|canary|audit_log|server|problem_advice|secrets)(?:_|$)/u.test(name),
+      ),
     ).toEqual([]);
     const rest = missing.map(({ labels, ...family }) => ({
       ...family,

@@ -55,6 +55,9 @@ describe("the series of the exporter", () => {
       "sealwatch_mount_successes_total",
       // Only with two problems at once: test/diagnosis/safe-advice.core.test.ts.
       "sealwatch_problem_advice_withheld",
+      // Only with clients.secrets: test/diagnosis/rotation.
+      "sealwatch_secrets",
+      "sealwatch_secrets_checked",
       // Only where the server has process_*: test/incidents/leader.slow.test.ts.
       "sealwatch_server_max_fds",
       "sealwatch_server_open_fds",
