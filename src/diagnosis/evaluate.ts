@@ -197,7 +197,8 @@ function keyOf(
 /** The worst first, then the oldest. A failing client comes before other warnings, some of which it causes. */
 function bySeverityThenAge(left: FoundProblem, right: FoundProblem): number {
   const rank = ({ severity, isConfirmed }: FoundProblem): number => (severity === "critical" ? 0 : isConfirmed ? 1 : 2);
-  return rank(left) - rank(right) || left.since - right.since;
+  const backlog = ({ traits }: FoundProblem): number => Number(traits?.isBacklog === true);
+  return rank(left) - rank(right) || backlog(left) - backlog(right) || left.since - right.since;
 }
 
 /** An unsettled cause does not hide a settled problem: an alert must not resolve because of a guess. */

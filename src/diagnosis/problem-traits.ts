@@ -46,7 +46,7 @@ export type ProblemTraits = {
   readonly urgency?: "by-nodes" | "when-settled";
   /** During an `upgrade` it raises no alert of sealwatch's own. During a `rebuild` it does not forbid unsealing. */
   readonly expectedDuring?: "upgrade" | "rebuild";
-  /** Other teams' work, which may take weeks. Only a run that was started for its alert shows it and waits for it. */
+  /** Other teams' work, which may take weeks. It is listed last, and only a run for its own alert waits for it. */
   readonly isBacklog?: true;
   /** Alerts that single out a case of its own alert. */
   readonly narrowerAlerts?: readonly string[];

@@ -150,6 +150,16 @@ describe("the age of secrets", () => {
     ]);
   });
 
+  it("is listed after newer warnings", async () => {
+    const kv = watchKv({ a: 200 });
+    await kv.poll();
+    const { problems } = evaluateSketch({
+      facts: { secretAges: kv.evaluation().clients?.secrets ?? [], keyringSince: 0 },
+    });
+
+    expect(problems.map(({ name }) => name)).toEqual(["keyring-old", "secrets-overdue"]);
+  });
+
   it("opens no incident, and only the run for its own alert waits for it", async () => {
     const kv = watchKv({ a: 91 });
     await kv.poll();
