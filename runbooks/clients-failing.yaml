@@ -307,7 +307,8 @@ steps:
     title: Fix secret delivery
     when: is_delivery
     manual:
-      - ${delivery.says} Seen for ${delivery.age}.
+      - >
+        ${delivery.says} Seen for ${delivery.age}.
       - when: delivery.message != ""
         say: >
           *It reports:* `${delivery.message}`
@@ -353,7 +354,7 @@ steps:
     phase: Fix
     title: Recreate pods without secrets
     when: has(steps.fix_delivery) && steps.fix_delivery.state == "not-there" && delivery.problem == "injector-failing"
-    manual: "A pod that was created meanwhile never gets its agent. List them, and restart their workloads:"
+    manual: "Pods that were created meanwhile never get an agent. List them, and restart their workloads:"
     textFirst: true
     commands:
       - >-

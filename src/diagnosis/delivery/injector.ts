@@ -46,10 +46,22 @@ function whyNotCalled(
   );
 }
 
+const WRONG_CA: ReadonlySet<string> = new Set([
+  "CERT_SIGNATURE_FAILURE",
+  "SELF_SIGNED_CERT_IN_CHAIN",
+  "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+  "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+]);
+
 function whyUntrusted({ caExpiresAt, verifyError }: Webhook, at: Timestamp): Omit<Symptom, "cause"> | undefined {
   if (caExpiresAt === undefined) return { says: "has no CA" };
   if (caExpiresAt < at) return { says: "has an expired CA", since: caExpiresAt };
   return verifyError === undefined
     ? undefined
-    : { says: `does not trust the injector's certificate (${verifyError})`, isFromHandshake: true };
+    : {
+        says: WRONG_CA.has(verifyError)
+          ? "has the wrong CA"
+          : `does not trust the injector's certificate (${verifyError})`,
+        isFromHandshake: true,
+      };
 }
