@@ -314,19 +314,19 @@ steps:
           *It reports:* `${delivery.message}`
       - { when: delivery.problem == "injector-failing", say: Do not restart application pods yet., warning: true }
       - { else: Do not delete the Secrets., warning: true }
-      - { when: delivery.cause == "scaled-to-zero", say: "Unless that is intended, start it:" }
-      - { elseWhen: delivery.cause == "unavailable", say: "Find out why its pods are not ready:" }
+      - { when: delivery.cause == "scaled-to-zero", say: "Unless it was stopped on purpose, start the Deployment:" }
+      - { elseWhen: delivery.cause == "unavailable", say: "Find out why the Deployment's pods are not ready:" }
       - {
           elseWhen: delivery.cause == "missing",
-          say: "Apply its Helm release again, or correct `secretDelivery.injector`.",
+          say: "Apply the Helm release again, or correct `secretDelivery.injector`.",
         }
       - { elseWhen: delivery.cause == "auto-tls", say: "Restart the injector, which then writes a new CA:" }
       - {
           elseWhen: delivery.cause == "tls",
-          say: "Give it a valid certificate, and set `injector.certs.caBundle` to its CA.",
+          say: "Give the injector a valid certificate, and set `injector.certs.caBundle` to its CA.",
         }
-      - { elseWhen: delivery.cause == "store", say: "Check its address, CA and role:" }
-      - else: "Check its path, role and policy. Its events have the full error:"
+      - { elseWhen: delivery.cause == "store", say: "Check the store's address, CA and role:" }
+      - else: "Check the path, role and policy. The events have the full error:"
     textFirst: true
     commands:
       - when: delivery.cause == "scaled-to-zero"
