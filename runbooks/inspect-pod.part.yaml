@@ -18,13 +18,19 @@ steps:
     title: Errors before the last restart
     when: has(steps.pod) && steps.pod.restarts > 0
     check: kubernetes.logs
-    with: { node: "${inputs.node}", previous: true, since: 1h, pattern: "error|fatal|panic|shutdown", lines: 5 }
+    with:
+      node: ${inputs.node}
+      previous: true
+      since: 1h
+      pattern: error|fatal|panic|shutdown
+      audit: false
+      lines: 5
     onFailure: continue
   - id: log
     title: Log lines about the seal
     when: has(steps.pod) && steps.pod.found
     check: kubernetes.logs
-    with: { node: "${inputs.node}", since: 1h, pattern: seal, lines: 5 }
+    with: { node: "${inputs.node}", since: 1h, pattern: seal, audit: false, lines: 5 }
     onFailure: continue
   - id: pod_trouble
     title: What Kubernetes reports

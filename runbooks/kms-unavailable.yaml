@@ -132,7 +132,7 @@ steps:
             title: Log of `${node}`
             check: kubernetes.logs
             # A transit server's error spans lines, which begin with "Code: " and "* ".
-            with: { node: "${node}", pattern: "seal|kms|crypt|code: |* ", lines: 6 }
+            with: { node: "${node}", pattern: "seal|kms|crypt|code: |* ", audit: false, lines: 6 }
             onFailure: continue
             fold: false
             shows:

@@ -121,7 +121,7 @@ steps:
     title: End of its log
     when: has(steps.new_pod)
     check: kubernetes.logs
-    with: { node: "${inputs.node}", lines: 5 }
+    with: { node: "${inputs.node}", audit: false, lines: 5 }
     fold: false
     onFailure: continue
   - id: unsealing

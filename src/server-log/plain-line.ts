@@ -37,3 +37,8 @@ export function continuesError(message: string, line: string): boolean {
 export function hasStackFrames(text: string): boolean {
   return /\.go:\d+ \+0x/u.test(text);
 }
+
+/** An audit device on stdout writes its records between the server's own lines. */
+export function isAuditLine(text: string): boolean {
+  return text.includes('"request":{') && !text.startsWith('{"@');
+}

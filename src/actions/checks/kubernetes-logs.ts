@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { parseDuration } from "../../lib/duration.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { isAuditLine } from "../../server-log/plain-line.ts";
 import { defineCheck } from "../action.ts";
 import { formatCount } from "../sentence.ts";
 import { unlessHidden } from "../shared/hidden-log.ts";
@@ -19,6 +20,7 @@ export const kubernetesLogs = defineCheck({
       .default("")
       .describe("Keeps the lines that contain one of these texts, separated by `|`, in any letter case; default: all."),
     previous: z.boolean().default(false).describe("Read the container that ran before the last restart."),
+    audit: z.boolean().default(true).describe("Include the records of an audit device that writes to stdout."),
     lines: z.int().min(1).max(50).default(10).describe("How many of the last matching lines `lines` holds."),
   }),
   output: z.object({
@@ -37,7 +39,7 @@ export const kubernetesLogs = defineCheck({
   policy: [],
   kubernetes: [PERMISSIONS.getPod, PERMISSIONS.getLog],
   ...KUBERNETES_LIMITS,
-  read: async (context, { node, since, pattern, previous, lines }) => {
+  read: async (context, { node, since, pattern, previous, audit, lines }) => {
     const workload = workloadOf(context);
     const pod = await workload.pod(podNameOf(context, node), context);
     const sinceSeconds = Math.ceil((parseDuration(since) ?? 0) / 1000);
@@ -46,7 +48,7 @@ export const kubernetesLogs = defineCheck({
     if (log === undefined) return { found: false, count: 0, lines: [], cut: false };
     const texts = pattern.toLowerCase().split("|").filter(Boolean);
     // Redacted first, or a pattern could find out a secret letter by letter.
-    const matching = redactLines(log.lines).filter(
+    const matching = redactLines(log.lines.filter((line) => audit || !isAuditLine(line))).filter(
       (line) => line.trim() !== "" && (texts.length === 0 || texts.some((text) => line.toLowerCase().includes(text))),
     );
     const shown = unlessHidden(context, matching.slice(-lines).map(shorten));

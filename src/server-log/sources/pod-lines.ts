@@ -3,7 +3,7 @@ import { toLine } from "../../audit-log/split-lines.ts";
 import { MAX_RECORD_BYTES } from "../../audit-log/read-entries.ts";
 import type { LogQuery, Workload } from "../../kubernetes/workload.ts";
 import { MAX_LINE_BYTES } from "../envelope.ts";
-import { hasStackFrames } from "../plain-line.ts";
+import { hasStackFrames, isAuditLine } from "../plain-line.ts";
 import type { AuditStream } from "./audit-stream.ts";
 import type { LogSink } from "./log-source.ts";
 
@@ -105,10 +105,6 @@ export class PodLines {
       if ((index + 1) % LINES_AT_ONCE === 0) await nextTurn();
     }
   }
-}
-
-function isAuditLine(text: string): boolean {
-  return text.includes('"request":{') && !text.startsWith('{"@');
 }
 
 /** Estimates what was written in a gap, from the rate of the lines after it. */

@@ -63,6 +63,14 @@ describe("kubernetes.logs", () => {
     expect(JSON.stringify(result)).not.toMatch(/cannot/u);
   });
 
+  it("can leave out audit records, which would displace the server's error", async () => {
+    const error = "[ERROR] core: cannot unseal";
+    const mixed = { log: [error, '{"auth":{"policies":["sealwatch"]},"request":{"path":"sys/metrics"}}'] };
+    const input = { ...NODE, pattern: "seal", lines: 1 };
+    expect(await read("logs", { ...input, audit: false }, mixed)).toMatchObject({ count: 1, lines: [error] });
+    expect(await read("logs", input, mixed)).toMatchObject({ count: 2 });
+  });
+
   it("shows no secret, no colour and no endless line", async () => {
     const result = await read("logs", NODE, { log });
     expect(JSON.stringify(result)).not.toMatch(/canary/iu);
