@@ -46,7 +46,8 @@ const ONLY_OPENBAO = [
   "raft is asked as soon as there is a leader",
 ];
 
-const withVaultNames = (text: string): string => text.replaceAll(/\b(?:open)?bao\b/gu, "vault");
+/** `openbao.org` is the domain of an operator's annotations, not the name of a program. */
+const withVaultNames = (text: string): string => text.replaceAll(/\b(?:open)?bao\b(?!\.org)/gu, "vault");
 
 /** A test that names a version keeps it. */
 function onVault(prepared: PreparedTest, version: string): readonly PreparedTest[] {
