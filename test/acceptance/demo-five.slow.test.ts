@@ -55,6 +55,13 @@ async function act(run: OpenRun, work: Work): Promise<void> {
   else await work[id]?.(/vault-\d/u.exec(phase.text)?.[0] ?? "", run);
 }
 
+/** What each step of the newest run said, which explains a turn that the test does not expect. */
+async function stepTexts(): Promise<string> {
+  const [newest] = await demo.app.core.runs.list({ limit: 1 });
+  const steps = newest?.run.steps.filter(({ text, status }) => text !== undefined && status !== "skipped") ?? [];
+  return steps.map(({ id, text }) => `${id}: ${text}`).join("\n");
+}
+
 /** Types the command into the chat, submits the form as it is, and drives the run to its result. */
 async function runToEnd(command: string, id: string, work: Work): Promise<string> {
   const chat = page.frameLocator("#chat");
@@ -75,7 +82,9 @@ async function nextPosition(runbook: string, before: string) {
     const position = run?.status === "open" ? JSON.stringify(run.phase, ["name", "step"]) : "end";
     return run === undefined || position === before ? undefined : { run, place: position };
   };
-  return await waitFor(`${runbook} after ${before}`, poll, { timeoutMs: 90_000 });
+  return await waitFor(`${runbook} after ${before}`, poll, { timeoutMs: 90_000 }).catch(async (cause: unknown) => {
+    throw new Error(await stepTexts(), { cause });
+  });
 }
 
 describeWith(["chromium"], "the demo", () => {
