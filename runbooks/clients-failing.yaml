@@ -64,6 +64,7 @@ names:
   standbys_lock: unlocks && product != "vault" && steps.look.nodes.unsealed > 1
   is_watched: is_seen && !standbys_lock
   clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
+  needs_log: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain
   delivery: steps.delivery
   is_delivery_alert: has(steps.delivery) && delivery.is_alerted
   # A secret may have been broken for months, so a failure in Vault goes first.
@@ -132,7 +133,7 @@ steps:
     onFailure: continue
   - id: log
     title: Listen to the log
-    when: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain && !is_delivery_alert
+    when: needs_log && !is_delivery_alert
     check: vault.server-log
     with: *there
     onFailure: continue
