@@ -6,6 +6,7 @@ import {
   mkdir,
   readdir,
   readFile,
+  rm,
   stat,
   symlink,
   writeFile,
@@ -15,6 +16,7 @@ import { afterAll, expect, it, jest } from "@jest/globals";
 import { terminalUser } from "../../src/app/system.ts";
 import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 import { configFile } from "../../src/demo/openbao/server-node.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { cacheFirstSuccess } from "../../src/lib/cache.ts";
@@ -95,10 +97,12 @@ async function textsIn(directory: string): Promise<Readonly<Record<string, strin
 const textAt = async (url: string, headers = {}): Promise<string> => await (await fetch(url, { headers })).text();
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "the quick start", (product) => {
-  it("leads to a scrape, a delivered alert, and a step-down that a second person approves", async () => {
+  it("leads to a scrape, a delivered alert, connected logs, and a step-down that a second person approves", async () => {
     const prefix = await installed();
     await using stack = new AsyncDisposableStack();
-    const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, multiplier: 5 }));
+    // One product stands for clusters with an audit device, the other for those without.
+    const audit = product === "vault" ? AUDIT_DEVICES.slice(0, 1) : [];
+    const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, audit, multiplier: 5 }));
     const { you, bob } = await openShells(await publicDirectory(stack), cluster, prefix);
     const active = await cluster.activeNode();
     const vault = async (path: string) => (await cluster.call(await cluster.activeNode(), "GET", path)).body;
@@ -138,6 +142,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const before = [await listed("sys/policies/acl"), await listed("auth/token/accessors")];
     const result = await runLine(next("sealwatch init"), you);
     expect(result).toContain("telemetry {");
+    expect(result.includes("nodes[].auditLog")).toBe(audit.length === 0);
     expect([await listed("sys/policies/acl"), await listed("auth/token/accessors")]).toEqual(before);
 
     const setup = next("sh vault-setup.sh");
@@ -172,6 +177,9 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     expect(doctor).toContain("a token was minted and revoked for each");
     expect(doctor).toContain("it went through Alertmanager to sealwatch, and resolved");
     expect(doctor).toMatch(/WARNING +telemetry/u);
+    expect(doctor).toContain("read from its file");
+    expect(doctor).toContain(audit.length > 0 ? "the last record from its file" : "no record arrives");
+    expect(doctor).not.toMatch(/WARNING +(?:logs|audit-log)\b/u);
 
     const run = stack.use(startLine(next("sealwatch run move-leader"), you));
     const runId = await waitFor(
@@ -211,5 +219,12 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const last = await runLine("sealwatch status --login", you);
     expect(last).not.toContain("does not log in");
     expect(await listed("auth/token/accessors")).toHaveLength(tokens.length);
+
+    // With no further setup, a node's own error is quoted.
+    const broken = cluster.node(active.name);
+    await broken.kill("SIGTERM");
+    await rm(join(broken.directory, "..", "tls", `${broken.name}.key`));
+    await expect(broken.start()).rejects.toThrow("cannot start");
+    expect(await runLine("sealwatch status || true", you)).toContain("error loading TLS cert");
   });
 });
