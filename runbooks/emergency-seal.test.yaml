@@ -1070,3 +1070,9 @@ tests:
     changes: *scaled_by_hand
     people: [*everything, { at: stop_operator, skip: later }, *end_watch]
     expect: { says: [scales back up], outcome: stopped }
+
+  - name: a sidecar that is seen only at the end is not resolved
+    cluster: { kubernetes: { unsealer: opener, api: down } }
+    changes: [{ when: seal_all, do: [{ kubernetes: { api: up } }] }]
+    people: [*everything, { at: seal_all, by: [approver, second], approve: prod }, *end_watch]
+    expect: { calls: *three, gates: [{ step: seal_all, outcome: agreed }], outcome: stopped }

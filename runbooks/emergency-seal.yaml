@@ -140,6 +140,14 @@ goal:
     shows:
       yes: Self-healing is off.
       no: [{ say: "${result.active} can reopen the cluster.", offer: self }]
+  - check: kubernetes.access
+    when: has(k8s) && k8s.configured && !k8s.reads
+    expect: result.owner == "" && result.unsealer == ""
+    shows:
+      yes:
+        - { when: result.reads, say: The StatefulSet has no operator or unsealing sidecar. }
+        - else: sealwatch could not check for an operator or a sidecar that undoes the seal.
+      no: [{ say: an operator or a sidecar may undo the seal. Start this runbook again to stop it., offer: self }]
   - check: vault.quota
     when: it_is_over && has(steps.block)
     with: { name: sealwatch-emergency }

@@ -241,7 +241,7 @@ steps:
                 rollback: A deleted volume does not come back, and the other nodes have all of its data.
                 manual:
                   - when: "!has(steps.template)"
-                    say: First give the StatefulSet the image of ${inputs.version} and the update strategy `OnDelete`.
+                    say: First stop any operator, and give the StatefulSet the image of ${inputs.version} and the update strategy `OnDelete`.
                   - Run each command once, in order.
                   - when: is_member
                     say: Use your own token; `raft list-peers` shows the ID of `${standby}`.
