@@ -7,6 +7,10 @@ export type ChartValues = {
   readonly strategy?: "OnDelete" | "RollingUpdate";
   /** Default `Parallel`. */
   readonly podManagement?: "Parallel" | "OrderedReady";
+  /** The name of the data claim's template; default `data`. */
+  readonly dataVolume?: "data" | "vault-raft";
+  /** A second container, which enters the key shares. */
+  readonly unsealer?: object;
   /** A second claim for each pod, `audit`. */
   readonly auditStorage?: boolean;
   /** A liveness probe, which restarts a sealed server after this many seconds; the charts have none by default. */
@@ -27,7 +31,7 @@ export async function installChart(release: Release, servers: Servers, values: C
   const labels = { "app.kubernetes.io/name": servers.product, "app.kubernetes.io/instance": name };
   const matchLabels = { ...labels, component: "server" };
   const metadata = { name, labels: { ...labels, "app.kubernetes.io/managed-by": "Helm" } };
-  const volumes = values.auditStorage === true ? ["data", "audit"] : ["data"];
+  const volumes = [values.dataVolume ?? "data", ...(values.auditStorage === true ? ["audit"] : [])];
   await ensureNamespace(api, namespace);
   await api.admin("POST", pathOf(release, "services"), {
     metadata: { ...metadata, name: `${name}-internal` },
@@ -46,7 +50,7 @@ export async function installChart(release: Release, servers: Servers, values: C
         metadata: { labels: matchLabels },
         spec: {
           terminationGracePeriodSeconds: values.graceSeconds ?? 10,
-          containers: [serverContainer(servers, volumes, values)],
+          containers: [serverContainer(servers, volumes, values), ...(values.unsealer ? [values.unsealer] : [])],
         },
       },
       volumeClaimTemplates: volumes.map((volume) => ({
@@ -71,7 +75,10 @@ function serverContainer({ product, image }: Servers, volumes: readonly string[]
       { name: "https", containerPort: 8200 },
       { name: "https-internal", containerPort: 8201 },
     ],
-    volumeMounts: volumes.map((name) => ({ name, mountPath: `/${product}/${name}` })),
+    volumeMounts: volumes.map((name) => ({
+      name,
+      mountPath: name === "vault-raft" ? "/vault/file" : `/${product}/${name}`,
+    })),
     readinessProbe: { exec: { command }, failureThreshold: 2 },
     ...(initialDelaySeconds !== undefined && { livenessProbe: { httpGet, initialDelaySeconds, failureThreshold: 2 } }),
   };

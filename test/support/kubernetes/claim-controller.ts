@@ -25,7 +25,8 @@ async function bind(controller: Controller, { metadata, spec }: Claim): Promise<
 async function letGo(controller: Controller, { metadata }: Claim): Promise<void> {
   const { name, resourceVersion, finalizers = [] } = metadata;
   if (!finalizers.includes(PROTECTION)) return;
-  if (name.startsWith("data-")) await controller.removeData(name.slice("data-".length));
+  const pod = /^(?:data|vault-raft)-(.+)/u.exec(name)?.[1];
+  if (pod !== undefined) await controller.removeData(pod);
   await controller.api.admin("PATCH", pathOf(controller, "persistentvolumeclaims", name), {
     metadata: { resourceVersion, finalizers: finalizers.filter((each) => each !== PROTECTION) },
   });

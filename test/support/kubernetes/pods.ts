@@ -14,6 +14,7 @@ import { registerHost, reportConditions, type HostConditions } from "./hosts.ts"
 import { createKubelet, type Kubelet } from "./kubelet.ts";
 import { isReady, pathOf, readSnapshot, unless } from "./objects.ts";
 import type { Pod, Release, Snapshot, StatefulSet } from "./objects.ts";
+import { createUnsealer, installOperator, type PlayedOperator } from "./operators.ts";
 import { serveLogs } from "./pod-logs.ts";
 import { heal, installSelfHealer } from "./self-healers.ts";
 import { createStatefulSetController } from "./stateful-set-controller.ts";
@@ -26,6 +27,8 @@ export type PodsOptions = ChartValues & {
   readonly images?: Readonly<Record<string, string>>;
   /** A new pod gets the address of the one before it. Default: another one, if the cluster has a `podNetwork`. */
   readonly keepsIps?: boolean;
+  /** It owns the StatefulSet. */
+  readonly operator?: PlayedOperator;
   /** Their objects are created, switched on. */
   readonly selfHealers?: readonly SelfHealer[];
   /** Default true: each puts `spec.replicas` back until it is stopped. */
@@ -86,6 +89,8 @@ export async function startPods(api: KubernetesApi, cluster: OpenBaoCluster, opt
     runControllers(release, [
       async (snapshot) => await reconcileBudget(release, snapshot),
       async (snapshot) => await heal({ ...release, healers, replicas }, snapshot),
+      ...(options.operator ? [await installOperator(release, options.operator, { image: first.image, replicas })] : []),
+      ...(options.unsealer ? [createUnsealer(cluster)] : []),
       createStatefulSetController({ ...release, events, hostOf: (pod) => hosts.get(pod) }),
       async (snapshot) => await reconcileClaims({ ...release, removeData }, snapshot),
       ...kubelets.map(

@@ -76,16 +76,7 @@ export async function installSelfHealer(release: Release, healer: SelfHealer): P
   const { kind, version, spec, marks } = KINDS[healer.kind];
   const { apiGroup, plural, apiVersion, collection } = locationOf(healer);
   await ensureNamespace(api, healer.namespace);
-  if (healer.kind !== "operator") {
-    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-    const versions = [{ name: version, served: true, storage: true, schema }];
-    const definition = {
-      metadata: { name: `${plural}.${apiGroup}` },
-      spec: { group: apiGroup, scope: "Namespaced", names: { kind, plural }, versions },
-    };
-    await unless(409, api.admin("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition));
-    await waitFor(`the resource ${plural}`, async () => await api.admin("GET", collection));
-  }
+  if (healer.kind !== "operator") await defineResource(api, { group: apiGroup, version, kind, plural });
   await api.admin("POST", collection, { apiVersion, kind, metadata: { name: healer.name }, spec });
   await api.admin("PATCH", pathOf(release, "statefulsets", release.name), { metadata: marks(healer, release) });
 }
@@ -101,4 +92,18 @@ export async function heal(healing: Healing, { set }: Snapshot): Promise<void> {
     if (KINDS[healer.kind].isActive(spec))
       await api.admin("PATCH", pathOf(healing, "statefulsets", healing.name), { spec: { replicas } });
   }
+}
+
+export async function defineResource(
+  api: Release["api"],
+  { group, version, kind, plural }: Readonly<Record<"group" | "version" | "kind" | "plural", string>>,
+): Promise<void> {
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  const versions = [{ name: version, served: true, storage: true, schema }];
+  const definition = {
+    metadata: { name: `${plural}.${group}` },
+    spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
+  };
+  await unless(409, api.admin("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition));
+  await waitFor(`the resource ${plural}`, async () => await api.admin("GET", `/apis/${group}/${version}/${plural}`));
 }
