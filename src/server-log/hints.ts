@@ -28,6 +28,8 @@ const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])
   ["A certificate has expired, or a clock is wrong.", "certificate has expired or is not yet valid"],
   ["The CA that signed the other side's certificate is not trusted here.", "signed by unknown authority"],
   ["The certificate and the key file do not belong together.", "private key does not match public key"],
+  // A sealed peer gives the same error as a sealed transit server, so this comes first.
+  ["It asked to join a node that was sealed or not initialized then.", "raft/bootstrap/challenge Code: 503"],
   ["The transit server that unseals this cluster is sealed. Unseal it first.", "Errors: * Vault is sealed"],
   ["A node seals itself if it cannot read a lease, so fix that before you unseal.", "error restoring leases"],
   ["This data is damaged, or was encrypted with another key.", "message authentication failed"],

@@ -123,7 +123,7 @@ function evaluatePod(name: string, uid: string, pod: Pod | undefined): Probe {
   if (pod.isTerminating)
     return {
       verdict: "under-way",
-      evidence: `the pod ${name} is terminating; it stays that way while its host is unreachable`,
+      evidence: `the pod ${name} is terminating; if that lasts, check that its host is reachable`,
     };
   return { verdict: "not-done", evidence: `the pod ${name} is still the same, and is not being deleted` };
 }
