@@ -19,7 +19,7 @@ import { openShell } from "./shell.ts";
 
 jest.setTimeout(400_000);
 
-/** One node cannot pass the first, and without a device it cannot fail the second. Each has a test file of its own. */
+/** These do not apply to a single node without an audit device. Each has a test file of its own. */
 const TESTED_APART = /failure-domains|audit-log-raw/u;
 
 describe("the advice of sealwatch doctor --hardening", () => {
@@ -69,7 +69,7 @@ describe("the advice of sealwatch doctor --hardening", () => {
           expect(
             Object.values(result.points).filter((each) => each.state !== state && !TESTED_APART.test(each.point)),
           ).toEqual([]);
-          expect(result.code).toBe(1);
+          expect(result.code).toBe(state === "bad" ? 1 : 0);
           return result;
         };
 

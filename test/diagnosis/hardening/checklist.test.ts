@@ -221,6 +221,7 @@ describe("failure-domains", () => {
     ["three of five in a zone", "bad", placed("aaabc"), "zone a"],
     ["two of four in a zone", "bad", placed("abcc"), "zone c"],
     ["two of three on a host, whatever else is unknown", "bad", placed("???", "1?1"), "host 1"],
+    ["a single node", "not-applicable", placed("?"), "one voter"],
     ["two voters", "bad", placed("??"), "2 voters"],
     ["unknown zones", "unknown", placed("a??"), "zone of v1, v2"],
     ["an unknown host", "unknown", placed("abc", "12?"), "host of v2"],

@@ -20,6 +20,7 @@ export const failureDomains: HardeningPoint = {
       const storage = otherStorage(evidence);
       return storage === undefined ? unknown("raft lists no voter") : notApplicable(`no raft quorum on ${storage}`);
     }
+    if (voters.length === 1) return notApplicable("one voter cannot be spread, and its loss is an outage");
     if (voters.length < MIN_VOTERS)
       return bad(`with ${counted(voters.length, "voter")}, the loss of any host ends the quorum`, [ADD_VOTERS]);
     const risks = DOMAINS.flatMap((domain) => describeRisks(voters, domain));
