@@ -68,7 +68,9 @@ function primaryProblem(run: AnyRun, problems: readonly ProblemView[], quote?: L
   const quoted = relevant.find(({ name, mount = "" }) => name === quote?.problem && mount === quote.mount);
   if (quoted !== undefined && relevant[0]?.runbook === quoted.runbook) return quoted;
   const gravest = relevant.filter(({ severity }) => severity === relevant[0]?.severity);
-  const own = gravest.filter(isOwn);
+  const own = gravest
+    .filter(isOwn)
+    .toSorted((left, right) => Number(left.isMaintenance === true) - Number(right.isMaintenance === true));
   return own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];
 }
 

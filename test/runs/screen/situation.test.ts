@@ -14,6 +14,7 @@ const sentences = (...problems: ProblemView[]) => situationOf(run, { ...SEALED, 
 it.each([
   ["another runbook's", { severity: "warning", runbook: "stale-backup" }, "Its own (+1 more)."],
   ["another node's", { severity: "warning", node: "vault-1" }, "Its own (+1 more)."],
+  ["an older maintenance", { severity: "warning", isMaintenance: true }, "Its own (+1 more)."],
   ["a graver", { severity: "critical", runbook: "no-leader" }, "The other (+1 more)."],
 ] as const)("a card chooses between its run's problem and %s problem", (_name, other, first) => {
   expect(sentences(problemView("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
