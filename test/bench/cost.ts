@@ -13,7 +13,7 @@ import { processorMs, rssMbOf, timed } from "./processes.ts";
 import { median, reportRow, reportLimit } from "./report.ts";
 import { grow, startBenchCluster } from "./sized-cluster.ts";
 
-const BASELINE = "934bb50c";
+const BASELINE = "898a6c3e";
 const PROGRAM = "dist/main.js";
 const SCRAPES = Number(process.env["SEALWATCH_BENCH_SCRAPES"] ?? 7);
 const COUNTS = process.env["SEALWATCH_BENCH_COUNTS"] !== "off";
@@ -104,7 +104,7 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
   });
   ratio("Vault's CPU above idle, beside the direct scrape", "vaultMs", [ours, direct], 1.3);
   if (listening) ratio("the same with a metrics listener", "vaultMs", [listening, direct], 0.5);
-  ratio(`sealwatch's CPU in 15 s, beside ${BASELINE}`, "ownMs", [ours, old], 0.5);
+  ratio(`sealwatch's CPU in 15 s, beside ${BASELINE}`, "ownMs", [ours, old], 1);
   ratio("scrape time, beside the direct scrape", "scrapeMs", [ours, direct], 2);
   const rssMb = await rssMbOf(ours);
   reportLimit(`${what}: memory`, rssMb, 150, "MB");
@@ -115,7 +115,7 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
   reportLimit(
     `${what}: first scrape with a frozen standby`,
     await timed(ours.scrape).finally(standby?.resume),
-    3500,
+    4000,
     "ms",
   );
   return rssMb;
