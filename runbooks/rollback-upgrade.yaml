@@ -351,7 +351,7 @@ steps:
           - Set ${inputs.version} in `${steps.kubernetes.owner}`, and at its source, or the operator upgrades again. Then resume it.
           - It may restart the pods. If it has recorded the newer version, it may refuse the change; its status says so.
         textFirst: true
-        commands: &hand_back_commands ["${ownerVersionCommand(inputs.version)}", '${operatorCommand("resume")}']
+        commands: &hand_back_commands ['${ownerVersionCommand(inputs.version)} && ${operatorCommand("resume")}']
       - id: handed_back
         title: Wait for the cluster to settle
         when: has(steps.hand_back)
