@@ -72,7 +72,8 @@ names:
   may_be_undone: is_owned || unsealer != ""
   seal_lasts: shamir && !may_be_undone
   stops_operator: k8s.operator_deployment != "" && has(steps.healers) && !still_heals
-  must_close: (may_serve || may_be_undone) && !(has(set) && set.replicas == 0 && set.pods == 0)
+  may_open: may_serve || may_be_undone
+  must_close: may_open && !(has(set) && set.replicas == 0 && set.pods == 0)
   may_delete_claims: has(set) && !set.keeps_volumes
   keeps_volumes: "has(steps.retained) ? steps.retained.keeps_volumes : has(set) && set.keeps_volumes"
   may_lose_data: has(set) && !keeps_volumes
@@ -347,7 +348,7 @@ steps:
   - { id: healers, title: Check self-healing, when: k8s.reads, check: kubernetes.self-healing, onFailure: continue }
   - id: seal
     title: Read the seal type
-    when: nodes.unsealed > 0 || (nodes.sealed > 0 && (may_serve || may_be_undone))
+    when: nodes.unsealed > 0 || (nodes.sealed > 0 && may_open)
     check: vault.seal-status
     with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
   - id: reason
@@ -662,7 +663,7 @@ steps:
         do: kubernetes.stop-self-healing
         shows: Find out who switched it on.
       - use: stop-operator
-        when: is_owned && !(can_scale && k8s.operator_deployment != "")
+        when: is_owned && (!can_scale || k8s.operator_deployment == "")
         with: { operator: "${k8s.operator}" }
         ids: { stop_operator: stop_operator_again }
       - { id: scale_again, title: Stop every pod again, when: can_scale, do: kubernetes.scale-to-zero, shows: *scaled }

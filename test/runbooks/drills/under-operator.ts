@@ -14,7 +14,7 @@ export const BANK_VAULTS: NonNullable<KubernetesDrillOptions["pods"]> = {
   dataVolume: "vault-raft",
   unsealer: {
     name: "bank-vaults",
-    image: "ghcr.io/bank-vaults/bank-vaults",
+    image: "bank-vaults/bank-vaults",
     command: ["bank-vaults", "unseal", "--init"],
   },
 };
