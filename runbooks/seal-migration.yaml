@@ -77,7 +77,7 @@ steps:
     when: steps.kube.owner != ""
     say: >-
       Do not change the seal in `${steps.kube.owner}` yet: ${steps.kube.operator} would restart the pods in its own order.
-      Stop it with `${operatorCommand("stop")}`, and edit the nodes' configuration directly. Resume it once the owner has
+      Stop the operator with `${operatorCommand("stop")}`, and edit the nodes' configuration directly. Resume it once the owner has
       the new seal too.
     warning: true
   - id: pending

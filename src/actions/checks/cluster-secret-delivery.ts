@@ -18,7 +18,7 @@ const Output = z.object({
   is_alerted: z.boolean().describe("Whether `alert` is about secret delivery."),
   says: z.string().describe("The newest fault in a sentence, or why it is not known whether there is one."),
   id: z.string().describe("Identifies that fault; empty if there is none, like the following."),
-  problem: z.enum([...DELIVERY_PROBLEMS, ""]).describe("Its problem."),
+  problem: z.enum([...DELIVERY_PROBLEMS, ""]).describe("The id under which `status` and the alerts report it."),
   cause: z.enum([...DELIVERY_CAUSES, ""]).describe("What is wrong. `auto-tls`: a CA that the injector makes itself."),
   age: z.string().describe("How long it has lasted at least."),
   message: z.string().describe("The object's own message, redacted. It is untrusted, so put it in backticks."),

@@ -4,7 +4,11 @@ import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
   ["peers.json", /peers\.json|peersCommand/u],
   ["wipe", /rejoinCommand|delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
-  ["restart", /systemctl restart|delete pod|rollout restart|restartCommand|deletePodCommand/u],
+  // The injector's Deployment has no node.
+  [
+    "restart",
+    /systemctl restart|delete pod|rollout restart(?! -n \S+ (?:deployment\/|\$\{delivery\.))|restartCommand|deletePodCommand/u,
+  ],
   ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|stopCommand|scaleCommand\(0\)/u],
   ["unseal", /operator unseal|unsealCommand|migrateCommand/u],
 ];
