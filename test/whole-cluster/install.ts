@@ -60,6 +60,8 @@ export async function addBackups(): Promise<void> {
   values.setIn(["config", "clusters", 0, "backups"], [BACKUP]);
   values.setIn(["config", "clusters", 0, "restoreDrill"], RESTORE_DRILL);
   values.addIn(["secrets"], { secretName: "drill", optional: true });
+  // As much as a server gets, or a busy machine starves it.
+  values.setIn(["resources", "requests", "cpu"], "300m");
   await writeFile("values.yaml", values.toString());
   const notes = await shell((await helmInstall()).replace("install", "upgrade"));
   await asRoot(await shell(/kubectl .* policy kubernetes-auth .*/u.exec(notes)?.[0] ?? assert.fail(notes)));
