@@ -184,3 +184,14 @@ tests:
   - name: no store points at this cluster
     cluster: { faults: [{ delivery: no store }] }
     expect: { outcome: stopped, says: [secretDelivery.addresses] }
+
+  - name: it is not resolved while pods may lack their agent
+    cluster: { faults: [{ delivery: no ca }] }
+    changes: [{ when: fix_delivery, after: 1m, do: [{ delivery: works }] }]
+    people: [{ at: recreate_pods, skip: later }]
+    expect: { outcome: stopped }
+
+  - name: a slow Kubernetes API does not hold up the fix of a failure in Vault
+    cluster: { faults: [{ delivery: times out }, { pki: issuer too short }] }
+    changes: [{ when: fix, after: 1m, do: [{ pki: good }] }]
+    expect: { failures: [{ step: delivery, reason: timeout }], outcome: resolved }

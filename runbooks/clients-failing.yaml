@@ -77,6 +77,9 @@ goal:
     expect: result.state == "not-there"
     shows: { yes: Kubernetes no longer reports the fault., no: "${result.says}" }
     timeout: 2m
+    unverified:
+      - when: delivery.problem == "injector-failing" && !has(steps.recreate_pods)
+        say: Pods that were created meanwhile may still have no secrets.
   - when: is_audited && !is_delivery
     check: cluster.client-recovery
     with: &callers { ids: "${found.log_topics}" }

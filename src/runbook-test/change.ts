@@ -128,7 +128,7 @@ export const Change = z
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),
     kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),
     delivery: z
-      .enum(["works", "injector down", "no ca", "store fails", "secret fails", "no store"])
+      .enum(["works", "injector down", "no ca", "store fails", "secret fails", "no store", "times out"])
       .optional()
       .describe("What `cluster.secret-delivery` finds; without it `secretDelivery` is not configured."),
     kmsKey: KeySetting.optional().describe("What `kms.keys` finds from now on; what is left out stays as it is."),

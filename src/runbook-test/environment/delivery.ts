@@ -1,6 +1,7 @@
 import type { DeliverySource } from "../../diagnosis/delivery/source.ts";
 import type { InjectorReport, SyncReport } from "../../kubernetes/delivery/report.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { FailureError } from "../../lib/failure.ts";
 import type { Change } from "../change.ts";
 
 type State = Change["delivery"];
@@ -16,6 +17,11 @@ export function simulatedDelivery(state: State, at: Timestamp): DeliverySource |
     addresses: [ADDRESS],
     latest: async () => await Promise.resolve(report),
   };
+}
+
+export async function simulatedRefresh(state: State): Promise<void> {
+  const message = "the Kubernetes API timed out";
+  if (state === "times out") await Promise.reject(new FailureError({ reason: "timeout", retryable: true, message }));
 }
 
 function injectorIn(state: State): InjectorReport {

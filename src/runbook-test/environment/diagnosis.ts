@@ -7,7 +7,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedAudit } from "./audit-log.ts";
-import { simulatedDelivery } from "./delivery.ts";
+import { simulatedDelivery, simulatedRefresh } from "./delivery.ts";
 import { simulatedKms } from "./kms.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
@@ -31,7 +31,8 @@ export function simulatedDiagnosis(
       calls: called.map((action) => ({ action, at, until: at })),
     };
   });
-  const diagnosis = withSources(createDiagnosis(), () => ({
+  const refreshDelivery = async (): Promise<void> => await simulatedRefresh(cluster.delivery());
+  const diagnosis = withSources({ ...createDiagnosis(), refreshDelivery }, () => ({
     backups: () => [],
     delivery: simulatedDelivery(cluster.delivery(), time.clock.now()),
     keys: async (deadline) => await request(name, deadline),

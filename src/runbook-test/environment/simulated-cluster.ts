@@ -37,8 +37,8 @@ export type InProcessCluster = {
   /** Replaces the token's permissions with these rules. */
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
   readonly certificateOf: (node: string) => CertificateKind;
-  /** The key's state as the KMS reports it; undefined if no key is configured. */
   readonly delivery: () => ExtraFaults["delivery"];
+  /** The key's state as the KMS reports it; undefined if no key is configured. */
   readonly kmsKey: () => KeySetting | undefined;
   readonly kubernetes: TestKubernetes | undefined;
   readonly drillLacks: () => readonly string[];
