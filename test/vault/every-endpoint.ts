@@ -22,6 +22,7 @@ type Reader = (transport: VaultTransport, ...rest: readonly unknown[]) => Promis
 const FOLDER = join(packageRoot, "src", "vault", "endpoints");
 
 const CONNECTION = { mount: "database", connection: "orders" };
+const PREFIX = { namespace: "", mount: "secret/" };
 
 /** What a function takes (a reader: between the transport and the options), where one text is not enough. */
 const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
@@ -35,6 +36,9 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   databaseNames: ["database", "config"],
   staticRole: ["database", "app"],
   secretMetadata: [{ mount: "secret", path: "canary" }],
+  mountTypes: [PREFIX],
+  secretNames: [PREFIX, "shop/"],
+  currentVersion: [PREFIX, "shop/database"],
 };
 
 /** Functions that make no call. */
@@ -45,6 +49,7 @@ const HELPERS = new Set([
   "explainBrokenSnapshot",
   "inNamespace",
   "policyPrefix",
+  "secretMetadataPolicy",
 ]);
 
 /** These take a node, and call only endpoints that are in the matrix themselves. */
