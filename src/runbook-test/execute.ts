@@ -104,7 +104,7 @@ class TestExecutor {
     for (let turn = 0; this.#problems.length === 0; turn++) {
       await this.#settle();
       if (this.#environment.crashed() && this.#instances === 1) await this.#restart();
-      this.#problems.push(...this.#environment.script.problems());
+      this.#problems.push(...this.#environment.failedChanges, ...this.#environment.script.problems());
       if (this.#problems.length > 0) return;
       const run = this.#now();
       if (run?.status !== "open") return;

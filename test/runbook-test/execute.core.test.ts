@@ -57,6 +57,12 @@ describe("executeTest", () => {
     expect(execution.problems[0]).toContain(problem);
   });
 
+  it.each([undefined, 0])("fails the test for a change that the cluster does not allow, after %s ms", async (after) => {
+    const changes = [{ when: "why", is: "begun" as const, after, do: [{ join: ["vault-1"] }] }];
+    const execution = await executeTest(await handedOver({ changes, people: [answer] }));
+    expect(execution.problems).toEqual([expect.stringMatching(/join.*vault-1/u)]);
+  });
+
   it("says so when the run is not started at all", async () => {
     const execution = await executeTest(await handedOver({ by: "viewer" }));
     expect(execution.problems).toEqual([expect.stringContaining("the run was not started: the viewer may not")]);

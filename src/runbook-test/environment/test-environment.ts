@@ -1,6 +1,7 @@
 import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
 import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { toFailure } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import { isHiddenEvent } from "../../runs/engine/rounds.ts";
@@ -50,6 +51,8 @@ export type TestEnvironment = {
   readonly snapshots: SnapshotStore | undefined;
   readonly events: readonly RunEvent[];
   readonly calls: readonly RecordedCall[];
+  /** The test's changes that the cluster's state did not allow, as sentences. */
+  readonly failedChanges: readonly string[];
   readonly crashed: () => boolean;
   /** The type of the last event that was stored before the crash. */
   readonly lastEvent: () => string | undefined;
@@ -129,6 +132,7 @@ class InMemoryEnvironment implements TestEnvironment {
   readonly snapshots: SnapshotStore | undefined;
   readonly events: RunEvent[] = [];
   readonly calls: RecordedCall[] = [];
+  readonly failedChanges: string[] = [];
   readonly #actions: PreparedTest["actions"];
   readonly #prepared: PreparedTest;
   readonly #crash: CrashPoint | undefined;
@@ -270,7 +274,9 @@ class InMemoryEnvironment implements TestEnvironment {
   async change(all: readonly Change[]): Promise<void> {
     this.#activity++;
     for (const change of all) {
-      await this.cluster.change(change);
+      await this.cluster.change(change).catch((error: unknown) => {
+        this.failedChanges.push(`cannot make the change ${JSON.stringify(change)}: ${toFailure(error).message}`);
+      });
       if (change.answers !== undefined) this.script.add(change.answers);
       if (change.lock === "taken") await this.store.locks.acquire(this.name, OTHER_RUN, this.time.clock.now());
       if (change.lock === "free") await this.store.locks.release(this.name, OTHER_RUN);

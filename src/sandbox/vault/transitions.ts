@@ -161,7 +161,7 @@ export function recoverMembers(state: SimulatedClusterState, raftNodeIds: readon
 export function joinMember(state: SimulatedClusterState, node: NodeState, now: Timestamp): void {
   settle(state, now);
   if (node.initialized) throw new Error(`${node.name} still has data: remove it first`);
-  if (state.leader === undefined) throw new Error("no leader: a node cannot join");
+  if (state.leader === undefined) throw new Error("there is no leader to join: restore the quorum first");
   const others = state.members.filter(({ raftNodeId }) => raftNodeId !== node.raftNodeId);
   state.members = [...others, { raftNodeId: node.raftNodeId, joinedAt: now }];
   node.removed = false;
