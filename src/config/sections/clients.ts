@@ -49,7 +49,7 @@ const KvPath = z
     "a path of whole names such as secret/shop, without wildcards, quotes, braces or empty parts",
   );
 
-const RotatedSecrets = z.strictObject({
+const RotationRule = z.strictObject({
   prefix: KvPath.describe("A prefix or one secret of KV version 2, as `vault kv` takes it: `secret/shop`."),
   maxAge: Interval.describe("A secret is overdue once its current version is this old: `90d`."),
   mount: KvPath.optional().describe("The mount, if its path has a slash; default: the first part of `prefix`."),
@@ -67,7 +67,7 @@ export const Clients = z.strictObject({
     .describe("PKI mounts whose roles and settings `sealwatch policy` lets it read. Issuers are found in all mounts."),
   tokens: z.array(NamedToken).max(MAX_TOKENS).default([]).describe("Clients' tokens whose expiry is watched."),
   secrets: z
-    .array(RotatedSecrets)
+    .array(RotationRule)
     .max(MAX_PREFIXES)
     .optional()
     .describe("KV secrets that must be rotated. Only metadata is read. Of overlapping prefixes, the longest decides."),

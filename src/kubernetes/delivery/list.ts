@@ -53,7 +53,7 @@ async function listPages<T>(
   );
 }
 
-type Kind = {
+type CustomResource = {
   readonly group: string;
   readonly versions: readonly string[];
   readonly kind: string;
@@ -63,7 +63,7 @@ type Kind = {
 /** Lists a custom resource in all namespaces, in the first of `versions` that is served. */
 export async function listKind<T>(
   context: ReadContext,
-  { group, versions, kind, isOptional }: Kind,
+  { group, versions, kind, isOptional }: CustomResource,
   item: z.ZodType<T>,
 ): Promise<readonly T[]> {
   const grant = listGrant(group, kind);

@@ -28,7 +28,7 @@ export async function readWebhook(
   return {
     refusesPods,
     caExpiresAt: Math.max(...cas.map(({ validTo }) => Date.parse(validTo))),
-    verifyError: await context.attempt(verify(address, hostOf(called), cas)),
+    verifyError: await context.attempt(verify(address, hostnameOf(called), cas)),
   };
 }
 
@@ -66,7 +66,7 @@ function parseBundle(base64: string): readonly X509Certificate[] {
   });
 }
 
-function hostOf(address: string): string {
+function hostnameOf(address: string): string {
   return new URL(address).hostname.replaceAll(/[[\]]/gu, "");
 }
 
@@ -82,7 +82,7 @@ async function verify(
     throw failure("its Service cannot be reached with a kubeconfig", "set secretDelivery.injector.address");
   const { host, port } = new URL(address);
   const socket = connect({
-    host: hostOf(address),
+    host: hostnameOf(address),
     port: Number(port || 443),
     ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
