@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 
@@ -22,7 +22,7 @@ export async function serveProcess(
   env: Readonly<Record<string, string>>,
   { whole = true, program = "src/main.ts" }: { readonly whole?: boolean; readonly program?: string } = {},
 ): Promise<ServedProcess> {
-  const child = spawn(process.execPath, [join(packageRoot, program), "serve", "--config", configFile], {
+  const child = spawn(process.execPath, [resolve(packageRoot, program), "serve", "--config", configFile], {
     cwd: packageRoot,
     env: { PATH: process.env["PATH"], ...env },
     stdio: ["ignore", "pipe", "pipe"],

@@ -1,10 +1,11 @@
 /* Node's reader of TypeScript costs a process about 20 MB and slows its start. People run the built program, so the benches do too. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, realpath, rm, symlink, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { packageRoot } from "../../src/lib/package/files.ts";
+import { extractRelease } from "../releases/extract-release.ts";
 
 const build = async (...args: readonly string[]): Promise<unknown> =>
   await promisify(execFile)(process.execPath, [join(packageRoot, "tools/build.js"), ...args]);
@@ -29,19 +30,13 @@ export async function buildSide(file: string): Promise<string> {
 /** Builds an earlier commit with today's packages, once. Returns its program's path below the package. */
 export async function buildRelease(commit: string): Promise<string> {
   const folder = join(".cache/bench-releases", commit);
-  const [cwd, run] = [join(packageRoot, folder), promisify(execFile)];
+  const cwd = join(packageRoot, folder);
   if (!existsSync(join(cwd, "built"))) {
     await rm(cwd, { recursive: true, force: true });
-    await mkdir(cwd, { recursive: true });
-    await run("git", ["archive", "-o", join(cwd, "source.tar"), commit], { cwd: packageRoot }).catch(
-      (cause: unknown) => {
-        throw new Error(`cannot build ${commit}: git does not have it; run git fetch --unshallow`, { cause });
-      },
-    );
-    await run("tar", ["-xf", "source.tar", "--exclude=test"], { cwd });
-    await symlink(await realpath(join(packageRoot, "node_modules")), join(cwd, "node_modules"));
+    await extractRelease(commit, cwd);
     // Up to 1.1.0 the script is in the root.
-    await run(process.execPath, [existsSync(join(cwd, "build.js")) ? "build.js" : "tools/build.js"], { cwd });
+    const script = existsSync(join(cwd, "build.js")) ? "build.js" : "tools/build.js";
+    await promisify(execFile)(process.execPath, [script], { cwd });
     await writeFile(join(cwd, "built"), "");
   }
   return join(folder, "dist/main.js");
