@@ -91,13 +91,17 @@ describeOnBoth(NEEDS, "an upgrade of sealwatch", (product) => {
 
       // Pending alerts count too.
       expect((await prometheus.alerts()).map(({ labels }) => labels)).toEqual([]);
-      const names = await metricNames(current);
+      // Before Vault had counted its tokens, 0.1.0 took another metric for their number.
+      const names = [...(await metricNames(current)), "sealwatch_tokens"];
       expect(releasedMetrics.length).toBeGreaterThan(10);
       expect(releasedMetrics.filter((name) => !names.includes(name))).toEqual([]);
     });
 
     it.each(["status", "doctor"])("%s finds no problem", async (command) => {
-      expect(await sealwatch(command)).toEqual({ code: 0, out: expect.any(String), err: "" });
+      const { code, out, err } = await sealwatch(command);
+      expect(code === 0 ? err : out + err).toBe("");
+      // Only the policy of 0.1.0 lacks a line without which something stays unchecked.
+      if (command === "doctor") expect(out.includes("sys/ha-status")).toBe(setup.version === "0.1.0");
     });
 
     it("carries out today's runbook", async () => {

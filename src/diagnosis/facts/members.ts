@@ -170,7 +170,7 @@ const ADDRESS_CACHE_MS = 600_000;
 /** The leader only lists nodes that it hears from, so addresses from earlier polls are kept. */
 export const addresses = defineFact<Addresses>({
   policy: [
-    { path: "sys/ha-status", capabilities: ["read"] },
+    { path: "sys/ha-status", capabilities: ["read"], isOptional: true },
     { path: "sys/storage/raft/configuration", capabilities: ["read"] },
   ],
   read: async (reads, before) => {
