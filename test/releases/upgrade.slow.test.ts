@@ -100,7 +100,7 @@ describeOnBoth(NEEDS, "an upgrade of sealwatch", (product) => {
     it.each(["status", "doctor"])("%s finds no problem", async (command) => {
       const { code, out, err } = await sealwatch(command);
       expect(code === 0 ? err : out + err).toBe("");
-      // Only the policy of 0.1.0 lacks a line without which something stays unchecked.
+      // It still names an optional line that is missing.
       if (command === "doctor") expect(out.includes("sys/ha-status")).toBe(setup.version === "0.1.0");
     });
 

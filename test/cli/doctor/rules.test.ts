@@ -310,6 +310,17 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     expected: ["ok: has everything that the 1 collectors need"],
   },
   {
+    name: "an optional line that is missing is named, and is no problem",
+    rule: "permissions",
+    exam: exam({
+      collectors: [
+        { name: "diagnosis", policy: [{ path: "sys/ha-status", capabilities: ["read"], isOptional: true }] },
+      ],
+      token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: {} } } }),
+    }),
+    expected: ["ok: ... diagnosis ... sys/ha-status ..."],
+  },
+  {
     name: "no operator that mints: there is nothing to try",
     rule: "operator",
     exam: exam({ config: { operatorToken: { env: "T" } } }),

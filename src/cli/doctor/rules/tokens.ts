@@ -1,6 +1,13 @@
 import { formatDuration } from "../../../lib/duration.ts";
 import { isTimeout, type Failure } from "../../../lib/failure.ts";
-import { isRequired, mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vault-policy.ts";
+import { shortList } from "../../../lib/short-list.ts";
+import {
+  isForChildNamespaces,
+  isRequired,
+  mergePolicy,
+  renderPolicyRule,
+  type PolicyRule,
+} from "../../../lib/vault-policy.ts";
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
 import { LIST_NAMESPACES, namespacePath } from "../../../vault/endpoints/namespaces.ts";
 import type { OwnToken } from "../../../vault/endpoints/tokens.ts";
@@ -103,11 +110,13 @@ function evaluateNamespace({ token, config }: ClusterExam): Verdict | undefined 
 function evaluateSufficientPolicy({ collectors, product }: ClusterExam, held: HeldCapabilities): Verdict {
   const where = held.home === "" ? "" : ` in the namespace ${held.home}`;
   const seen = `has everything that the ${collectors.length} collectors need${where}`;
-  const wantsList = product === "openbao" && collectors.some(({ policy }) => policy.includes(LIST_NAMESPACES));
-  if (!wantsList || allows(held, LIST_NAMESPACES)) return ok(seen);
-  return ok(
-    `${seen}, but cannot see sealed namespaces; if you use namespaces, write \`sealwatch policy\` to OpenBao again`,
-  );
+  const applies = (rule: PolicyRule): boolean =>
+    !isForChildNamespaces(rule) && (product === "openbao" || rule !== LIST_NAMESPACES);
+  const gaps = collectors.flatMap(({ name, policy }) => {
+    const paths = mergePolicy(policy.filter((rule) => applies(rule) && !allows(held, rule))).map(({ path }) => path);
+    return paths.length === 0 ? [] : [`${name} sees less without ${shortList(paths)}`];
+  });
+  return ok(gaps.length === 0 ? seen : `${seen}, but ${gaps.join("; ")}; \`sealwatch policy\` prints these lines`);
 }
 
 function allows(held: HeldCapabilities, rule: PolicyRule): boolean {
