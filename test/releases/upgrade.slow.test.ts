@@ -24,13 +24,13 @@ const PATIENT = { timeoutMs: 120_000, everyMs: 500 };
 /** Restarts a standby, and starts `sealed-node` in Slack. Returns when the run waits for the key holders. */
 async function startRun({ cluster }: Servers, { slack }: Installation) {
   const leader = await cluster.activeNode();
-  const node = cluster.nodes.find(({ name }) => name !== leader.name)!;
+  const node = cluster.node(leader.name === "vault-1" ? "vault-2" : "vault-1");
   await node.kill();
   await waitFor("the sealed node", async () => (await cluster.call(node, "GET", "sys/seal-status")).body, PATIENT);
   await waitFor("the connection to Slack", async () => slack.connections() > 0 || undefined);
   await slack.as(PEOPLE.alice).slash("/vault", `runbook sealed-node cluster=prod node=${node.name}`);
   const task = await slack.waitForMessage((message) => holds(message, "operator unseal", '"actions"'), 90_000);
-  return { node, id: /run-[a-z\d]+/u.exec(JSON.stringify(task.blocks))![0] };
+  return { node, id: /run-[a-z\d]+/u.exec(JSON.stringify(task.blocks))?.[0] ?? "" };
 }
 
 async function metricNames({ address }: ServedProcess) {
