@@ -15,7 +15,7 @@ import { grow, startBenchCluster } from "./sized-cluster.ts";
 
 const BASELINE = "898a6c3e";
 const PROGRAM = "dist/main.js";
-const SCRAPES = Number(process.env["SEALWATCH_BENCH_SCRAPES"] ?? 7);
+const SCRAPES = Number(process.env["SEALWATCH_BENCH_SCRAPES"] ?? 15);
 const COUNTS = process.env["SEALWATCH_BENCH_COUNTS"] !== "off";
 const WARM_UP = 2;
 
@@ -52,7 +52,10 @@ async function count(cluster: OpenBaoCluster, { name, intervals, auditMb }: type
 /** `ownMs` covers a whole interval. */
 type Slot = Record<"scrapeMs" | "vaultMs" | "ownMs" | "connections", number>;
 
-/** Gives the median of each figure. The side `undefined` is the empty slot. */
+/**
+ * Gives the median of each figure, but the mean of `ownMs`: a full garbage collection doubles every second or third
+ * interval, so its median jumps between two values. The side `undefined` is the empty slot.
+ */
 async function takeTurns(cluster: OpenBaoCluster, sides: readonly (Side | undefined)[], scrapes = SCRAPES) {
   const vaultMs = async () => (await Promise.all(cluster.nodes.map(processorMs))).reduce((sum, each) => sum + each);
   const tallies = sides.map((side) => ({ side, slots: [] as Slot[], ownMs: 0, connections: 0 }));
@@ -69,8 +72,10 @@ async function takeTurns(cluster: OpenBaoCluster, sides: readonly (Side | undefi
       if (round >= 0) tally.slots.push({ scrapeMs, vaultMs: (await vaultMs()) - before, ...more });
       Object.assign(tally, totals);
     }
-  return (side: Side | undefined, figure: keyof Slot): number =>
-    median(tallies[sides.indexOf(side)]?.slots.map((slot) => slot[figure]) ?? []);
+  return (side: Side | undefined, figure: keyof Slot): number => {
+    const values = tallies[sides.indexOf(side)]?.slots.map((slot) => slot[figure]) ?? [];
+    return figure === "ownMs" ? values.reduce((sum, each) => sum + each) / values.length : median(values);
+  };
 }
 
 async function totalsOf(side: Side | undefined): Promise<Pick<Slot, "ownMs" | "connections">> {
