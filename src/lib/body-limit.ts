@@ -17,14 +17,15 @@ export function createBodyLimit(
   let [bytes, values, valueStart] = [0, 0, 0];
   let isXml: boolean | undefined;
   return (chunk) => {
-    for (const byte of chunk) {
-      bytes += 1;
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at] ?? 0;
       if (isMark[byte] !== true) continue;
       isXml ??= mayBeXml && byte === MARKS[0];
       if (isXml && byte !== MARKS[0]) continue;
       values += 1;
-      valueStart = bytes;
+      valueStart = bytes + at + 1;
     }
+    bytes += chunk.length;
     if (bytes > maxBytes) return `an answer has more than ${maxBytes} bytes`;
     if (values > maxValues) return `an answer has more than ${maxValues} values`;
     const isLong = isXml === true && bytes - valueStart > MAX_VALUE_BYTES;
