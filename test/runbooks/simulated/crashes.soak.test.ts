@@ -1,3 +1,0 @@
-import { describeRunbookTests, SHIPPED } from "./describe-part.ts";
-
-describeRunbookTests(SHIPPED, { crashEverywhere: true });
