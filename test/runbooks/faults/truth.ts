@@ -36,16 +36,25 @@ function lookUp({ environment, state }: End, token: string): number {
   return reply.kind === "answer" && reply.takesMs === undefined ? reply.response.statusCode : 0;
 }
 
+const servesClients = ({ system }: SimulatedClusterState): boolean =>
+  (system.pki ?? "good") === "good" &&
+  (system.backend ?? "works") === "works" &&
+  (system.pki !== undefined || ["succeeds", "only-others-fail"].includes(system.caller ?? "succeeds"));
+
+/** A run repairs one failure: that of its alert, else one in Vault, else one in secret delivery. */
+function haveClientsRecovered({ environment, inputs, setting, state, before }: End): boolean {
+  const fault = setting.faults?.find(({ delivery }) => delivery !== undefined)?.delivery;
+  const isDelivery = fault !== undefined && (inputs["alert"] === "VaultSecretStoreFailing" || servesClients(before));
+  return isDelivery ? environment.cluster.delivery() !== fault : servesClients(state);
+}
+
 /** What "Resolved" promises, by runbook. */
 export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "audit-device-failure": (end) => lookUp(end, "nobody's") === 403,
   "break-glass-root": (end) => lookUp(end, GENERATED_ROOT_TOKEN) === 403,
   "certificate-expiry": (end) =>
     known(end).every(({ name }) => ["good", "none"].includes(end.environment.cluster.certificateOf(name))),
-  "clients-failing": ({ state: { system } }) =>
-    (system.pki ?? "good") === "good" &&
-    (system.backend ?? "works") === "works" &&
-    (system.pki !== undefined || ["succeeds", "only-others-fail"].includes(system.caller ?? "succeeds")),
+  "clients-failing": haveClientsRecovered,
   diagnose: isLed,
   // Vault's standbys do not report their disks, so there the run relies on a person's confirmation, and says so.
   "disk-full": (end) =>
@@ -92,6 +101,9 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
 /** The steps whose purpose is to take the cluster down, or that work on one that was taken down. */
 const OUTAGES = /^(?:emergency-seal |rebuild-from-snapshot halt|rollback-upgrade (?:stop_all|halt|reopen)$)/u;
 
+/** The recovery loop's step before `peers.json`, under any prefix. A `stop` in a loop over nodes is a rolling restart. */
+const STOP_OF_SURVIVORS = /(?:^|\w[._])stop$/u;
+
 /** The harm that a person would do by carrying out what is shown; undefined if none. */
 export function harmOf(
   runbook: string,
@@ -105,7 +117,7 @@ export function harmOf(
     (node) => isMember(state, node) && !state.settings.nonVoters.includes(node.raftNodeId),
   );
   const needed = state.settings.storage === "raft" ? Math.floor(voters.length / 2) + 1 : 1;
-  if (order === "peers.json" || /(?:^|\.)stop$/u.test(step)) {
+  if (order === "peers.json" || STOP_OF_SURVIVORS.test(step)) {
     const running = voters.filter((node) => node.running && node.initialized);
     return voters.length === state.nodes.length && running.length >= needed ? "a quorum is running" : undefined;
   }
