@@ -433,8 +433,7 @@ tests:
   - name: the leader is lost during the fix although every node is unsealed
     cluster: { electionTakes: 25s, faults: [{ slow: disk }] }
     changes:
-      - { when: repair, after: 20s, do: [{ seal: vault-0 }, { unseal: vault-0 }] }
-      - { when: next, do: [{ slow: none }] }
+      - { when: repair, after: 20s, do: [{ seal: vault-0 }, { unseal: vault-0 }, { slow: none }] }
     expect:
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved

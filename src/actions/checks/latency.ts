@@ -1,6 +1,7 @@
 import { z } from "zod";
-import { defineCheck } from "../action.ts";
+import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
+import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import type { Host } from "../shared/host.ts";
 import { SLOW, formatNumber } from "../shared/latency/causes.ts";
 import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
@@ -21,7 +22,7 @@ export const latency = defineCheck({
     cause: z
       .enum(["healthy", "audit", "storage", "network", "leases", "client", "backend", "kms", "memory", "unknown"])
       .describe(
-        "The likeliest cause. `backend`: the requests of one mount wait, and no others. `unknown`: requests are slow, and no measurement explains it.",
+        "The likeliest cause. `backend`: the requests of one mount wait, and no others. `unknown`: requests are slow, and no measurement explains it; or the leader was lost meanwhile.",
       ),
     score: z
       .number()
@@ -131,9 +132,17 @@ export const latency = defineCheck({
   ],
   read: async (context) => {
     const { leader, facts } = await measureLatency(context);
-    return resultOf(leader.name, facts, diagnose(facts));
+    return resultOf(leader.name, facts, await confirmHealthy(context, leader.name, diagnose(facts)));
   },
 });
+
+/** A leader that is lost after the last probe leaves only fast probes and no metrics, which looks healthy. */
+async function confirmHealthy(context: ActionContext, leader: string, diagnosis: Diagnosis): Promise<Diagnosis> {
+  if (diagnosis.cause !== "healthy") return diagnosis;
+  const active = await unlessFailed(context, async () => await context.cluster.activeNode(nodeRead(context)));
+  if (active?.name === leader) return diagnosis;
+  return { ...diagnosis, cause: "unknown", score: 0, reason: "the leader was lost during the measurement" };
+}
 
 /**
  * The suggested quota is a tenth of the mount's traffic, but at least ten requests per second: sealwatch may share the

@@ -20,3 +20,23 @@ it.each([
 
   expect(numbers).toContain(says);
 });
+
+it.each([
+  { states: ["active", "standby"], cause: "healthy" },
+  { states: ["sealed", "standby"], cause: "unknown" },
+  { states: ["standby", "standby"], cause: "unknown" },
+  { states: ["standby", "active"], cause: "unknown" },
+] as const)("is $cause if the nodes are $states after the last probe", async ({ states, cause }) => {
+  const fake = createFakeCluster(["active", "standby"]);
+  const context = contextOf(fake);
+  let now = context.clock.now();
+  const lateAt = now + 4000;
+  const pause = async (ms: number) => {
+    now += ms;
+    if (now >= lateAt) for (const [index, state] of states.entries()) fake.node(`vault-${index}`).state = state;
+    await Promise.resolve();
+  };
+  const clock = { ...context.clock, now: () => now };
+
+  expect(await latency.read({ ...context, clock, services: { pause } }, {})).toMatchObject({ cause });
+});

@@ -32,6 +32,8 @@ const ADDED_TASK = /ManualBegun .* The rotation got no answer/u;
 const TIMED: Readonly<Record<string, readonly string[]>> = {
   // The new leader has led long enough before the old one returns.
   "people know that the leader's machine is sick, and the old leader comes back after ten seconds": ["path", "outcome"],
+  // The election is over meanwhile.
+  "the leader is lost during the fix although every node is unsealed": ["path"],
   // It has caught up meanwhile.
   "a replacement with the same name joins, is unsealed, and is followed until it has caught up": ["path"],
   // A process without a stored memory needs two polls to see the stall, which takes another round.
