@@ -10,10 +10,12 @@ import { EMERGENCY_COMMANDS, fillIn } from "./printed-commands.ts";
 jest.setTimeout(400_000);
 
 const SERVICES = "/api/v1/namespaces/vault/services";
+const MAINTENANCE = "openbao.org/maintenance";
 
 /** The test's kubelet serves neither `exec` nor `logs`. */
 const LINES = EMERGENCY_COMMANDS.filter((template) => /^kubectl (?!exec|logs)/u.test(template)).map((template) =>
   fillIn(template, { NAME: "clients", NUMBER: "1" })
+    .replaceAll(/\$\{k8s\.maintenance_annotation\}/gu, MAINTENANCE)
     .replaceAll(/\$\{k8s\.\w+\}/gu, "vault")
     .replaceAll(/\$\{set\.\w+\}/gu, "1")
     .replaceAll(/\$\{[^}]+\}/gu, "vault-0"),
@@ -35,9 +37,10 @@ describeWith(
         { runbooks: ["emergency-seal"], pods: { whenScaled: "Delete" } },
       );
       const { api, pods } = fixture;
-      const left = new Set([...LINES, ...FUNCTION_LINES]);
+      const lines = [...LINES, ...FUNCTION_LINES];
+      const left = new Set(lines);
       const run = async (part: string): Promise<string> => {
-        const line = [...left].find((each) => each.includes(part)) ?? "";
+        const line = [...left, ...lines].find((each) => each.includes(part)) ?? "";
         left.delete(line);
         return await runKubectl(fixture, line);
       };
@@ -47,13 +50,23 @@ describeWith(
       await api.admin("POST", SERVICES, { metadata: { name: "clients" }, spec });
       const routesToPod = async () =>
         selects({ matchLabels: (await api.admin("GET", `${SERVICES}/clients`)).spec.selector }, pod.labels);
+      const annotations = async () => (await api.admin("GET", `${SERVICES}/clients`)).metadata.annotations;
 
       expect(await run("services,networkpolicies")).toContain("clients");
+      await run("annotate --overwrite");
+      expect([await routesToPod(), await annotations()]).toEqual([false, { [MAINTENANCE]: "true" }]);
+      await run(":null");
+      await run(`${MAINTENANCE}-`);
+      expect([await routesToPod(), await annotations()]).toEqual([true, undefined]);
+
       await run('"closed"');
       expect(await run("get services")).toContain("incident=closed");
       expect(await routesToPod()).toBe(false);
       await run(":null");
       expect(await routesToPod()).toBe(true);
+
+      await runKubectl(fixture, "kubectl create deployment operator -n default --image=operator");
+      expect(await run("get deployments")).toContain("operator");
 
       for (const part of ["get pods", "describe pod"]) expect(await run(part)).toContain("vault-0");
       await run("delete pod");
