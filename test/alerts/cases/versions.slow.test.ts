@@ -8,7 +8,7 @@ import type { AlertTestCase } from "./test-case.ts";
 const TEST_CASE: AlertTestCase = {
   alert: "VaultVersionsDiffer",
   how: "One standby is upgraded, and the other nodes are forgotten",
-  inputs: { version: "2.7.2", snapshot: "before-upgrade.snap" },
+  inputs: { version: "2.7.2" },
   for: "10m",
   provoke: async ({ cluster }) => {
     const [standby] = await standbysOf(cluster);
