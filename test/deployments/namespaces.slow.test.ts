@@ -147,7 +147,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       expect(await fixture.terminal("status")).toMatch(
         /^prod: (?:Healthy|Unknown.*Not checked: broken-backup, stale-backup,)/su,
       );
-      expect(await fixture.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
+      expect(await fixture.terminal("doctor")).toMatch(/ok +permissions .*sys\/namespaces\//u);
       const { ended } = await runDrill(fixture, LEASES, { typed: skippedBy("alice", "unknown") });
       expect(ended.run).toMatchObject({ result: "stopped" });
       expect(pathOf(ended)).not.toContain("which");
