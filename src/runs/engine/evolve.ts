@@ -6,6 +6,7 @@ import { withBriefing } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted, polled } from "./evolve-call.ts";
+import { afterTakeover } from "./evolve-takeover.ts";
 import { gateClosed, type GateClosing } from "./evolve-gate.ts";
 import { withFallback } from "./fallback.ts";
 import { countingVotes } from "./gate-terms.ts";
@@ -177,7 +178,12 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   ProbeBegun: probing,
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
-  DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
+  DriverChanged: (run, { driver, at }) => ({
+    ...run,
+    driver,
+    epoch: run.epoch + 1,
+    phase: afterTakeover(run.phase, at),
+  }),
   Said: (run, { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...note }) => ({
     ...noted(votesExpired ? afterVotesExpired(run, note.at) : run, note),
     ...(restored && { gatesAtRestore: run.gates.length }),

@@ -54,6 +54,36 @@ describe("a wait", () => {
       { type: "StepStuck", failure: { message, retryable: true } },
     ]);
   });
+
+  it.each([
+    { when: "long before its deadline", at: T0 + MINUTE, failsAt: T0 + 2 * MINUTE },
+    { when: "just before its deadline", at: T0 + 2 * MINUTE - 1000, failsAt: T0 + 2 * MINUTE + 29_000 },
+    { when: "after its deadline", at: T0 + 10 * MINUTE, failsAt: T0 + 10.5 * MINUTE },
+  ])("has at least 30 s left after a takeover $when", ({ at, failsAt }) => {
+    const takenOver = () => given(...TO.waiting, { type: "take-over", at, driver: "host:2:b" });
+
+    expect(takenOver().when({ type: "tick", at: failsAt - 1 }).events).toEqual([]);
+    expect(takenOver().when({ type: "tick", at: failsAt }).events).toMatchObject([{ type: "StepStuck" }]);
+  });
+});
+
+describe("a goal", () => {
+  it("gets its timeout again after a takeover", () => {
+    const { send, open, run } = playBook(
+      bookOf([{ id: "hello", say: "Hello." }], {
+        goal: [{ check: "test.peers", expect: "result.known", timeout: "1m", shows: { yes: "Yes.", no: "no." } }],
+      }),
+    );
+    const missedAt = (at: number) =>
+      send({ type: "record-check", at, step: "$goal1", outcome: { ok: true, value: { known: false } } });
+
+    send({ type: "take-over", at: T0 + 10 * MINUTE, driver: "host:2:b" });
+    missedAt(T0 + 11 * MINUTE - 1);
+    expect(open().phase.name).toBe("checking");
+
+    missedAt(T0 + 11 * MINUTE);
+    expect(run()).toMatchObject({ result: "stopped" });
+  });
 });
 
 describe("a check", () => {
