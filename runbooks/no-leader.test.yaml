@@ -203,8 +203,15 @@ tests:
       outcome: resolved
       says: ["*Network: sealwatch reaches the API of vault-0, vault-1, but not", "Do not restart an unsealed node"]
 
+  - name: a leader that is elected late is not asked to step down
+    cluster: { electionTakes: 10m, faults: [{ stop: vault-0 }] }
+    changes:
+      - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - { when: clocks, do: [{ lead: vault-1 }] }
+    expect: { failures: [{ step: election, reason: timeout }], neverReaches: [hand_over], outcome: resolved }
+
   - name: the clocks are apart
-    cluster: { electionTakes: 2m, faults: [{ clockBehind: vault-2 }, { stop: vault-0 }] }
+    cluster: { electionTakes: 4m, faults: [{ clockBehind: vault-2 }, { stop: vault-0 }] }
     changes:
       - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
       - { when: repair, do: [{ ease: vault-2 }] }
@@ -215,7 +222,7 @@ tests:
       says: ["*Clock: wrong on vault-2. The skew is 39 s", "Begin with: Clock."]
 
   - name: a disk is full and processors are busy
-    cluster: { electionTakes: 2m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
+    cluster: { electionTakes: 4m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
     changes:
       - { when: start_node, after: 10s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
       - { when: repair, do: [{ ease: [vault-1, vault-2] }] }

@@ -63,7 +63,9 @@ names:
   only_leader_is_short: has(host) && host.alone_name == steps.now.node
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
   reported_sick: inputs.leader_sick && steps.views.leader in ["", steps.now.node]
-  leader_is_suspect: "!has(steps.lead) || reported_sick || only_leader_is_short || only_leader_clock_is_off"
+  had_leader: has(steps.next) && steps.next.leader != ""
+  is_flapping: had_leader && !has(steps.lead)
+  leader_is_suspect: is_flapping || reported_sick || only_leader_is_short || only_leader_clock_is_off
   handing_over: has(steps.hand_over) && steps.hand_over.answer
   outgoing_leader: "handing_over && !has(steps.repair) ? steps.now.node : steps.attempts.outgoing"
   found_leader: has(steps.lead) || has(steps.step_down) || has(steps.repair)
@@ -122,7 +124,7 @@ steps:
         steps:
           - id: lead
             title: Wait for a stable leader
-            when: has(steps.next) && steps.next.leader != ""
+            when: had_leader
             wait: vault.stability
             until: result.stable && result.leads_seconds >= stable_seconds
             timeout: 1m
@@ -185,7 +187,7 @@ steps:
                   - id: hand_over
                     title: Should `${steps.now.node}` step down?
                     ask:
-                      - { when: has(steps.lead), say: It is the active node. }
+                      - { when: "!is_flapping", say: It is the active node. }
                       - else: It is active now, but leadership is flapping.
                       - when: only_leader_is_short
                         say: Only its host is overloaded (${host.words.filter(line, line.startsWith(steps.now.node + ":"))}).
