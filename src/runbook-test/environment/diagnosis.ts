@@ -13,7 +13,7 @@ import type { TestEnvironment } from "./test-environment.ts";
 
 /** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
 export function simulatedDiagnosis(
-  { name, cluster, store, time }: TestEnvironment,
+  { name, cluster, store, time, memory }: TestEnvironment,
   { runs = [] }: ClusterSetting,
   testStart: Timestamp,
 ): ActionServices {
@@ -32,7 +32,7 @@ export function simulatedDiagnosis(
     };
   });
   const refreshDelivery = async (): Promise<void> => await simulatedRefresh(cluster.delivery());
-  const diagnosis = withSources({ ...createDiagnosis(), refreshDelivery }, () => ({
+  const diagnosis = withSources({ ...createDiagnosis(memory), refreshDelivery }, () => ({
     backups: () => [],
     delivery: simulatedDelivery(cluster.delivery(), time.clock.now()),
     keys: async (deadline) => await request(name, deadline),

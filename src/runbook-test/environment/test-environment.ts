@@ -1,5 +1,6 @@
 import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
 import type { SnapshotStore } from "../../backup/snapshot-target.ts";
+import { createDiagnosisMemory, type DiagnosisMemory } from "../../diagnosis/diagnosis.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
@@ -44,6 +45,8 @@ type DeliverCall<T> = (attempt: AttemptEvent | undefined) => {
 export type TestEnvironment = {
   readonly time: VirtualTime;
   readonly store: LocalStore;
+  /** Survives a crash, as the stored memory of a server does. */
+  readonly memory: DiagnosisMemory;
   readonly cluster: InProcessCluster;
   readonly script: Script;
   readonly name: string;
@@ -126,6 +129,7 @@ type AttemptEvent = Extract<RunEvent, { type: "StepAttempted" }>;
 class InMemoryEnvironment implements TestEnvironment {
   readonly time: VirtualTime;
   readonly store: LocalStore;
+  readonly memory: DiagnosisMemory = createDiagnosisMemory();
   readonly cluster: InProcessCluster;
   readonly script: Script;
   readonly name: string;
