@@ -36,8 +36,6 @@ const TIMED: Readonly<Record<string, readonly string[]>> = {
   "the leader is lost during the fix although every node is unsealed": ["path"],
   // It has caught up meanwhile.
   "a replacement with the same name joins, is unsealed, and is followed until it has caught up": ["path"],
-  // A process without a stored memory needs two polls to see the stall, which takes another round.
-  "a node stays behind, and none is touched until it has caught up": ["path"],
 };
 
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
