@@ -141,7 +141,8 @@ async function confirmHealthy(context: ActionContext, leader: string, diagnosis:
   if (diagnosis.cause !== "healthy") return diagnosis;
   const active = await unlessFailed(context, async () => await context.cluster.activeNode(nodeRead(context)));
   if (active?.name === leader) return diagnosis;
-  return { ...diagnosis, cause: "unknown", score: 0, reason: "the leader was lost during the measurement" };
+  const reason = `${leader} stopped answering as the leader during the measurement`;
+  return { ...diagnosis, cause: "unknown", score: 0, reason };
 }
 
 /**
