@@ -1,11 +1,8 @@
-import { describe, expect, it, jest } from "@jest/globals";
+import { describe, expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { findBinary, requireBinary } from "./binaries.ts";
 import type { Tool } from "./binaries.ts";
 import { tierOf } from "./tiers.ts";
-
-/* Servers start slowly on a busy machine; what waits inside has its own, shorter deadlines with better messages. A file's own time-out comes later and wins. */
-jest.setTimeout(120_000);
 
 export const PRODUCTS = { vault: "Vault", openbao: "OpenBao" } as const;
 
