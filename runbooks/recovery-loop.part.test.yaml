@@ -68,7 +68,8 @@ tests:
     cluster:
       { votesAfter: 1h, faults: [{ expel: vault-2 }, { empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     people: [{ at: cause, skip: no idea }, { at: go_on, answer: false }]
-    expect: { outcome: resolved, failures: [{ step: catch_up, reason: timeout }], reaches: [left_over] }
+    expect:
+      { outcome: resolved, failures: [{ step: catch_up, reason: timeout }], reaches: [left_over], says: [power it off] }
 
   - name: other storage is fixed first, and its nodes are never given up
     cluster: { storage: postgresql, faults: [{ stop: vault-2 }, { storage: down }] }
@@ -238,6 +239,12 @@ tests:
     cluster: { faults: *two_stopped }
     people: [{ at: way, skip: unknown }, { at: copies, confirm: true }, { at: stop, skip: the owner objects }]
     expect: { outcome: stopped, neverReaches: [peers] }
+
+  - name: three survivors may lose the writes that only one of them has
+    inputs: { suspects: quorum }
+    cluster: { nodes: 7, faults: [{ stop: vault-3 }, { stop: vault-4 }, { stop: vault-5 }, { stop: vault-6 }] }
+    people: [{ at: way, skip: unknown }, { at: copies, confirm: true }, { at: stop, skip: the owner objects }]
+    expect: { outcome: stopped, says: [most survivors lack], neverReaches: [peers] }
 
   - name: the cluster's name is asked for although the survivor has already stopped
     inputs: { suspects: quorum }

@@ -26,6 +26,8 @@ names:
   # On the usual way out of a lost quorum, one task starts the nodes and unseals them.
   also_unseals: inputs.suspects == "quorum" && for_quorum && needs_shares
   awaits_shares: also_unseals && result.awaits_shares
+  # Two survivors need each other's vote, so the newer data wins. Of three, two with older data can elect a leader.
+  minority_loss: 'next.nodes.size() > 2 ? ", and perhaps those that most survivors lack" : ""'
   kms_test: kmsTestCommand("", next.seal)
   has_version: next.version != ""
   install_first: has_version && !in_pods
@@ -291,7 +293,7 @@ steps:
               - { when: next.failed != "", say: '"${next.failed}" had no effect.' }
               - ${next.reason}
               - "Look for the cause: `${logCommand(next.node)}`"
-              - when: next.subject == "retry" && next.node_state in ["sealed", "hanging"]
+              - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]
                 say: If its machine or data is broken, power it off. The run then leads you to a replacement.
               - 'Next is "${next.following}".'
             answer: { type: bool }
@@ -504,7 +506,8 @@ steps:
               typed: true
               irreversible: >-
                 You stop ${next.nodes} and rebuild the cluster without ${next.lost_names}. Writes that only the lost nodes
-                had are lost for good. The only way back is your copies, on all survivors, before anything new is written.
+                had are lost for good${minority_loss}. The only way back is your copies, on all survivors, before anything new
+                is written.
             manual:
               - when: in_pods
                 say: Make sure that `podManagementPolicy` is `Parallel`, or a survivor cannot start behind a lost pod.
@@ -552,7 +555,7 @@ steps:
             when: kind == "ask-recovery"
             ask:
               - A recovery of ${next.nodes} has begun. ${next.summary}
-              - Going on stops ${next.lost_names} for good, and loses the writes that only they have.
+              - Going on stops ${next.lost_names} for good, and loses the writes that only they have${minority_loss}.
               - To undo it, first delete `raft/peers.json` on each survivor, or restore the copy of one that has started with it.
             answer: { type: bool }
             labels: { "yes": Go on, "no": It is undone }

@@ -20,7 +20,7 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
   if (isStarting(context, node)) return { kind: "wait", subject: "startup" };
   switch (node.state) {
     case "unsealed":
-      return node.isHealthy || context.leader === undefined ? undefined : waitThenFix(context, node);
+      return node.isHealthy || context.leader === undefined ? undefined : reconnect(context, node);
     case "sealed":
       return unseal(context, node);
     case "migrating":
@@ -76,10 +76,16 @@ function waitThenFix({ history }: RecoveryContext, { name, isStuck = false }: Re
   return (isStuck && !wasRepaired) || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
+/** Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop. */
+function reconnect(context: RecoveryContext, node: RecoveryNode): MemberStep {
+  const isReplaceable = context.ha === "raft" && node.mayStop && node.name !== context.leader;
+  return isReplaceable && hasFailed(context.history, "fix", node.name) ? RETRY : waitThenFix(context, node);
+}
+
 /** Key holders are not woken for a node that certainly cannot bring the quorum back. */
 function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
-  const { isQuorumLost, membership, intent, seal, history, nodes } = context;
-  const isCertain = membership !== "assumed" && nodes.every(({ state }) => state !== "unreachable");
+  const { isQuorumLost, isDeadlocked, membership, intent, seal, history, nodes } = context;
+  const isCertain = membership !== "assumed" && !isDeadlocked && nodes.every(({ state }) => state !== "unreachable");
   // A lone survivor is rarely the only voter, so people who suspect a loss are first asked about the others.
   const asksFirst =
     intent.suspects === "quorum" && history.gone.length === 0 && nodes.filter(runsWithData).length === 1;

@@ -110,6 +110,26 @@ describe("after a step", () => {
     expect(follow([{ nodes: { "vault-2": "closed" } }, "yes"], [lost, "yes"])).toBe("wait");
   });
 
+  it.each([
+    ["the others have a quorum", members[1], "retry"],
+    ["the quorum may need it", member("vault-1", { voter: false, staysNonVoter: true }), undefined],
+  ])("offers to replace an unsealed node that nobody can fix only if it may stop: %s", (_name, other, subject) => {
+    const state = recoveryStateOf(
+      evaluateSketch({
+        nodes: { "vault-2": { health: { haConnectionHealthy: false } } },
+        facts: { members: [members[0], other, member("vault-2", { healthy: false, lastContactMs: 60_000 })] },
+      }),
+    );
+    const { history } = advanceRecovery(state, {}, NO_HISTORY, "withdrawn");
+
+    expect(history.pending?.kind).toBe("fix");
+    expect(advanceRecovery(state, {}, history, "skipped").step).toEqual({
+      kind: "ask-continue",
+      nodes: ["vault-2"],
+      subject,
+    });
+  });
+
   it("does not restart an empty node that is sealed while it joins", () => {
     const joining = (state): Sketch => ({ nodes: { "vault-0": transit, "vault-2": { state, ...transit } } });
 
@@ -139,6 +159,18 @@ describe("when steps have no effect", () => {
       "ask-lost",
       "copy-data",
     ]);
+  });
+
+  it("unseals a non-voter before peers.json if a failed election has disproved the list of members", () => {
+    const value = [...members, member("vault-3", { voter: false, staysNonVoter: true })];
+    const sketch: Sketch = {
+      leaderStatus: { by: "nobody" },
+      nodes: { ...LEADER_DEAD, "vault-3": { state: "sealed" } },
+      last: { members: { ...last.members, value } },
+    };
+    const history = { ...NO_HISTORY, deadlocked: ["vault-1", "vault-2"], gone: ["vault-0"] };
+
+    expect(stepsOf(sketch, 1, history)).toEqual(["unseal"]);
   });
 
   it("gives up no data while every voter is unsealed", () => {

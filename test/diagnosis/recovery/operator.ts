@@ -11,8 +11,11 @@ const onEach =
     for (const index of nodes) for (const act of acts) act(model, index);
   };
 
+/** People confirm the loss of the writes that most survivors lack. */
 function confirmLoss(model: Model, survivors: number[]): void {
-  model.writes = model.writes.filter((holders) => (holders & maskOf(survivors)) !== 0);
+  model.writes = model.writes.filter(
+    (holders) => survivors.filter((index) => has(holders, index)).length >= survivors.length / 2,
+  );
 }
 
 /** The worst case: a machine that a recovery has given up works again by the time somebody is told to start it. */
@@ -20,6 +23,11 @@ function revive({ nodes, recoveries }: Model, index: number): void {
   const isLeftBehind = nodes.some(({ lineage, disk }) => disk === "intact" && lineage > nodes[index].lineage);
   if (recoveries > 0 && isLeftBehind && nodes[index].disk === "dead" && nodes[index].file === 0)
     nodes[index].disk = "intact";
+}
+
+/** It got no data, or it missed the `peers.json` that the leader has read. */
+function hasBrokenData({ nodes, leader }: Model, index: number): boolean {
+  return nodes[index].disk === "partial" || (leader !== -1 && nodes[index].lineage !== nodes[leader].lineage);
 }
 
 const WORK: Partial<Record<StepKind, Work>> = {
@@ -48,7 +56,7 @@ const WORK: Partial<Record<StepKind, Work>> = {
   "ask-rejoin": () => "yes",
   // The question says to power off a node whose data is broken.
   "ask-continue": (model, nodes, { subject }) => {
-    for (const index of nodes) if (subject === "retry" && model.nodes[index].disk === "partial") wipe(model, index);
+    for (const index of nodes) if (subject === "retry" && hasBrokenData(model, index)) wipe(model, index);
     return "yes";
   },
   "ask-recovery": (model, survivors) => {
