@@ -10,8 +10,8 @@ import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 
-/** The lines that the policy of 1.0.0 lacks. A token with that policy must still pass. */
-const OPTIONAL = /pki|sys\/namespaces|sys\/in-flight-req/u;
+/** The lines that the policy of a release lacks. A token with that policy must still pass. */
+const OPTIONAL = /pki|sys\/namespaces|sys\/in-flight-req|sys\/ha-status/u;
 
 describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () => {
   let bao: OpenBaoCluster;

@@ -129,13 +129,15 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
   });
   afterAll(async () => await api[Symbol.asyncDispose]());
 
-  it("needs no more than the chart's role, which permits list and watch of pods there and nothing else", async () => {
+  it("needs no more than the chart's role, which permits reading pods and their logs there and nothing else", async () => {
     const status = async (path: string): Promise<number> => await api.statusOf(account, path);
 
     expect(await status(PODS)).toBe(200);
     expect(await status(`${PODS}?watch=true&timeoutSeconds=1`)).toBe(200);
-    expect(await status(`${PODS}/vault-0`)).toBe(403);
-    expect(await status(`${PODS}/vault-0/log`)).toBe(403);
+    expect(await status(`${PODS}/vault-0`)).toBe(200);
+    // No kubelet runs the pod, so its log is empty.
+    expect(await status(`${PODS}/vault-0/log`)).toBe(204);
+    expect(await status(`${PODS}/vault-0/exec`)).toBe(403);
     expect(await status("/api/v1/namespaces/vault/secrets")).toBe(403);
     expect(await status("/api/v1/namespaces/vault/configmaps")).toBe(403);
     expect(await status("/api/v1/namespaces/monitoring/pods")).toBe(403);
