@@ -31,7 +31,7 @@ jobs:
           cache: false
       - run: npm ci
       - run: npm run test:tools
-      - run: npm run test:all -- --both-products --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: npm run test:all -- --both-products --fresh --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:
@@ -47,6 +47,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0
       - uses: actions/download-artifact@v5
         with:
           pattern: results-*

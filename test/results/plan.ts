@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildArgv } from "jest";
-import { cleanCommit } from "./commit.ts";
+import { testedCommit } from "./commit.ts";
 
 /** For the runner and the environment. An argument carries them, because a Jest inside a test would inherit variables. */
 type RunOptions = { readonly commit: string | undefined; readonly resume: boolean; readonly oneProduct: boolean };
@@ -31,7 +31,7 @@ export async function planRun(given: readonly string[], root: string): Promise<P
   const isSelection = patterns.length > 0 || hasAny(SELECTORS);
   const isSoak = given.includes("--soak");
   const options: RunOptions = {
-    commit: cleanCommit(root),
+    commit: testedCommit(root),
     resume: !isSelection && !given.includes("--fresh"),
     oneProduct: !isSelection && !given.includes("--both-products"),
   };

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
-import { globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { tierOf } from "../support/tiers.ts";
+import { SAVED_RECORDS } from "./commit.ts";
 
 /** One file of JSON lines for each run of Jest. To join shards, copy their files into it. */
 export const RESULTS = ".cache/results";
@@ -21,13 +23,17 @@ export type FileRecord = {
   readonly proofs: readonly { readonly id: string; readonly passed: boolean; readonly version: string }[];
 };
 
-/** Oldest first. */
+/** This machine's records and the saved ones, each once, oldest first. */
 export function readRecords(root: string): readonly FileRecord[] {
-  const folder = join(root, RESULTS);
-  return globSync("*.jsonl", { cwd: folder })
-    .flatMap((name) => readFileSync(join(folder, name), "utf8").split("\n"))
-    .flatMap(parseRecord)
-    .sort((left, right) => left.at - right.at);
+  const files = globSync([SAVED_RECORDS, `${RESULTS}/*.jsonl`], { cwd: root });
+  const lines = new Set(files.flatMap((file) => readFileSync(join(root, file), "utf8").split(/\r?\n/u)));
+  return [...lines].flatMap(parseRecord).sort((left, right) => left.at - right.at);
+}
+
+/** Once committed, they let another machine continue the run. The unit tier is quicker to repeat than to keep. */
+export function saveRecords(root: string, records: readonly FileRecord[]): void {
+  const lines = records.filter(({ file }) => tierOf(file) !== "unit").map((record) => `${JSON.stringify(record)}\n`);
+  writeFileSync(join(root, SAVED_RECORDS), lines.join(""));
 }
 
 /** Skips a line that a kill truncated, and one in another format. */

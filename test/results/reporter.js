@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { readVersion } from "../support/binaries.ts";
 import { FULL_RUN, tierOf } from "../support/tiers.ts";
-import { cleanCommit } from "./commit.ts";
+import { testedCommit } from "./commit.ts";
 import { OTHER_PRODUCT } from "./products.ts";
 import { RESULTS, settingsDigest } from "./records.ts";
 import { proofOf } from "./subjects.ts";
@@ -19,7 +19,7 @@ export default class ResultsReporter {
 
   constructor(config) {
     this.#config = config;
-    this.#commit = cleanCommit(config.rootDir);
+    this.#commit = testedCommit(config.rootDir);
   }
 
   async onTestFileResult({ path }, { testResults, testExecError, numFailingTests, perfStats }) {
@@ -45,7 +45,7 @@ export default class ResultsReporter {
 
   /** Workers cache modules, so undoing a change does not make the rest of the run count again. */
   #checkCommit() {
-    if (this.#commit === undefined || cleanCommit(this.#config.rootDir) === this.#commit) return;
+    if (this.#commit === undefined || testedCommit(this.#config.rootDir) === this.#commit) return;
     this.#commit = undefined;
     process.stderr.write("The working tree has changed, so the rest of this run counts for no commit.\n");
   }

@@ -7,6 +7,7 @@ import { packageRoot } from "../../src/lib/package/files.ts";
 import config from "../../tools/jest.config.js";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
 import { DURATIONS, TABLE } from "./commit.ts";
+import { readRecords, RESULTS, saveRecords } from "./records.ts";
 
 const ALL = ["c", "b1", "b2", "a"];
 let directory: TemporaryDirectory;
@@ -18,7 +19,7 @@ function write(file: string, text: string): void {
 
 function commit(): void {
   const options = "-c user.name=test -c user.email=test@example.org -c commit.gpgsign=false";
-  execFileSync("sh", ["-c", `git init -q && git add . && git ${options} commit -q --allow-empty -m test`], {
+  execFileSync("sh", ["-c", `git init -q && git add . && git ${options} commit -q -m test`], {
     cwd: directory.path,
   });
 }
@@ -86,6 +87,23 @@ it("repeats everything on request, with other settings and at another commit", (
   run();
   expect(run(["--fresh"]).ran).toHaveLength(ALL.length);
   expect(run([], { SEALWATCH_SEED: "-7" }).ran).toHaveLength(ALL.length);
+  write("source", "");
+  commit();
+  expect(run().ran).toHaveLength(ALL.length);
+});
+
+it("continues on another machine from the committed records, until anything else changes", () => {
+  run([], { FAIL: "a" });
+  const records = readRecords(directory.path);
+  saveRecords(directory.path, records);
+  expect(readRecords(directory.path)).toEqual(records);
+  write(TABLE, "");
+  commit();
+  rmSync(join(directory.path, RESULTS), { recursive: true });
+
+  expect(run()).toMatchObject({ status: 0, ran: ["a"] });
+
+  write("source", "");
   commit();
   expect(run().ran).toHaveLength(ALL.length);
 });

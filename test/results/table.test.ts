@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { FileRecord } from "./records.ts";
 import type { Proof } from "./subjects.ts";
-import { resultRows } from "./table.ts";
+import { resultRows, tierRows } from "./table.ts";
 
 const drill = (id: string, server = "vault") =>
   ({ id, file: id, kind: "runbook", subject: "upgrade", server }) as Proof;
@@ -42,5 +42,19 @@ describe("a row of the results table", () => {
       ["`upgrade`", "OpenBao", "-", "not run", "0 of 1"],
       ["`upgrade`", "Vault", "1.21.4", "passed", "1 of 1"],
     ]);
+  });
+});
+
+describe("the count of a tier's files", () => {
+  const [A, B] = ["a.slow.test.ts", "b.slow.test.ts"];
+
+  it.each([
+    ["takes a file's last result", [ran(A, false), ran(A, true), ran(B, true), ran(B, false)], ["1", "1", "0"]],
+    ["does not count a partial pass", [ran(A, true, { scope: "partial" })], ["0", "0", "2"]],
+    ["keeps a failure after a partial pass", [ran(A, false), ran(A, true, { scope: "partial" })], ["0", "1", "1"]],
+    ["ignores another commit", [ran(A, true, { commit: "old" })], ["0", "0", "2"]],
+    ["ignores a file that is gone", [ran("c.slow.test.ts", true)], ["0", "0", "2"]],
+  ])("%s", (_name, records, counts) => {
+    expect(tierRows([A, B, "d.core.test.ts"], records, "new")).toContainEqual(["slow", "2", ...counts]);
   });
 });
