@@ -304,6 +304,10 @@ tests:
       outcome: stopped
       says: ["Unknown cause: requests average 700 ms", "has not stayed normal"]
 
+  - name: the leader is sealed while the goal is measured, which is neither fast nor slow
+    changes: [{ when: normal, after: 4500ms, do: [{ seal: vault-0 }] }]
+    expect: { outcome: stopped, says: [not confirmed as normal], saysNot: [still slow] }
+
   - name: the follower that is fast has not caught up
     cluster: { faults: [{ slow: disk }, { lag: [vault-1, vault-2] }] }
     changes:

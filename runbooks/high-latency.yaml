@@ -77,7 +77,10 @@ names:
 goal:
   - check: vault.latency
     expect: result.cause == "healthy"
-    shows: { yes: Requests are fast., no: "requests are still slow: ${result.reason}." }
+    shows:
+      yes: Requests are fast.
+      # The cause is also unknown if the leader stopped answering, however fast it was.
+      no: '${result.cause == "unknown" ? "latency is not confirmed as normal" : "requests are still slow"}: ${result.reason}.'
 steps:
   - { id: look, phase: Measure, title: Check the cluster, include: first-look }
   - id: attempt
@@ -245,7 +248,7 @@ steps:
                       check: vault.latency
                       until: result.cause == "healthy"
                       progress: &progress
-                        - { when: result.cause == cause, say: Still slow. }
+                        - { when: result.cause == cause && cause != "unknown", say: Still slow. }
                         - else: ${result.finding}
                       every: 15s
                   - { id: again, title: Measure again, check: vault.latency }
