@@ -52,7 +52,7 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
           ? { type: "shamir" }
           : { type: "transit", from: kms, ...(product === "openbao" && { checkEvery: "5s" }) },
       // The links run in this process, and stall while it is busy.
-      ...(scenario.faults.some(({ kind }) => kind === "cut") && { links: true, multiplier: 2 }),
+      ...(scenario.faults.some(({ kind }) => kind === "cut" || kind === "break") && { links: true, multiplier: 2 }),
     }),
   );
   const { cluster } = fixture;

@@ -16,6 +16,8 @@ export type GroundTruth = {
   /** Both return whether there was something to repair. */
   readonly repairKms: () => Promise<boolean>;
   readonly repairNetwork: (nodes: readonly OpenBaoNode[]) => boolean;
+  /** Of these nodes, only those whose machine is broken. */
+  readonly powerOffBroken: (nodes: readonly OpenBaoNode[]) => Promise<void>;
 };
 
 export type Faults = GroundTruth & {
@@ -41,6 +43,7 @@ export async function prepareFaults(
   const nodes = [leader, ...othersThan(cluster, leader)];
   const pending = new Set(scenario.faults);
   const [lost, removed, cut] = [new Set<OpenBaoNode>(), new Set<OpenBaoNode>(), new Set<OpenBaoNode>()];
+  const broken = new Set<OpenBaoNode>();
   let isKmsSealed = false;
   let task = -1;
 
@@ -111,8 +114,9 @@ export async function prepareFaults(
         isKmsSealed = true;
         break;
       case "cut":
+      case "break":
         node.link?.cut();
-        cut.add(node);
+        (kind === "cut" ? cut : broken).add(node);
         await delay(LAST_CONTACT_MS);
     }
     return true;
@@ -180,6 +184,13 @@ export async function prepareFaults(
         transcript.add(`REPAIR the raft link of ${node.name}`);
       }
       return found.length > 0;
+    },
+    powerOffBroken: async (checked) => {
+      for (const node of checked.filter((each) => broken.delete(each))) {
+        await apply("damage", node);
+        node.link?.reconnect();
+        transcript.add(`POWER OFF ${node.name}`);
+      }
     },
   };
 }

@@ -1,7 +1,9 @@
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { createDice, type Dice } from "../../support/dice.ts";
 
-export type FaultKind = "kill" | "restart" | "seal" | "freeze" | "empty" | "damage" | "remove" | "seal-kms" | "cut";
+/** `break` is a `cut` that nobody can repair: the node runs on, and is of no use once it is powered off. */
+export type FaultKind =
+  "kill" | "restart" | "seal" | "freeze" | "empty" | "damage" | "remove" | "seal-kms" | "cut" | "break";
 
 export type Fault = {
   readonly kind: FaultKind;
@@ -57,6 +59,14 @@ export const NAMED: readonly Scenario[] = [
     ...VAULT_WITH_TRANSIT,
     runbook: "upgrade",
     faults: [{ kind: "kill", node: "bystander", task: 1, moment: "stopped" }],
+  },
+  {
+    name: "broken-machine",
+    product: "openbao",
+    seal: "shamir",
+    nodes: 3,
+    runbook: "recover-cluster",
+    faults: [{ kind: "break", node: 1, ...AT_START }],
   },
 ];
 
