@@ -294,7 +294,9 @@ steps:
               - ${next.reason}
               - "Look for the cause: `${logCommand(next.node)}`"
               - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]
-                say: If its machine or data is broken, power it off. The run then leads you to a replacement.
+                say: >-
+                  If the machine or data of `${next.node}` is broken, power it off and go on. When asked to start it, answer
+                  that it does not start. The run then leads you to a replacement.
               - 'Next is "${next.following}".'
             answer: { type: bool }
             labels: { "yes": Go on, "no": Leave it for now }

@@ -15,7 +15,7 @@ const LOSS = /\bwrites?\b[^.]*\blost\b|\bloses? (?:every|all|the)\b[^.]*\bwrites
 const REPAIR_KMS = /\b(?:Restore|Fix|Repair|[Uu]nseal) (?:the |its )?(?:KMS|transit)\b/u;
 const REPAIR_NETWORK =
   /\b(?:check|fix|repair|restore|open|reconnect)\b.*\b(?:(?<!sealwatch's own )network|firewalls?|cluster port|port 8201)\b/iu;
-const POWER_OFF = /\bbroken, power it off\b/u;
+const POWER_OFF = /[^.]*\bis broken, power it off\b/u;
 const CHANGES_A_NODE = /systemctl (?:start|stop|restart)|operator unseal/u;
 
 /** There is no attacker, so the operator only confirms these. emergency-seal-commands.slow.test.ts runs their commands. */
@@ -70,7 +70,7 @@ const HANDLERS: Readonly<Record<Screen["kind"], (session: Session, screen: Scree
 
 async function answerQuestion(session: Session, screen: Screen): Promise<void> {
   await session.runCommands(screen);
-  if (POWER_OFF.test(screen.text)) await session.faults.powerOffBroken(nodesIn(session, screen.title));
+  await session.faults.powerOffBroken(nodesIn(session, POWER_OFF.exec(screen.text)?.[0] ?? ""));
   const answer = await answerTo(session, screen);
   if (typeof answer !== "string") return void (await session.phone.press(screen, findLabel(screen, answer)));
   const form = await session.phone.press(screen, findLabel(screen, /^(?:Continue|Answer)…/u), { type: () => answer });
