@@ -2,6 +2,7 @@ import { mkdir, rename, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { TEST_CASE_SPEED } from "../../support/rules.ts";
 import { runTestCases } from "./run-test-cases.ts";
@@ -67,8 +68,13 @@ function eventCase({
       const fired = (await prometheus.alerts()).find(({ labels }) => labels["alertname"] === alert);
       return async () => {
         const [, command = ""] = /`sealwatch ([^`]+)`/u.exec(fired?.annotations["description"] ?? "") ?? [];
-        const lines = (await terminal(...command.split(" "))).split("\n");
-        expect(lines.filter((line) => line.includes(path))).toContainEqual(expect.stringContaining(caller));
+        const namesBoth = async (): Promise<true> => {
+          const lines = (await terminal(...command.split(" "))).split("\n");
+          expect(lines.filter((line) => line.includes(path))).toContainEqual(expect.stringContaining(caller));
+          return true;
+        };
+        // Only the server knows what is unusual. It stores that every five seconds, and the test's alerts are quicker.
+        await waitFor(`${caller} in "${command}"`, namesBoth, { timeoutMs: 15_000, everyMs: 1000 });
         expect(JSON.stringify(fired) + (await scrape())).not.toMatch(/deployer|visitor|payroll/u);
         // Denials count for five real minutes.
         if (alert === "VaultDenialsBurst")
