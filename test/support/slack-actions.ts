@@ -5,7 +5,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { answerOptions, exitLabels } from "../../src/runs/screen/request.ts";
 import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
-import { ACTIONS, BLOCKS, numbered, VIEWS } from "../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS, numbered, VIEWS, writeValue } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 
 const PATIENCE_MS = 30_000;
@@ -150,10 +150,12 @@ export async function giveUp(
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
   // The message of an earlier question keeps its buttons until Slack has taken the edit.
   const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
+  // A wait has its button on the card, which may still show the wait before it.
+  const target = how.what === "abort" ? run.id : writeValue(run.id, `${stepOf(run)}@`);
   const message = await fixture.slack.waitForMessage(
     (candidate) =>
       JSON.stringify(candidate.metadata ?? {}).includes(question) &&
-      holds(candidate, `"action_id":"${action}"`, run.id),
+      holds(candidate, `"action_id":"${action}"`, target),
     PATIENCE_MS,
   );
   await press(fixture, person, message, action);
