@@ -304,8 +304,12 @@ tests:
       outcome: stopped
       says: ["Unknown cause: requests average 700 ms", "has not stayed normal"]
 
-  - name: the leader is sealed while the goal is measured, which is neither fast nor slow
-    changes: [{ when: normal, after: 4500ms, do: [{ seal: vault-0 }] }]
+  - name: the last measurement finds a slow disk
+    changes: [{ when: normal, do: [{ slow: disk }] }]
+    expect: { outcome: stopped, says: [still slow] }
+
+  - name: the last measurement is not normal, and has no cause
+    changes: [{ when: normal, do: [{ slow: backend }] }]
     expect: { outcome: stopped, says: [not confirmed as normal], saysNot: [still slow] }
 
   - name: the follower that is fast has not caught up
