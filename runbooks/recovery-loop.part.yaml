@@ -293,11 +293,11 @@ steps:
               - { when: next.failed != "", say: '"${next.failed}" had no effect.' }
               - ${next.reason}
               - "Look for the cause: `${logCommand(next.node)}`"
+              - 'Next is "${next.following}".'
               - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]
                 say: >-
                   If the machine or data of `${next.node}` is broken, power it off and go on. When asked to start it, answer
                   that it does not start. The run then leads you to a replacement.
-              - 'Next is "${next.following}".'
             answer: { type: bool }
             labels: { "yes": Go on, "no": Leave it for now }
 
