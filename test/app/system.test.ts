@@ -80,11 +80,14 @@ describe("terminalUser", () => {
   });
 
   (process.getuid?.() === 0 ? it : it.skip)("is `uid:N` for a user without a name", () => {
-    const output = execFileSync(
-      process.execPath,
-      ["--input-type=module", "--eval", 'console.log((await import("./src/app/system.ts")).terminalUser())'],
-      { env: { PATH: process.env["PATH"] }, uid: 4009, gid: 4009, encoding: "utf8" },
-    );
+    // The user changes after the import, because only root may be able to read the checkout.
+    const script = `const { terminalUser } = await import("./src/app/system.ts");
+      process.setuid(4009);
+      console.log(terminalUser());`;
+    const output = execFileSync(process.execPath, ["--input-type=module", "--eval", script], {
+      env: { PATH: process.env["PATH"] },
+      encoding: "utf8",
+    });
     expect(output.trim()).toBe("uid:4009");
   });
 });
