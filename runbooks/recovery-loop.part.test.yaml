@@ -35,6 +35,7 @@ tests:
     changes:
       - { when: gone, after: 1s, do: [{ start: vault-2 }, { unseal: vault-2 }, { lag: vault-2 }] }
       - { when: catch_up, do: [{ catchUp: vault-2 }] }
+      - { when: cause, do: [{ catchUp: vault-2 }] }
     expect: { outcome: resolved, reaches: [catch_up], neverReaches: [remove, go_on, left_over] }
 
   - name: a node whose data is intact is started, not removed

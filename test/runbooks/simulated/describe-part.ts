@@ -36,6 +36,11 @@ const TIMED: Readonly<Record<string, readonly string[]>> = {
   "the leader is lost during the fix although every node is unsealed": ["path"],
   // It has caught up meanwhile.
   "a replacement with the same name joins, is unsealed, and is followed until it has caught up": ["path"],
+  // It has stood still for so long that its log is asked for at once.
+  "the question about a loss is withdrawn when the node returns": ["path"],
+  // The flapping has ended meanwhile, and the last leader has led long enough.
+  "the lead comes and goes, and the network is mended": ["path"],
+  "nobody says whether the leader shall hand over, so it does not": ["path"],
 };
 
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
