@@ -167,6 +167,9 @@ describeOnBoth(
           await startIncidentFixture({ product, nodes: 3, tls: false, multiplier: 5 }, {}, options),
         );
         const environment = await createEnvironment(fixture.cluster, resources);
+        // A login does not reset the count of typos on OpenBao's standbys, so they would really lock people out.
+        if (product === "openbao")
+          await environment.admin.write("sys/auth/userpass/tune", { user_lockout_config: { lockout_disable: true } });
         await forgetSetup(fixture);
         await startHealthyClients(environment);
         await startBursts(environment);
