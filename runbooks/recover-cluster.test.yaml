@@ -57,3 +57,20 @@ tests:
     dryRun: true
     cluster: *no_quorum
     expect: { outcome: planned, reaches: [start_node], neverReaches: [way, each] }
+
+  - name: nodes that came back with another cluster's data are not called recovered
+    cluster: { faults: [{ seal: vault-2 }] }
+    changes:
+      - when: "each[0].key_shares"
+        after: 10s
+        do: [{ restoreOther: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }]
+    expect: { outcome: stopped, says: [The cluster id of prod has changed, a snapshot of another cluster] }
+
+  - name: a critical problem that outlasts the recovery is named with its advice
+    cluster: { seal: awskms, kmsKey: { state: pending-deletion }, faults: [{ stop: vault-2 }] }
+    changes: [{ when: start_node, after: 10s, do: [{ start: vault-2 }] }]
+    expect: { outcome: stopped, says: [Not fixed, deletion] }
+
+  - name: a warning does not keep it from being resolved
+    cluster: { faults: [{ ceremony: root token }] }
+    expect: { outcome: resolved }

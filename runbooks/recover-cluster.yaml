@@ -4,7 +4,7 @@ aliases: [recover, next step, bring back nodes, start nodes, rejoin node]
 title: Recover the cluster
 meaning: Nodes are down, sealed or outside raft, in any combination. The run gives one safe step at a time, the mildest first.
 impact: Each missing voter lowers the failure tolerance. Without a quorum, all requests fail.
-verify: There is a leader, and every node is an unsealed, healthy member.
+verify: There is a leader, every node is an unsealed, healthy member, and no problem is critical.
 byHand:
   - say: Do not wipe, remove or initialize any node.
   - say: "Ask every node: `vault status -address=NODE_ADDRESS`"
@@ -22,6 +22,18 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 goal:
+  # While nodes are down, the cards of other alerts lead here too. An upgrade or rollback judges for itself.
+  - check: cluster.problems
+    when: has(steps.next) && !steps.next.is_unfinished
+    expect: result.critical == 0 || result.upgrade != ""
+    timeout: 20s
+    shows:
+      yes: [{ when: result.critical == 0, say: sealwatch finds no critical problem. }, else: "${result.says}"]
+      no:
+        - say: "${result.says}\n${result.helps}"
+          offer: diagnose
+        - when: result.forbidden != ""
+          warning: "*Do not do this now:* ${result.forbidden}"
   - check: cluster.next-step
     expect: result.full_strength
     timeout: 20s

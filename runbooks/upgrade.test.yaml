@@ -385,6 +385,14 @@ tests:
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
 
+  - name: a critical problem that is left after a recovery is judged by the upgrade
+    cluster:
+      seal: awskms
+      kmsKey: { state: pending-deletion }
+      faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }, { stop: vault-2 }]
+    changes: [{ when: "first_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }]
+    expect: { reaches: [first_recovery, problems], outcome: stopped, says: [Do not upgrade now] }
+
   - name: a node dies before the checklist, and again before the proof
     inputs: { stable: 2s }
     cluster: *leaderIsLeft
