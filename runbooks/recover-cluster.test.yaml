@@ -66,10 +66,11 @@ tests:
         do: [{ restoreOther: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }]
     expect: { outcome: stopped, says: [The cluster id of prod has changed, a snapshot of another cluster] }
 
-  - name: a critical problem that outlasts the recovery is named with its advice
-    cluster: { seal: awskms, kmsKey: { state: pending-deletion }, faults: [{ stop: vault-2 }] }
+  - name: a critical problem that outlasts the recovery is named, without the warnings beside it
+    cluster:
+      { seal: awskms, kmsKey: { state: pending-deletion }, faults: [{ ceremony: root token }, { stop: vault-2 }] }
     changes: [{ when: start_node, after: 10s, do: [{ start: vault-2 }] }]
-    expect: { outcome: stopped, says: [Not fixed, deletion] }
+    expect: { outcome: stopped, says: [Not fixed, deletion], saysNot: [root token] }
 
   - name: a warning does not keep it from being resolved
     cluster: { faults: [{ ceremony: root token }] }

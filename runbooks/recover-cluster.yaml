@@ -28,9 +28,11 @@ goal:
     expect: result.critical == 0 || result.upgrade != ""
     timeout: 20s
     shows:
-      yes: [{ when: result.critical == 0, say: sealwatch finds no critical problem. }, else: "${result.says}"]
+      yes: [{ when: result.critical == 0, say: sealwatch finds no critical problem. }, else: "${result.first_says}"]
       no:
-        - say: "${result.says}\n${result.helps}"
+        - say: |
+            ${result.first_says}
+            ${result.first_helps}
           offer: diagnose
         - when: result.forbidden != ""
           warning: "*Do not do this now:* ${result.forbidden}"
@@ -43,7 +45,8 @@ goal:
         - ${result.summary} ${result.warning}
         - { when: has(steps.next) && steps.next.needs_snapshot, say: Take a snapshot. }
         - { when: result.target_version != "", say: "Do not leave the change to ${result.target_version} unfinished." }
-    unverified: [{ when: "!result.verified", say: sealwatch cannot list the cluster's members. }]
+    unverified:
+      [{ when: "!result.verified", say: "sealwatch cannot list the cluster's members. `sealwatch status` says why." }]
 steps:
   - { use: recovery-loop, phase: Recover }
 onCancel:

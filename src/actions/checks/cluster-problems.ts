@@ -46,6 +46,8 @@ export const clusterProblems = defineCheck({
       .string()
       .describe("One line for each problem that `count` counts, the worst first; empty if there is none."),
     helps: z.string().describe("What helps against these problems, one line each; empty if there is none."),
+    first_says: z.string().describe("The first line of `says`: the worst problem."),
+    first_helps: z.string().describe("What helps against that one."),
     forbidden: z.string().describe("What must not be done now, with the reasons; empty when nothing is forbidden."),
     forbids: z
       .object(Object.fromEntries(REMEDIES.map((remedy) => [keyOf(remedy), z.string()])))
@@ -135,6 +137,8 @@ function toOutput(evaluation: Evaluation, node: string | undefined, ownAlert: st
     worst_names: [...new Set((critical.length > 0 ? critical : found).map(({ name }) => name))],
     says: found.map(problemSentence).join("\n"),
     helps: [...new Set(found.map(({ helps }) => helps))].join("\n"),
+    first_says: found[0] === undefined ? "" : problemSentence(found[0]),
+    first_helps: found[0]?.helps ?? "",
     forbidden: describeForbiddenRemedies(onThisStorage(evaluation, every)),
     forbids: Object.fromEntries(
       REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(evaluation, remedy, node))]),
