@@ -1,47 +1,16 @@
 import { utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "../../src/app/system.ts";
-import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { waitFor } from "../../src/demo/wait-for.ts";
 import { runTestCases } from "../alerts/cases/run-test-cases.ts";
 import type { AlertTestCase } from "../alerts/cases/test-case.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
-import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { forceRestore, saveSnapshot } from "./operator.ts";
+import { restartWith, restoreAndSeal, restoreForeign } from "./foreign-snapshot.ts";
+import { saveSnapshot } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
 import { runIncidents } from "./run-incidents.ts";
 import type { ActiveIncident, IncidentEnvironment, Incident } from "./incident.ts";
 import { FIRST_BACKUP } from "./incident-fixture.ts";
-
-/** Restores by force the snapshot of another cluster, which needs three of five key shares; gives that cluster's secrets. */
-async function restoreForeign(cluster: OpenBaoCluster) {
-  await using folder = await temporaryDirectory();
-  const seal = { type: "shamir", shares: 5, threshold: 3 } as const;
-  await using other = await openBaoForTest({ product: cluster.product, nodes: 1, tls: false, seal });
-  const file = join(folder.path, "other.snap");
-  await saveSnapshot(other, file);
-  await restoreAndSeal(cluster, cluster.rootToken, file);
-  return { rootToken: other.rootToken, shares: other.unsealKeys.slice(0, seal.threshold) };
-}
-
-/** A node seals itself when it has got data that its key does not open. */
-async function restoreAndSeal(cluster: OpenBaoCluster, token: string, file: string): Promise<void> {
-  await forceRestore(cluster, token, file);
-  for (const node of cluster.nodes)
-    await waitFor(`${node.name} sealed`, async () =>
-      (await cluster.call(node, "GET", "sys/health")).statusCode === 503 ? true : undefined,
-    );
-}
-
-async function restartWith({ nodes }: OpenBaoCluster, shares: readonly string[]): Promise<void> {
-  for (const node of nodes) {
-    await node.kill();
-    await node.start();
-  }
-  for (const node of nodes) for (const share of shares) await node.unsealWith(share);
-}
 
 /** Saves whatever is served, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
 async function saveResponse(
