@@ -1,4 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
+import { changedCluster } from "../../../src/diagnosis/problems/changed-cluster.ts";
+import { fill } from "../../../src/diagnosis/problem.ts";
+import { restartWith, restoreForeign } from "../../incidents/foreign-snapshot.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { standbysOf } from "./inspect.ts";
@@ -32,6 +35,27 @@ describeOnBoth(["vault", "openbao"], "recover-cluster on a real cluster", (produ
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "/vault runbook recover-cluster prod",
       verified: "three healthy voters by autopilot",
+    });
+  });
+
+  it("is not resolved when the nodes are back with another cluster's data, and says so", async () => {
+    await using fixture = await startDrill({ product, nodes: 3, tls: false });
+    const { cluster } = fixture;
+    await fixture.scrape();
+    const { shares } = await restoreForeign(cluster);
+    await restartWith(cluster, shares);
+    await cluster.activeNode();
+
+    const result = await runDrill(fixture, { command: "runbook recover-cluster prod" }, {});
+
+    const sentence = fill(changedCluster.says, { cluster: "prod", node: undefined });
+    expect(result.ended.run).toMatchObject({ result: "stopped", gates: [], text: expect.stringContaining(sentence) });
+    await endDrill(fixture, result, {
+      name: "recover-cluster-foreign-data",
+      fault: "another cluster's snapshot restored by force, and unsealed",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook recover-cluster prod",
+      verified: "a node is active with the other cluster's key shares",
     });
   });
 });
