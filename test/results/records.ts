@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tierOf } from "../support/tiers.ts";
-import { SAVED_RECORDS } from "./commit.ts";
+import { readCommitted, SAVED_RECORDS } from "./commit.ts";
 
 /** One file of JSON lines for each run of Jest. To join shards, copy their files into it. */
 export const RESULTS = ".cache/results";
@@ -28,6 +28,11 @@ export function readRecords(root: string): readonly FileRecord[] {
   const files = globSync([SAVED_RECORDS, `${RESULTS}/*.jsonl`], { cwd: root });
   const lines = new Set(files.flatMap((file) => readFileSync(join(root, file), "utf8").split(/\r?\n/u)));
   return [...lines].flatMap(parseRecord).sort((left, right) => left.at - right.at);
+}
+
+/** The commit that the saved table is of. Reruns come after its own records. */
+export function savedCommit(root: string): string | undefined {
+  return readCommitted(root, SAVED_RECORDS)?.split("\n", 1).flatMap(parseRecord)[0]?.commit;
 }
 
 /** Once committed, they let another machine continue the run. The unit tier is quicker to repeat than to keep. */

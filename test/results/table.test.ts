@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { FileRecord } from "./records.ts";
 import type { Proof } from "./subjects.ts";
-import { resultRows, tierRows } from "./table.ts";
+import { findReruns, resultRows, tierRows } from "./table.ts";
 
 const drill = (id: string, server = "vault") =>
   ({ id, file: id, kind: "runbook", subject: "upgrade", server }) as Proof;
@@ -56,5 +56,22 @@ describe("the count of a tier's files", () => {
     ["ignores a file that is gone", [ran("c.slow.test.ts", true)], ["0", "0", "2"]],
   ])("%s", (_name, records, counts) => {
     expect(tierRows([A, B, "d.core.test.ts"], records, "new")).toContainEqual(["slow", "2", ...counts]);
+  });
+});
+
+describe("the rerun of a file", () => {
+  const failed = ran("a", false, { at: 1 });
+  const fixed = ran("a", true, { commit: "fix", at: 2 });
+  const broken = ran("a", false, { commit: "later", at: 3 });
+
+  it.each([
+    ["follows its failure", [failed, fixed], [fixed]],
+    ["is its last run, also if that failed", [failed, fixed, broken], [broken]],
+    ["is not a run from before the failure", [{ ...fixed, at: 0 }, failed], []],
+    ["is not a partial pass", [failed, { ...fixed, scope: "partial" }], []],
+    ["is not a run in a dirty tree", [failed, { ...fixed, commit: undefined }], []],
+    ["is not listed if the file had passed", [ran("a", true, { at: 1 }), fixed], []],
+  ])("%s", (_name, records, reruns) => {
+    expect(findReruns(records as FileRecord[], "new")).toEqual(reruns);
   });
 });
