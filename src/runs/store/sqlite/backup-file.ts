@@ -76,7 +76,9 @@ export function takeBackupMark(database: Database, record: { readonly key: strin
   const { sqlite } = database;
   if (!hasTable(sqlite, MARK)) return;
   transact(database, "restore the store", () => {
+    // Read again under the lock: another process may have taken the mark and acted on the record.
+    if (!hasTable(sqlite, MARK)) return;
     sqlite.prepare("REPLACE INTO records (key, value) VALUES (:key, :value)").run(record);
-    sqlite.exec(`DROP TABLE IF EXISTS ${MARK}`);
+    sqlite.exec(`DROP TABLE ${MARK}`);
   });
 }

@@ -13,12 +13,12 @@ import { createSqliteAlerts, createSqliteInbox, createSqliteMessages, createSqli
 import { createSqlitePruning } from "./pruning.ts";
 import { createSqliteRecords } from "./records.ts";
 import { createSqliteRuns } from "./runs.ts";
+import { enableWal } from "./wal-mode.ts";
 
 const BUSY_TIMEOUT_MS = 5000;
 
-/** A commit is on the disk when it returns (FULL), and readers never wait for the writer (WAL). */
+/** A commit is on the disk when it returns (FULL). */
 const SETTINGS = `
-  PRAGMA journal_mode = WAL;
   PRAGMA synchronous = FULL;
   PRAGMA foreign_keys = ON;
   PRAGMA trusted_schema = OFF;
@@ -38,10 +38,10 @@ type SqliteOptions = {
  * this program or not ours. It does not check every page, which takes seconds; check-file.ts does that later.
  */
 export function openSqliteStore(options: SqliteOptions): LocalStore {
-  const { path, logger = silentLogger, machine = thisMachine } = options;
-  const database = openDatabase(path, options.busyTimeoutMs ?? BUSY_TIMEOUT_MS);
+  const { path, logger = silentLogger, machine = thisMachine, busyTimeoutMs = BUSY_TIMEOUT_MS } = options;
+  const database = openDatabase(path, busyTimeoutMs);
   try {
-    const schema = attempt("open the store", path, () => prepare(database, logger));
+    const schema = attempt("open the store", path, () => prepare(database, logger, busyTimeoutMs));
     logger.info("store opened", { path, schema });
     return storeOn(database, machine);
   } catch (error) {
@@ -115,9 +115,10 @@ function ownerOnly(path: string): void {
   }
 }
 
-function prepare(database: Database, logger: Logger): number {
+function prepare(database: Database, logger: Logger, busyTimeoutMs: number): number {
   const schema = migrateWithCopy(database, logger);
   readEachTable(database);
+  enableWal(database, busyTimeoutMs);
   database.sqlite.exec(SETTINGS);
   takeBackupMark(database, RESTORED);
   return schema;
@@ -148,7 +149,10 @@ const Table = z.object({ name: z.string() });
 
 /** Reads the first page of every table, so that an overwritten file is refused now, not in the middle of a run. */
 function readEachTable({ sqlite }: Database): void {
+  // One transaction, because another process may drop the backup mark in between.
+  sqlite.exec("BEGIN");
   const tables = sqlite.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
   for (const { name } of tables.map((row) => Table.parse(row)))
     sqlite.prepare(`SELECT 1 FROM "${name}" NOT INDEXED LIMIT 1`).get();
+  sqlite.exec("COMMIT");
 }

@@ -10,6 +10,7 @@ const SCRIPTS = {
   "append-racing": new URL("append-racing.ts", import.meta.url),
   "lock-racing": new URL("lock-racing.ts", import.meta.url),
   "note-racing": new URL("note-racing.ts", import.meta.url),
+  "open-racing": new URL("open-racing.ts", import.meta.url),
   "take-racing": new URL("take-racing.ts", import.meta.url),
 } as const;
 

@@ -134,6 +134,20 @@ describe("opening", () => {
     expect(refusal.message).toContain("create its directory and make both writable");
   });
 
+  it.each([
+    { who: "writer", hold: "BEGIN IMMEDIATE" },
+    { who: "reader", hold: "BEGIN; SELECT count(*) FROM runs" },
+  ])("gives up on a file without WAL that a $who keeps locked, and opens it afterwards", ({ hold }) => {
+    const path = temporaryFile();
+    openSqliteStore({ path }).close();
+    withSqlite(path, (other) => {
+      other.exec(`PRAGMA journal_mode = DELETE; ${hold}`);
+      expect(failureOf(() => openSqliteStore({ path, busyTimeoutMs: 5 })).reason).toBe("timeout");
+    });
+    openSqliteStore({ path }).close();
+    expect(withSqlite(path, (sqlite) => sqlite.prepare("PRAGMA journal_mode").get())).toEqual({ journal_mode: "wal" });
+  });
+
   it("brings two processes through the first opening of one file", async () => {
     const path = temporaryFile();
     const [left, right] = [openSqliteStore({ path }), openSqliteStore({ path })];
