@@ -2,6 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import { changedCluster } from "../../../src/diagnosis/problems/changed-cluster.ts";
 import { fill } from "../../../src/diagnosis/problem.ts";
 import { restartWith, restoreForeign } from "../../incidents/foreign-snapshot.ts";
+import { write } from "../../incidents/operator.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { standbysOf } from "./inspect.ts";
@@ -56,6 +57,26 @@ describeOnBoth(["vault", "openbao"], "recover-cluster on a real cluster", (produ
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "/vault runbook recover-cluster prod",
       verified: "a node is active with the other cluster's key shares",
+    });
+  });
+
+  it("is not verified with a revoked token, and the command that it prints shows the refusal", async () => {
+    await using fixture = await startDrill({ product, nodes: 3, tls: false });
+    expect(await fixture.terminal("status")).not.toContain("(403)");
+    await write(fixture.cluster, "auth/token/revoke", { token: fixture.env["VAULT"] });
+
+    const result = await runDrill(fixture, { command: "runbook recover-cluster prod" }, {});
+
+    const { run } = result.ended;
+    expect(run).toMatchObject({ result: "stopped", gates: [] });
+    const [, printed = ""] = /`sealwatch ([^`]+)`/u.exec(run.status === "finished" ? run.text : "") ?? [];
+    expect(await fixture.terminal(...printed.split(" "))).toContain("(403)");
+    await endDrill(fixture, result, {
+      name: "recover-cluster-revoked-token",
+      fault: "sealwatch's token revoked",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook recover-cluster prod",
+      verified: "the printed command shows that the token is refused",
     });
   });
 });
