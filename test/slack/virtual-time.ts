@@ -21,6 +21,14 @@ type Entry = { readonly at: Timestamp; readonly drives: boolean; readonly fire: 
 const QUIET_TURNS = 3;
 const NOTHING = new Uint8Array();
 
+/** Digests are made on other threads, and on a busy machine they end late and in any order. Time waits for them. */
+let pendingDigests = 0;
+const digest = (Object.getPrototypeOf(crypto.subtle) as typeof crypto.subtle).digest.bind(crypto.subtle);
+crypto.subtle.digest = async (...args) => {
+  pendingDigests += 1;
+  return await digest(...args).finally(() => (pendingDigests -= 1));
+};
+
 /** Makes time that stands at a moment; it does not go on while `busy` says so. */
 export function virtualTime(start: Timestamp, busy: () => boolean = () => false): VirtualTime {
   const entries = new Set<Entry>();
@@ -78,8 +86,8 @@ export function virtualTime(start: Timestamp, busy: () => boolean = () => false)
 async function quiet(busy: () => boolean): Promise<void> {
   for (let turns = 0; turns < QUIET_TURNS; turns++) {
     await new Promise((resolve) => setImmediate(resolve));
-    // Digests are made on other threads, one after another: those that were requested before are ready when this one is.
-    await crypto.subtle.digest("SHA-256", NOTHING);
-    if (busy()) turns = -1;
+    // A trip through the thread pool, so that a turn lasts as long as a short job there.
+    await digest("SHA-256", NOTHING);
+    if (busy() || pendingDigests > 0) turns = -1;
   }
 }
