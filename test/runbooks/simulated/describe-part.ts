@@ -16,7 +16,7 @@ export const FIXTURES = ["every-action", "hand-over"].map((id) =>
   join(import.meta.dirname, `../../fixtures/runbook-test/${id}.yaml`),
 );
 
-/** With crashes a runbook has thousands of plays: at every point, `upgrade` needs about an hour. */
+/** With crashes a runbook has thousands of plays: at every point, `upgrade` needs about 90 minutes. */
 const PATIENCE_MS = 2 * 3_600_000;
 
 /** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
