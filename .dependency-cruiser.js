@@ -1,5 +1,5 @@
 /*
- * The import rules that ARCHITECTURE.md describes. test/repository/import-rules.core.test.ts plants a violation of each rule,
+ * The import rules that ARCHITECTURE.md describes. test/system/repository/import-rules.core.test.ts plants a violation of each rule,
  * and compares `rooms` with the folders of src.
  */
 import manifest from "./package.json" with { type: "json" };

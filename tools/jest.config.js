@@ -23,7 +23,7 @@ export default {
     { ...shared, displayName: "soak", testMatch: ["**/*.soak.test.ts"] },
   ],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
-  reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/results/reporter.js"],
+  reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/support/results/reporter.js"],
   // Only stops what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
   testTimeout: FULL_RUN ? 360_000 : 120_000,
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",

@@ -2,6 +2,6 @@ type Schema<Result> = { readonly safeParse: (value: unknown, options: object) =>
 
 /** Zod's `safeParse`, up to the first wrong item. The errors of a long list take a thousand times its size. */
 export function parseUntrusted<Result>(schema: Schema<Result>, value: unknown): Result {
-  // Zod does not document this option. test/acceptance/limits.core.test.ts fails without it.
+  // Zod does not document this option. test/system/acceptance/limits.core.test.ts fails without it.
   return schema.safeParse(value, { abortEarly: true });
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { z } from "zod";
 import { defineCheck, type Check, type Values } from "../../src/actions/action.ts";
-import { contextOf, settle } from "../contracts/action.contract.ts";
+import { contextOf, settle } from "../support/contracts/action.contract.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 
 describe("defineCheck", () => {

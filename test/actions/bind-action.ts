@@ -1,6 +1,6 @@
 import type { Action, ActionContext, Precondition, Probe, Values } from "../../src/actions/action.ts";
 import { actions } from "../../src/actions/registry.ts";
-import { contextOf } from "../contracts/action.contract.ts";
+import { contextOf } from "../support/contracts/action.contract.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 /** An action's operations, bound to one input, for use on fake clusters. */

@@ -7,7 +7,7 @@ import { executeEffect, type EffectDeps } from "../../src/runs/runner/execute-ef
 import type { VaultRequest, VaultResponse, VaultTransport } from "../../src/vault/call.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
-import { exampleOf } from "../contracts/action-examples.ts";
+import { exampleOf } from "../support/contracts/action-examples.ts";
 import { fakeResponse, fakeStream } from "./fake-responses.ts";
 import { createFakeServices } from "./fake-services.ts";
 

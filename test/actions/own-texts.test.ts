@@ -3,8 +3,8 @@ import type { ActionContext } from "../../src/actions/action.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { redact } from "../../src/lib/secret.ts";
 import { showValues } from "../../src/runs/engine/program.ts";
-import { exampleOf } from "../contracts/action-examples.ts";
-import { contextOf } from "../contracts/action.contract.ts";
+import { exampleOf } from "../support/contracts/action-examples.ts";
+import { contextOf } from "../support/contracts/action.contract.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 import { createFakeKubernetes } from "./fake-kubernetes.ts";
 

@@ -5,7 +5,7 @@ import { runProcess } from "../../src/actions/programs.ts";
 import type { ProcessResult } from "../../src/actions/services.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { settle } from "../contracts/action.contract.ts";
+import { settle } from "../support/contracts/action.contract.ts";
 import { isRunning } from "../support/is-running.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../src/actions/registry.ts";
-import { actionContract, checkContract } from "../contracts/action.contract.ts";
+import { actionContract, checkContract } from "../support/contracts/action.contract.ts";
 
 const root = new URL("../../src/actions/", import.meta.url);
 

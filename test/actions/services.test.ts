@@ -5,8 +5,8 @@ import { httpProbe } from "../../src/actions/checks/http-probe.ts";
 import { prometheusQuery } from "../../src/actions/checks/prometheus-query.ts";
 import { prometheusQueryRange } from "../../src/actions/checks/prometheus-query-range.ts";
 import type { ActionServices, SeriesPoint } from "../../src/actions/services.ts";
-import { exampleOf } from "../contracts/action-examples.ts";
-import { contextOf, settle } from "../contracts/action.contract.ts";
+import { exampleOf } from "../support/contracts/action-examples.ts";
+import { contextOf, settle } from "../support/contracts/action.contract.ts";
 import { textWith } from "../support/text-matchers.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 

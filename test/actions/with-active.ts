@@ -1,6 +1,6 @@
 import type { ActionContext } from "../../src/actions/action.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { contextOf } from "../contracts/action.contract.ts";
+import { contextOf } from "../support/contracts/action.contract.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 
 /** A context of three healthy nodes, with some of the active node's calls overridden. */

@@ -5,7 +5,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
-import { RUNBOOKS } from "../results/subjects.ts";
+import { RUNBOOKS } from "../support/results/subjects.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { fakeCluster, pollFakeCluster } from "../web/cluster-fixture.ts";
 import { atGate, loaded, lockedOut, lostPeer, NIGHT, shownRuns } from "../web/runs.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { createDirectoryLists } from "../../src/audit-log/directory-lists.ts";
 import type { RevocationList } from "../../src/audit-log/revocation-list.ts";
-import { settle } from "../contracts/action.contract.ts";
+import { settle } from "../support/contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { textWith } from "../support/text-matchers.ts";
 import { ACTOR, aList } from "./a-list.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import { searchLogs, type LogSearchResult } from "../../src/audit-log/search-log.ts";
-import { settle } from "../contracts/action.contract.ts";
+import { settle } from "../support/contracts/action.contract.ts";
 import { cri, dockerJournal, dockerJson, fileOf, fluentBit, journal, PART_BYTES } from "./ship-log.ts";
 
 /** A record in OpenBao's order of keys; `padding` makes its request long. */

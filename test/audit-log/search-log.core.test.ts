@@ -6,7 +6,7 @@ import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import type { RecordFilter } from "../../src/audit-log/record-filter.ts";
 import { searchLogs, type LogSearchResult, type SearchOptions } from "../../src/audit-log/search-log.ts";
 import { renderResultText } from "../../src/cli/audit-log/render-result.ts";
-import { settle } from "../contracts/action.contract.ts";
+import { settle } from "../support/contracts/action.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 type Given = {

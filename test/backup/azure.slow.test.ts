@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
+import { backupStorageContract, type StorageFixture } from "../support/contracts/backup-storage.contract.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite, type RunningAzurite } from "../support/azurite.ts";
 import { describeWith } from "../support/real.ts";
 import { cloudFaults, failureOf } from "./cloud-faults.ts";

@@ -4,7 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { describe, expect, it } from "@jest/globals";
 import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import type { BackupListing } from "../../src/backup/listing.ts";
-import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
+import { backupStorageContract, type StorageFixture } from "../support/contracts/backup-storage.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { inOrder, textWith } from "../support/text-matchers.ts";
 import { wholeSnapshot } from "./make-snapshot.ts";

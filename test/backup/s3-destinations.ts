@@ -12,7 +12,7 @@ import { createS3Destination } from "../../src/backup/destinations/s3.ts";
 import type { S3Options } from "../../src/backup/destinations/s3-client.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import type { StorageFixture } from "../contracts/backup-storage.contract.ts";
+import type { StorageFixture } from "../support/contracts/backup-storage.contract.ts";
 import { MOTO_KEYS } from "../support/moto.ts";
 
 /** The smallest part that S3 takes. */

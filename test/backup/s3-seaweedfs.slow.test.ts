@@ -4,7 +4,7 @@ import { HeadObjectCommand } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { systemClock } from "../../src/app/system.ts";
 import { createS3Destination } from "../../src/backup/destinations/s3.ts";
-import { backupStorageContract } from "../contracts/backup-storage.contract.ts";
+import { backupStorageContract } from "../support/contracts/backup-storage.contract.ts";
 import { describeWith } from "../support/real.ts";
 import { READER_KEYS, startSeaweed, type RunningSeaweed } from "../support/seaweedfs.ts";
 import { inPieces } from "./make-snapshot.ts";

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { createS3Destination } from "../../src/backup/destinations/s3.ts";
 import type { S3Options } from "../../src/backup/destinations/s3-client.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import { backupStorageContract } from "../contracts/backup-storage.contract.ts";
+import { backupStorageContract } from "../support/contracts/backup-storage.contract.ts";
 import { MOTO_KEYS, MOTO_PAGE, startMoto, type RunningMoto } from "../support/moto.ts";
 import { describeWith } from "../support/real.ts";
 import { LARGE, openS3Fixture, s3Options } from "./s3-destinations.ts";

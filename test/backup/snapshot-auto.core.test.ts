@@ -15,7 +15,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { call } from "../cli/captured-io.ts";
-import { anyDestinationContract } from "../contracts/any-destination.contract.ts";
+import { anyDestinationContract } from "../support/contracts/any-destination.contract.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

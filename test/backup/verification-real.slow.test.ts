@@ -4,10 +4,10 @@ import { expect, it } from "@jest/globals";
 import type { ReportRow } from "../../src/cli/subcommands/doctor.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createDrillRecords } from "../../src/runs/store/drill-records.ts";
-import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
+import { startDrill, type DrillFixture } from "../system/runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { saveSnapshot, write } from "../incidents/operator.ts";
+import { saveSnapshot, write } from "../system/outages/operator.ts";
 import { withFlippedBit } from "./make-snapshot.ts";
 
 /** Waits for a scrape that has a line with this pattern; gives the page. */

@@ -587,7 +587,7 @@ function expectShown(line: string, shows: Case["shows"], wanted: boolean): void 
 
 describe("the options of the program", () => {
   it("each have a case here", () => {
-    // They share one option, which test/acceptance/stale-requests.core.test.ts tests on runs that have moved on.
+    // They share one option, which test/system/acceptance/stale-requests.core.test.ts tests on runs that have moved on.
     const prompts = ["answer", "change-answer", "confirm", "mark-done", "reopen", "retry", "skip"].map(
       (command) => `${command} --prompt`,
     );

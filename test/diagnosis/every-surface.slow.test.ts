@@ -6,10 +6,10 @@ import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
-import { abortedBy, answeredBy, runDrill, doneBy } from "../runbooks/drills/run-drill.ts";
-import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
-import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
-import { allTextOf } from "../runbooks/drills/inspect.ts";
+import { abortedBy, answeredBy, runDrill, doneBy } from "../system/runbooks/drills/run-drill.ts";
+import { startDrill, type DrillFixture } from "../system/runbooks/drills/drill-fixture.ts";
+import { closedByHand, sealedByTwo } from "../system/runbooks/drills/sealed-by-two.ts";
+import { allTextOf } from "../system/runbooks/drills/inspect.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
@@ -18,7 +18,7 @@ import { describeOnBoth, describeWith } from "../support/real.ts";
 import { impatient, writeRules } from "../support/rules.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { restart } from "../incidents/operator.ts";
+import { restart } from "../system/outages/operator.ts";
 
 const SENTENCE = /Sealed on purpose by erin at [\d: -]+ UTC\. Do not unseal\./u;
 const RUNBOOK_TEXTS = {

@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { runLine } from "../acceptance/quick-start-shell.ts";
-import { startDrill } from "../runbooks/drills/drill-fixture.ts";
-import { reconfigureFromInit } from "../runbooks/drills/from-init.ts";
+import { runLine } from "../system/acceptance/quick-start-shell.ts";
+import { startDrill } from "../system/runbooks/drills/drill-fixture.ts";
+import { reconfigureFromInit } from "../system/runbooks/drills/from-init.ts";
 import { describeOnBoth } from "../support/real.ts";
 
 describeOnBoth(["vault", "openbao"], "the commands that status prints", (product) => {

@@ -8,9 +8,9 @@ import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { blockTakeovers } from "../incidents/audit-pipes.ts";
-import { leaveStandbysWithoutKey } from "../incidents/cut-rotation.ts";
-import { restart } from "../incidents/operator.ts";
+import { blockTakeovers } from "../system/outages/audit-pipes.ts";
+import { leaveStandbysWithoutKey } from "../system/outages/cut-rotation.ts";
+import { restart } from "../system/outages/operator.ts";
 
 /** A removed node of HashiCorp's says so and serves nothing; OpenBao's goes on with its old data. */
 const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node", openbao: "stale-node" };

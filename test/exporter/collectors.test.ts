@@ -3,7 +3,7 @@ import type { Collector } from "../../src/exporter/collector.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
 import { listedWatch, provenWatch, reportingWatch } from "../backup/fake-watch.ts";
-import { collectorContract } from "../contracts/collector.contract.ts";
+import { collectorContract } from "../support/contracts/collector.contract.ts";
 import { DOOMED, fakeKeyWatch } from "../kms/fake-watch.ts";
 import { NOW } from "./cluster-fixture.ts";
 

@@ -4,8 +4,8 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { startRelay } from "../support/relay.ts";
-import { showOldCertificate } from "../incidents/old-certificate.ts";
-import { write } from "../incidents/operator.ts";
+import { showOldCertificate } from "../system/outages/old-certificate.ts";
+import { write } from "../system/outages/operator.ts";
 import { audited, startCachedWatch, valuesOf } from "./cached-watch.ts";
 
 type Watch = Awaited<ReturnType<typeof startCachedWatch>>;

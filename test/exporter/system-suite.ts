@@ -8,7 +8,7 @@ import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
-import { PRODUCTS, nonceOf } from "../contracts/products.ts";
+import { PRODUCTS, nonceOf } from "../support/contracts/products.ts";
 import { openBaoForTest, type TestClusterOptions } from "../support/openbao.ts";
 import { exporterView } from "./exporter-view.ts";
 import { serve, type Served } from "./serve.ts";

@@ -6,7 +6,7 @@ import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { license } from "../../src/exporter/collectors/license.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { createResponseCache } from "../../src/vault/response-cache.ts";
-import { readRules, SUBJECTS } from "../alerts/read-alerts.ts";
+import { readRules, SUBJECTS } from "../system/alerts/read-alerts.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { INTERVAL_MS, startCachedWatch } from "./cached-watch.ts";
 import { recorded } from "./system-responses.ts";

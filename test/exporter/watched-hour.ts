@@ -13,8 +13,8 @@ import { call } from "../cli/captured-io.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { startApplication } from "../incidents/application.ts";
-import { write } from "../incidents/operator.ts";
+import { startApplication } from "../system/outages/application.ts";
+import { write } from "../system/outages/operator.ts";
 
 const SERVERS = ["vault", "vault-2", "openbao"] as const;
 const SCRAPE_MS = 15_000;

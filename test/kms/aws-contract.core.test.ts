@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../support/contracts/kms.contract.ts";
 import { MOTO_KEYS, startMoto } from "../support/moto.ts";
 import { describeWith } from "../support/real.ts";
 import { createMotoKey, REGION } from "./moto-key.ts";

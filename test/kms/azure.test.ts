@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "@jest/globals";
 import { createAzureConnections, createAzureKey, type AzureConnections } from "../../src/kms/azure.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../support/contracts/kms.contract.ts";
 import { textWith } from "../support/text-matchers.ts";
 import {
   handleAsKeyVault,

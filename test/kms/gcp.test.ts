@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../support/contracts/kms.contract.ts";
 import { textWith } from "../support/text-matchers.ts";
 
 const KEY = "projects/acme/locations/europe-west3/keyRings/vault/cryptoKeys/unseal";

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { kmsContract, readOnce } from "../contracts/kms.contract.ts";
+import { kmsContract, readOnce } from "../support/contracts/kms.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { isRunning } from "../support/is-running.ts";
 import { describeWith } from "../support/real.ts";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { closedAddress, kmsContract, readOnce, type Situation } from "../contracts/kms.contract.ts";
+import { closedAddress, kmsContract, readOnce, type Situation } from "../support/contracts/kms.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";

@@ -3,7 +3,7 @@ import { SELF_HEALER_KINDS } from "../../src/lib/kubernetes-role.ts";
 import { simulateKubernetes } from "../../src/sandbox/kubernetes/simulated-workload.ts";
 import { defaultConditions } from "../../src/sandbox/kubernetes/state.ts";
 import { IMAGE } from "../actions/fake-kubernetes.ts";
-import { workloadContract } from "../contracts/workload.contract.ts";
+import { workloadContract } from "../support/contracts/workload.contract.ts";
 
 describe("the simulated StatefulSet", () => {
   const sealed = new Set<string>();

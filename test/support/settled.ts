@@ -1,6 +1,6 @@
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { readPeers } from "../runbooks/drills/raft-of.ts";
+import { readPeers } from "../system/runbooks/drills/raft-of.ts";
 
 /**
  * Waits until the active node lists so many healthy voters, and as many nodes name it as their leader. Autopilot alone

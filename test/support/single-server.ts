@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import type { SingleServer } from "../contracts/single-server.contract.ts";
+import type { SingleServer } from "./contracts/single-server.contract.ts";
 import { requireBinary } from "./binaries.ts";
 import type { Tool } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";

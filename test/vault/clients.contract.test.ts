@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe } from "@jest/globals";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { pkiPolicy } from "../../src/vault/endpoints/pki.ts";
-import { clientsContract } from "../contracts/clients.contract.ts";
+import { clientsContract } from "../support/contracts/clients.contract.ts";
 
 /* test/diagnosis/clients/real.slow.test.ts holds the real servers to the same contract. */
 describe.each(["vault", "openbao"] as const)("the mounts of a simulated %s", (product) => {

@@ -10,7 +10,7 @@ import {
   staticRole,
 } from "../../src/vault/endpoints/database.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { outcomeOf } from "../contracts/products.ts";
+import { outcomeOf } from "../support/contracts/products.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth } from "../support/real.ts";

@@ -1,5 +1,5 @@
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import { LOGINS, namespacesContract } from "../contracts/namespaces.contract.ts";
+import { LOGINS, namespacesContract } from "../support/contracts/namespaces.contract.ts";
 import { createSealable, createTokenIn, namespaceApi, post } from "../support/namespaces.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";

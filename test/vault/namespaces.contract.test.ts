@@ -1,7 +1,7 @@
 import { describe } from "@jest/globals";
 import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { LOGINS, namespacesContract } from "../contracts/namespaces.contract.ts";
+import { LOGINS, namespacesContract } from "../support/contracts/namespaces.contract.ts";
 
 describe("simulated namespaces", () => {
   namespacesContract(async () => {

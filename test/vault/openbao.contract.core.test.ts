@@ -1,7 +1,7 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { singleServerContract } from "../contracts/single-server.contract.ts";
-import { vaultContract } from "../contracts/vault.contract.ts";
+import { singleServerContract } from "../support/contracts/single-server.contract.ts";
+import { vaultContract } from "../support/contracts/vault.contract.ts";
 import { describeWith } from "../support/real.ts";
 import { startSingleServer } from "../support/single-server.ts";
 import { realContractCluster } from "./real-contract-cluster.ts";

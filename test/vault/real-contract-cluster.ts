@@ -1,7 +1,7 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import type { ServerLine } from "../contracts/products.ts";
-import type { ContractCluster } from "../contracts/vault.contract.ts";
+import type { ServerLine } from "../support/contracts/products.ts";
+import type { ContractCluster } from "../support/contracts/vault.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 

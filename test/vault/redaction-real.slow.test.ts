@@ -1,11 +1,11 @@
 import { expect, it, jest } from "@jest/globals";
 import { errorText } from "../../src/vault/response-failure.ts";
-import { abortedBy, runDrill } from "../runbooks/drills/run-drill.ts";
-import { startDrill } from "../runbooks/drills/drill-fixture.ts";
+import { abortedBy, runDrill } from "../system/runbooks/drills/run-drill.ts";
+import { startDrill } from "../system/runbooks/drills/drill-fixture.ts";
 import { startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth } from "../support/real.ts";
-import { every } from "../incidents/application.ts";
-import { write } from "../incidents/operator.ts";
+import { every } from "../system/outages/application.ts";
+import { write } from "../system/outages/operator.ts";
 
 jest.setTimeout(180_000);
 

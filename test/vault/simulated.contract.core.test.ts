@@ -1,7 +1,7 @@
 import { describe } from "@jest/globals";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { singleServerContract } from "../contracts/single-server.contract.ts";
-import { vaultContract } from "../contracts/vault.contract.ts";
+import { singleServerContract } from "../support/contracts/single-server.contract.ts";
+import { vaultContract } from "../support/contracts/vault.contract.ts";
 
 describe.each([
   { line: "openbao", product: "openbao", version: "2.7.2" },

@@ -2,7 +2,7 @@ import { get } from "node:http";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
-import { holds, seeRun } from "../acceptance/night-fixture.ts";
+import { holds, seeRun } from "../system/acceptance/night-fixture.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { abortOpenRuns, assistantTokenOf, fieldOf, gateOf, pageAt, post } from "./sign-in-fixture.ts";
 import { startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";

@@ -1,6 +1,6 @@
 import axe, { type Result } from "axe-core";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
-import { QUIET } from "../screens/quiet-chromium.ts";
+import { QUIET } from "../system/screens/quiet-chromium.ts";
 import { requireBinary } from "../support/binaries.ts";
 
 export const PHONE = { viewport: { width: 375, height: 740 }, colorScheme: "dark", hasTouch: true } as const;

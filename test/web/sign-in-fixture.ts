@@ -10,7 +10,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { seeRun, settingsOf } from "../acceptance/night-fixture.ts";
+import { seeRun, settingsOf } from "../system/acceptance/night-fixture.ts";
 import { ACCESS, USERS } from "../support/slack-people.ts";
 import { sendAlert } from "../support/send-alert.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

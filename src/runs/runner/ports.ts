@@ -33,7 +33,7 @@ export type RunFilter = {
   readonly limit: number;
 };
 
-/** Append-only, hash-chained timelines (contract: test/contracts/run-store.contract.ts). */
+/** Append-only, hash-chained timelines (contract: test/support/contracts/run-store.contract.ts). */
 export type RunStore = {
   /**
    * Appends durably and atomically if the run has exactly `expected` events; otherwise throws `ConcurrencyError`. A

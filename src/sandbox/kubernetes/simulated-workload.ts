@@ -14,7 +14,7 @@ import {
   type Servers,
 } from "./state.ts";
 
-/** A StatefulSet in memory. `test/contracts/workload.contract.ts` holds it to the real API server. */
+/** A StatefulSet in memory. `test/support/contracts/workload.contract.ts` holds it to the real API server. */
 export type SimulatedKubernetes = {
   readonly workload: Workload;
   readonly state: KubernetesState;

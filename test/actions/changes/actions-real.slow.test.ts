@@ -7,7 +7,7 @@ import { createStoredSnapshots } from "../../../src/backup/stored-snapshots.ts";
 import { createSnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { makeLeases } from "../../acceptance/make-leases.ts";
+import { makeLeases } from "../../system/acceptance/make-leases.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { FULL_RUN } from "../../support/tiers.ts";

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { auditDisable } from "../../../src/actions/changes/audit-disable.ts";
 import { systemClock } from "../../../src/app/system.ts";
-import { blockAudit } from "../../runbooks/drills/audit-faults.ts";
+import { blockAudit } from "../../system/runbooks/drills/audit-faults.ts";
 import { describeWith } from "../../support/real.ts";
 import { startOperatorFixture } from "../../vault/minting/operator-fixture.ts";
 

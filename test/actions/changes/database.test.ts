@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { databaseReconnect } from "../../../src/actions/changes/database-reconnect.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 

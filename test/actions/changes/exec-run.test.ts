@@ -3,7 +3,7 @@ import { execRun } from "../../../src/actions/changes/exec-run.ts";
 import type { ActionServices, ExecCommand, ProcessResult } from "../../../src/actions/services.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";

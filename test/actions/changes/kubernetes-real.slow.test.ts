@@ -7,7 +7,7 @@ import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
-import { runLine } from "../../acceptance/quick-start-shell.ts";
+import { runLine } from "../../system/acceptance/quick-start-shell.ts";
 import { startRealFixture, type RealFixture } from "../../kubernetes/real-fixture.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";

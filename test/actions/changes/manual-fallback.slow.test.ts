@@ -7,17 +7,23 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openFallback } from "../../../src/runs/engine/fallback.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { adviceOf } from "../../../src/runs/screen/failure.ts";
-import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
+import { runLine, type Account } from "../../system/acceptance/quick-start-shell.ts";
 import { ACTOR, aList } from "../../audit-log/a-list.ts";
 import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { confirmWork } from "../../support/slack-actions.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { handOver, logsIn, makeIrrevocable, mountDatabase, PASSWORD } from "../../runbooks/drills/database-mount.ts";
-import { startDrill, type DrillFixture } from "../../runbooks/drills/drill-fixture.ts";
-import { reconfigureFromInit } from "../../runbooks/drills/from-init.ts";
-import { prepareLogin } from "../../runbooks/drills/intruder.ts";
-import { approvedBy, runDrill, type StepHandler } from "../../runbooks/drills/run-drill.ts";
+import {
+  handOver,
+  logsIn,
+  makeIrrevocable,
+  mountDatabase,
+  PASSWORD,
+} from "../../system/runbooks/drills/database-mount.ts";
+import { startDrill, type DrillFixture } from "../../system/runbooks/drills/drill-fixture.ts";
+import { reconfigureFromInit } from "../../system/runbooks/drills/from-init.ts";
+import { prepareLogin } from "../../system/runbooks/drills/intruder.ts";
+import { approvedBy, runDrill, type StepHandler } from "../../system/runbooks/drills/run-drill.ts";
 
 jest.setTimeout(500_000);
 

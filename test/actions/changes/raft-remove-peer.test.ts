@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Precondition } from "../../../src/actions/action.ts";
 import { raftRemovePeer } from "../../../src/actions/changes/raft-remove-peer.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const INPUT = { node: "vault-2" };

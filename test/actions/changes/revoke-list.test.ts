@@ -3,7 +3,7 @@ import { revokeList } from "../../../src/actions/changes/revoke-list.ts";
 import type { ActionServices, ListedToken, RevocationList } from "../../../src/actions/services.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
 import { bindAction, changed } from "../bind-action.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { snapshotSave } from "../../../src/actions/changes/snapshot-save.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";

@@ -3,7 +3,7 @@ import type { ActionContext } from "../../../src/actions/action.ts";
 import { answerTime } from "../../../src/actions/checks/answer-time.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const NODES = ["vault-0", "vault-1", "vault-2"];

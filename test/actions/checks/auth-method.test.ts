@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { authMethod } from "../../../src/actions/checks/auth-method.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive } from "../with-active.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { autopilot } from "../../../src/actions/checks/autopilot.ts";
 import { raftConfiguration } from "../../../src/actions/checks/raft-configuration.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 describe("autopilot's state", () => {

@@ -5,7 +5,7 @@ import { backupDestination } from "../../../src/actions/checks/backup-destinatio
 import { createDirectoryStorage } from "../../../src/backup/destinations/directory-storage.ts";
 import { createSnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { createStoredSnapshots } from "../../../src/backup/stored-snapshots.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

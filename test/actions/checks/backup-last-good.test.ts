@@ -3,7 +3,7 @@ import { backupLastGood } from "../../../src/actions/checks/backup-last-good.ts"
 import type { FindLastGood } from "../../../src/actions/services.ts";
 import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const lost = contextOf(createFakeCluster(["unreachable", "unreachable", "unreachable"]));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { backupSnapshot } from "../../../src/actions/checks/backup-snapshot.ts";
 import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const HELD = { name: "before.snap", bytes: 353, sha256: "a1", index: 30 };

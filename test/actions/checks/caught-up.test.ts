@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { caughtUp } from "../../../src/actions/checks/caught-up.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const LEADER_INDEX = 9_007_199_254_000_000;

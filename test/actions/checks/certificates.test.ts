@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { certificates } from "../../../src/actions/checks/certificates.ts";
 import type { ListenerCertificate } from "../../../src/vault/call.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { certificate, NOW } from "../../diagnosis/cluster-state.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 

@@ -9,7 +9,7 @@ import { renderPolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts"
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { createConnectPort } from "../../../src/web/server/probes.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 

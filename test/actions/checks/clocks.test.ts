@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { clocks } from "../../../src/actions/checks/clocks.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const SERVER_SECONDS = 1_767_225_600;

@@ -7,7 +7,7 @@ import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "..
 import type { ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 import { readNodesWithoutToken } from "./nodes-without-token.ts";

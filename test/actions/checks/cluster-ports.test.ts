@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { clusterPorts } from "../../../src/actions/checks/cluster-ports.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 function reading(fake: FakeCluster, reached: (address: string) => boolean) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { databaseConnectionCheck } from "../../../src/actions/checks/database-connection.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const TEMPLATED = "postgresql://{{username}}:{{password}}@db:5432/orders";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { disks } from "../../../src/actions/checks/disks.ts";
 import { host } from "../../../src/actions/checks/host.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 type Machine = { readonly hostname: string; readonly used: Readonly<Record<string, number>> };

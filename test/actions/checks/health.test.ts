@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { health } from "../../../src/actions/checks/health.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 describe("vault.health", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { host } from "../../../src/actions/checks/host.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 type Machine = { readonly busy?: number; readonly iowait?: number; readonly disk?: number; readonly memory?: number };

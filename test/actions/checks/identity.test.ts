@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { identity } from "../../../src/actions/checks/identity.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const OURS = { clusterId: "c1a1", clusterName: "prod" };

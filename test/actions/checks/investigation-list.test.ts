@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { investigationList } from "../../../src/actions/checks/investigation-list.ts";
 import type { ActionServices, RevocationList } from "../../../src/actions/services.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

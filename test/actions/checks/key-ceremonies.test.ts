@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { keyCeremonies } from "../../../src/actions/checks/key-ceremonies.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const STARTED = { started: true, progress: 1, required: 3 };

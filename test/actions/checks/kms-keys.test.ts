@@ -3,7 +3,7 @@ import { kmsKeys } from "../../../src/actions/checks/kms-keys.ts";
 import type { KeyReading } from "../../../src/kms/read.ts";
 import { reportOn } from "../../../src/kms/report.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

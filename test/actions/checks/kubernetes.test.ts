@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { Values } from "../../../src/actions/action.ts";
 import { checks } from "../../../src/actions/registry.ts";
 import type { ActionServices, Series } from "../../../src/actions/services.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { createFakeKubernetes, type FakeKubernetes } from "../fake-kubernetes.ts";
 

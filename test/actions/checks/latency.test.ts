@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { latency } from "../../../src/actions/checks/latency.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const cpu = (user: number, idle: number) => ({ cpu_times: [{ user, system: 0, idle, iowait: 0 }] });

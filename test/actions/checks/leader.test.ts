@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { leader } from "../../../src/actions/checks/leader.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { leasePrefix } from "../../../src/actions/checks/lease-prefix.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { leasesCount } from "../../../src/actions/checks/leases-count.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";
 
 function failing(reason: FailureReason) {

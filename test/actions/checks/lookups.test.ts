@@ -4,7 +4,7 @@ import { keyStatus } from "../../../src/actions/checks/key-status.ts";
 import { leases } from "../../../src/actions/checks/leases.ts";
 import { quota } from "../../../src/actions/checks/quota.ts";
 import { token } from "../../../src/actions/checks/token.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";
 

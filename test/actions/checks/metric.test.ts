@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { metric } from "../../../src/actions/checks/metric.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";
 

@@ -3,7 +3,7 @@ import { mountStatus } from "../../../src/actions/checks/mount-status.ts";
 import { oldestRequests } from "../../../src/actions/checks/oldest-requests.ts";
 import { certificateWithDates } from "../../../src/sandbox/vault/der.ts";
 import { policyRuleOf } from "../../../src/vault/response-failure.ts";
-import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
+import { evaluatePolicy } from "../../support/contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
 import { NOW } from "../../diagnosis/cluster-state.ts";
 import { textWith } from "../../support/text-matchers.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { mounts } from "../../../src/actions/checks/mounts.ts";
 import { differences, own } from "../../runbook/assembly/folder.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const entry = (type: string, version?: string, sha256 = "") => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { newMember } from "../../../src/actions/checks/new-member.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeNode } from "../fake-cluster.ts";
 
 async function read(change: Partial<FakeNode>, known = "raft-0,raft-1") {

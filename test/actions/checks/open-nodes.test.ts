@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { openNodes } from "../../../src/actions/checks/open-nodes.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, FAKE_STATES, type FakeState } from "../fake-cluster.ts";
 
 describe("vault.open-nodes", () => {

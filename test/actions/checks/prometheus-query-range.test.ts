@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { prometheusQueryRange } from "../../../src/actions/checks/prometheus-query-range.ts";
 import type { Series } from "../../../src/actions/services.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = Date.UTC(2026, 10, 22, 3);

@@ -4,7 +4,7 @@ import { prometheusQuery } from "../../../src/actions/checks/prometheus-query.ts
 import { prometheusQueryRange } from "../../../src/actions/checks/prometheus-query-range.ts";
 import { createPrometheusClient, type PrometheusClient } from "../../../src/alerting/prometheus.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { startPrometheus, type RunningPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

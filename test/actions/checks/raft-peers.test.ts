@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { raftPeers } from "../../../src/actions/checks/raft-peers.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { replication } from "../../../src/actions/checks/replication.ts";
 import { replicationOf } from "../../../src/sandbox/vault/replication.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 async function read(dr: object) {

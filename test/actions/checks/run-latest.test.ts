@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ActionContext, Values } from "../../../src/actions/action.ts";
 import { runLatest } from "../../../src/actions/checks/run-latest.ts";
 import type { PastRun } from "../../../src/actions/services.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { sealMigration } from "../../../src/actions/checks/seal-migration.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { SysSealStatus } from "../../../src/vault/endpoints/seal.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
 /** How a node's seal status differs from Shamir's, or how it fails. A server error is OpenBao's, of `sys/health` too. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { sealStatus } from "../../../src/actions/checks/seal-status.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 describe("vault.seal-status", () => {

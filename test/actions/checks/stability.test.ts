@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { stability } from "../../../src/actions/checks/stability.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 

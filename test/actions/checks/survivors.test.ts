@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { survivors } from "../../../src/actions/checks/survivors.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { versions } from "../../../src/actions/checks/versions.ts";
-import { contextOf, settle } from "../../contracts/action.contract.ts";
+import { contextOf, settle } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 /** Three nodes with these versions; one with none cannot be reached. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { raftRemovePeer } from "../../../src/actions/changes/raft-remove-peer.ts";
 import { actions } from "../../../src/actions/registry.ts";
-import { exampleOf } from "../../contracts/action-examples.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { exampleOf } from "../../support/contracts/action-examples.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const newContext = () => contextOf(createFakeCluster(["active", "standby", "unreachable"]));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { checks } from "../../../src/actions/registry.ts";
 import { listApiAddresses } from "../../../src/actions/shared/api-addresses.ts";
-import { exampleOf } from "../../contracts/action-examples.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { exampleOf } from "../../support/contracts/action-examples.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const behindBalancer = (hidesNodes: boolean, size: number) => ({

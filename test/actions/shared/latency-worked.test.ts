@@ -7,7 +7,7 @@ import {
   spentOn,
 } from "../../../src/actions/shared/latency/facts.ts";
 import { readTotals } from "../../../src/actions/shared/metrics.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 
 async function* pieces(text: string, size = 5): AsyncGenerator<Uint8Array> {
   const bytes = new TextEncoder().encode(text);

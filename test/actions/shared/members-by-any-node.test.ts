@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { readLeaderReports } from "../../../src/actions/shared/nodes.ts";
 import { readMembersOfStandbys } from "../../../src/diagnosis/facts/layout.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 it("calls no node with our token while the nodes name several clusters, and none is known as ours", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { remedyPrecondition } from "../../../src/actions/shared/preconditions.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { createFakeCluster } from "../fake-cluster.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { actions } from "../../../src/actions/registry.ts";
 import { readReplicationPreconditions } from "../../../src/actions/shared/replication.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { differences, own } from "../../runbook/assembly/folder.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { replicating } from "../replicating.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { revokeToken } from "../../../src/actions/shared/tokens.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
-import { contextOf } from "../../contracts/action.contract.ts";
+import { contextOf } from "../../support/contracts/action.contract.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "@jest/globals";
 import { readValues } from "../../../src/cli/audit-log/read-values.ts";
-import { settle } from "../../contracts/action.contract.ts";
+import { settle } from "../../support/contracts/action.contract.ts";
 
 const [A, B, PARENT] = ["a1".repeat(12), `${"b2".repeat(12)}.Jj0evW`, "c3".repeat(12)];
 

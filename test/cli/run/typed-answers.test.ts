@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { readReply } from "../../../src/cli/run/prompt.ts";
 import type { Json } from "../../../src/lib/json.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
-import { RUNBOOKS } from "../../results/subjects.ts";
+import { RUNBOOKS } from "../../support/results/subjects.ts";
 import { bookOf, playBook } from "../../runs/engine/nested-specification.ts";
 import { actor, T0 } from "../../runs/engine/run-specification.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { rulesOf, shippedRuleFiles, type Rule } from "../../../src/alerting/rule-files.ts";
-import { helm } from "../../helm/helm.ts";
+import { helm } from "../../system/helm/helm.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -7,7 +7,7 @@ import { NOW } from "../cluster-state.ts";
 
 export const hashed = (value: string) => `hmac-sha256:${hash("sha256", value)}`;
 
-/** A record without its time. The shapes are those that `test/incidents/client-outages` sees on real servers. */
+/** A record without its time. The shapes are those that `test/system/outages/client-outages` sees on real servers. */
 export type Call = Omit<AuditEntry, "time"> & { readonly node?: string };
 
 const MOUNTS = {

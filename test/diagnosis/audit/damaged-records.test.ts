@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { mutateJson } from "../../fuzz/mutate.ts";
+import { mutateJson } from "../../system/fuzz/mutate.ts";
 import { createDice } from "../../support/dice.ts";
 import {
   call,

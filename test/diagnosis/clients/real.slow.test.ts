@@ -6,11 +6,11 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { pkiPolicy } from "../../../src/vault/endpoints/pki.ts";
 import { call } from "../../cli/captured-io.ts";
-import { clientsContract } from "../../contracts/clients.contract.ts";
-import { startDrill } from "../../runbooks/drills/drill-fixture.ts";
+import { clientsContract } from "../../support/contracts/clients.contract.ts";
+import { startDrill } from "../../system/runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRelay } from "../../support/relay.ts";
-import { write } from "../../incidents/operator.ts";
+import { write } from "../../system/outages/operator.ts";
 import { addCanary, addToken, CANARY_VALUE, mountPki, reconfigure } from "./real-clients.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "what clients depend on", (product) => {

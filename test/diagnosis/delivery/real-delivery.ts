@@ -6,7 +6,7 @@ import { json } from "node:stream/consumers";
 import { kubernetesGrants } from "../../../src/cli/kubernetes-policy.ts";
 import type { Certificate } from "../../../src/demo/openbao/certificates.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { DrillOptions } from "../../runbooks/drills/drill-fixture.ts";
+import type { DrillOptions } from "../../system/runbooks/drills/drill-fixture.ts";
 import { startKubernetesApi, type KubernetesApi } from "../../support/kubernetes-api.ts";
 import { ensureNamespace, unless } from "../../support/kubernetes/objects.ts";
 import { createServiceAccount } from "../../support/kubernetes/service-account.ts";

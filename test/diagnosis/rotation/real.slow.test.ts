@@ -8,7 +8,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { escapePath } from "../../../src/vault/endpoint.ts";
 import { call } from "../../cli/captured-io.ts";
 import { audited, startCachedWatch, valuesOf } from "../../exporter/cached-watch.ts";
-import { write } from "../../incidents/operator.ts";
+import { write } from "../../system/outages/operator.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

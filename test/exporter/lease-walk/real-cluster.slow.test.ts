@@ -7,7 +7,7 @@ import { createLeaseWalkCollector } from "../../../src/exporter/collectors/lease
 import { createLeasesCollector } from "../../../src/exporter/collectors/leases.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
-import { makeLeases } from "../../acceptance/make-leases.ts";
+import { makeLeases } from "../../system/acceptance/make-leases.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { exporterView } from "../exporter-view.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { ServerCommands } from "../../../src/config/sections/site.ts";
 import { fillCommand } from "../../../src/lib/site.ts";
-import { RUNBOOKS } from "../../results/subjects.ts";
+import { RUNBOOKS } from "../../support/results/subjects.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 import { differences, own } from "./folder.ts";
 

@@ -20,7 +20,7 @@ import {
 
 /*
  * P1 and P2 over the whole runner: real engine, language, driver and timeline, two replicas, two runs that want one cluster (promises-fixture.ts).
- * The pure engine's own lives are in test/runs/engine/promises.core.test.ts, real processes on a real database in test/acceptance/chaos.
+ * The pure engine's own lives are in test/runs/engine/promises.core.test.ts, real processes on a real database in test/system/acceptance/chaos.
  */
 const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? (FULL_RUN ? 3000 : 1000));
 /** The rarest fault needs about 700 lives: with this many, one run of the test in a million would miss it. It stops at the first. */

@@ -1,6 +1,6 @@
 import { renderRun } from "../../../src/cli/run/render-run.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { visibleText } from "../../acceptance/threads/count-words.ts";
+import { visibleText } from "../../system/acceptance/threads/count-words.ts";
 import { loaded, render } from "../../slack/render/render.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { T0 } from "../engine/run-specification.ts";

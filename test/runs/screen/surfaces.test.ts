@@ -9,7 +9,7 @@ import { actor, T0 } from "../engine/run-specification.ts";
 import { render, loaded, messageOf, WAITS } from "../../slack/render/render.ts";
 import { detailsOf } from "../../slack/render/details.ts";
 import { pageOfRun } from "../../web/runs.ts";
-import { visibleText } from "../../acceptance/threads/count-words.ts";
+import { visibleText } from "../../system/acceptance/threads/count-words.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
 import { firstScreens } from "./first-screens.ts";
 

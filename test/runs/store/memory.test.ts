@@ -1,6 +1,6 @@
 import { describe } from "@jest/globals";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
-import { runStoreContract } from "../../contracts/run-store.contract.ts";
+import { runStoreContract } from "../../support/contracts/run-store.contract.ts";
 import { clusterLocksContract } from "./cluster-locks.contract.ts";
 import { inboxContract } from "./inbox.contract.ts";
 import { outboxContract } from "./outbox.contract.ts";

@@ -5,7 +5,7 @@ import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { leaseById } from "../../../src/vault/endpoints/leases.ts";
 
 /**
- * The responses of both kinds of cluster are tested in test/contracts/vault-leases.contract.ts; only the simulation has
+ * The responses of both kinds of cluster are tested in test/support/contracts/vault-leases.contract.ts; only the simulation has
  * these leases.
  */
 describe("the simulated lookup of a lease", () => {

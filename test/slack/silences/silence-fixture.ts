@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { createCleanup } from "../../../src/app/app.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { startScenarioFixture, WEBHOOK_TOKEN } from "../../acceptance/slack-scenarios-fixture.ts";
+import { startScenarioFixture, WEBHOOK_TOKEN } from "../../system/acceptance/slack-scenarios-fixture.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { ModernFakeTimers } from "@jest/fake-timers";
 import { ModuleMocker } from "jest-mock";
-import { productFor, skipOtherProduct } from "../../results/products.ts";
+import { productFor, skipOtherProduct } from "../results/products.ts";
 import { tierOf } from "../tiers.ts";
 
 const TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");

@@ -1,14 +1,14 @@
 import { availableParallelism } from "node:os";
 import { relative } from "node:path";
 import TestRunner from "jest-runner";
-import { committedDurations, formatRemaining, recordedDurations } from "../../results/durations.ts";
-import { passedFiles, readRecords, settingsDigest } from "../../results/records.ts";
+import { committedDurations, formatRemaining, recordedDurations } from "../results/durations.ts";
+import { passedFiles, readRecords, settingsDigest } from "../results/records.ts";
 import { PORT_RANGES } from "../ports.ts";
 import { tierOf } from "../tiers.ts";
 
 /** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. The package takes every core, and rebuilds dist. */
 const ALONE =
-  /\/test\/(?:runbooks\/drills\/high-latency|incidents\/healthy|package\/installed|exporter\/faults|acceptance\/slack-rolling-restart)/u;
+  /\/test\/(?:system\/(?:runbooks\/drills\/high-latency|outages\/healthy|package\/installed|acceptance\/slack-rolling-restart)|exporter\/faults)/u;
 
 /**
  * Jest's own runner, with fewer workers for real servers. If a run that hangs is interrupted, it prints which files

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { relative } from "node:path";
-import { committedDurations, distribute, expectedSeconds, recordedDurations } from "../../results/durations.ts";
-import { readRecords } from "../../results/records.ts";
+import { committedDurations, distribute, expectedSeconds, recordedDurations } from "../results/durations.ts";
+import { readRecords } from "../results/records.ts";
 
 /** Starts the longest files first: begun last, one of them would keep every other worker waiting. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
@@ -28,7 +28,7 @@ export default class Sequencer {
   }
 
   cacheResults() {
-    // test/results/reporter.js records each file when it finishes.
+    // test/support/results/reporter.js records each file when it finishes.
   }
 
   #rank(tests, durations) {

@@ -13,7 +13,7 @@ import type { PodChange } from "../../../src/vault/discovery/kubernetes.ts";
 import { openKubernetesApi } from "../../../src/vault/discovery/kubernetes-api.ts";
 import type { NodeDiscovery } from "../../../src/vault/discovery/node-discovery.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
-import { helm } from "../../helm/helm.ts";
+import { helm } from "../../system/helm/helm.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startKubernetesApi, type KubernetesApi } from "../../support/kubernetes-api.ts";
 import { ensureNamespace } from "../../support/kubernetes/objects.ts";

@@ -1,4 +1,4 @@
-import { runStoreContract } from "../../../contracts/run-store.contract.ts";
+import { runStoreContract } from "../../../support/contracts/run-store.contract.ts";
 import { describeWith } from "../../../support/real.ts";
 import { clusterLocksContract } from "../cluster-locks.contract.ts";
 import { inboxContract, inboxSweepContract } from "../inbox.contract.ts";

@@ -3,7 +3,7 @@ import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it } from "@jest/globals";
 import { FailureError, type FailureReason } from "../../../../src/lib/failure.ts";
 import { openSqliteStore } from "../../../../src/runs/store/sqlite/open.ts";
-import { runStoreContract } from "../../../contracts/run-store.contract.ts";
+import { runStoreContract } from "../../../support/contracts/run-store.contract.ts";
 import { clusterLocksContract } from "../cluster-locks.contract.ts";
 import { inboxContract, inboxSweepContract } from "../inbox.contract.ts";
 import { onlyDue, outboxContract } from "../outbox.contract.ts";

@@ -1,0 +1,34 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Locator, Page } from "playwright-core";
+import { waitFor } from "../../../src/demo/wait-for.ts";
+import { PHONE } from "../../web/browser.ts";
+
+const DIRECTORY = process.env["SEALWATCH_SCREENSHOTS"];
+
+const SIZES = { desktop: { width: 1440, height: 900 }, phone: PHONE.viewport };
+
+/** Saves numbered screens and texts, but only if `SEALWATCH_SCREENSHOTS` names a directory. */
+export function createScreenshots(prefix: string) {
+  let count = 0;
+  return {
+    /** Leaves the page as wide as a phone. */
+    take: async (name: string, page: Page, subject?: Locator): Promise<void> => {
+      if (DIRECTORY === undefined) return;
+      const base = join(DIRECTORY, `${prefix}-${String(++count).padStart(2, "0")}-${name}`);
+      for (const [device, size] of Object.entries(SIZES)) {
+        await page.setViewportSize(size);
+        // The chat replaces its messages at every change, which aborts the scrolling.
+        await waitFor(`a screenshot of ${name}`, async () => {
+          await subject?.scrollIntoViewIfNeeded();
+          return await page.screenshot({ path: `${base}-${device}.png`, fullPage: true });
+        });
+      }
+    },
+    saveText: async (name: string, text: string): Promise<void> => {
+      if (DIRECTORY === undefined) return;
+      await mkdir(DIRECTORY, { recursive: true });
+      await writeFile(join(DIRECTORY, `${prefix}-${name}`), text);
+    },
+  };
+}

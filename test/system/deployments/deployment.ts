@@ -1,0 +1,103 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { startReadyApp } from "../../../src/app/app.ts";
+import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
+import { fill } from "../../../src/diagnosis/problem.ts";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { silentLogger as logger } from "../../../src/lib/logger.ts";
+import { loadSettings } from "../../app/load-settings.ts";
+import { call } from "../../cli/captured-io.ts";
+import type { Balancing } from "../../support/haproxy.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
+
+export type Address = { readonly name: string; readonly address: string };
+
+export type Shape = {
+  readonly nodes: 1 | 3 | 5;
+  readonly nonVoters?: number;
+  readonly storage?: "postgresql" | "consul" | "file";
+  readonly tls?: boolean;
+};
+
+/** A real or a simulated cluster, of which vault-0 leads. */
+export type Deployment = AsyncDisposable & {
+  readonly nodes: readonly Address[];
+  readonly caFile?: string;
+  readonly tokenFor: (policy: string) => Promise<string>;
+  readonly seal: (name: string) => unknown;
+  readonly unseal: (name: string) => unknown;
+  readonly stop: (name: string) => unknown;
+  readonly setStorage: (state: "up" | "down" | "slow") => unknown;
+  readonly balance: (balancing: Balancing) => Promise<AsyncDisposable & { address: string; stop: () => unknown }>;
+};
+
+/** True of any test cluster that is old enough. */
+const UPKEEP = new Set(["unfixed-version"]);
+
+export const eventually = async (what: string, holds: () => Promise<unknown>): Promise<unknown> =>
+  await waitFor(what, async () => await holds().then(() => true), {
+    timeoutMs: 150_000,
+    everyMs: 200,
+  });
+
+/** Starts sealwatch beside a deployment, with the policy that it prints. `entry` replaces keys of the cluster's entry. */
+export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "tokenFor">, entry: object = {}) {
+  const directory = await temporaryDirectory();
+  const file = join(directory.path, "sealwatch.yaml");
+  const nodes = deployment.nodes.map(({ name, address }) => ({ name, address }));
+  const cluster = { name: "prod", nodes, tls: { caFile: deployment.caFile }, token: { env: "VAULT" }, ...entry };
+  await writeFile(
+    file,
+    stringify({
+      listen: "127.0.0.1:0",
+      store: { path: "sealwatch.db" },
+      exporter: { readInterval: "0s" },
+      clusters: [cluster],
+    }),
+  );
+  const env = { VAULT: "none yet" };
+  const terminal = async (...args: string[]) => await call([...args, "--config", file], env);
+  env.VAULT = await deployment.tokenFor((await terminal("policy", "exporter")).out);
+  const loading = await loadSettings(file, env);
+  if (!loading.ok) throw new Error(`cannot load ${file}: ${JSON.stringify(loading)}`);
+  const app = await startReadyApp({ settings: loading.settings, env, logger });
+  const scrape = async () => await (await fetch(`${app.address}/metrics`)).text();
+  return {
+    app,
+    directory: directory.path,
+    terminal,
+    scrape,
+    /** The problems according to the server and to `status`, each as `name` or `name node`. */
+    poll: async () => {
+      const page = await scrape();
+      const { code, out } = await terminal("status", "--json");
+      const [report] = JSON.parse(out) as [StatusReport];
+      const series = (page.match(/^sealwatch_problem\{.* 1$/gmu) ?? []).map((line) => ({
+        name: /problem="([^"]+)"/u.exec(line)?.[1] ?? "",
+        node: /vault_node="([^"]+)"/u.exec(line)?.[1],
+      }));
+      const failing = page.match(/^sealwatch_(?:collector|passthrough)_success.* 0$/gmu) ?? [];
+      return { code, report, page, failing, server: listed(series), status: listed(report.problems.map(withName)) };
+    },
+    [Symbol.asyncDispose]: async () => {
+      await app.stop();
+      await directory[Symbol.asyncDispose]();
+    },
+  };
+}
+
+export type Watch = Awaited<ReturnType<typeof watch>>;
+
+function listed(problems: readonly { name: string; node?: string | null | undefined }[]): string[] {
+  return problems
+    .filter(({ name }) => !UPKEEP.has(name))
+    .map(({ name, node }) => `${name} ${node ?? ""}`.trim())
+    .toSorted();
+}
+
+function withName({ says, node }: StatusReport["problems"][number]) {
+  const problem = PROBLEMS.find((each) => fill(each.says, { cluster: "prod", node: node ?? undefined }) === says);
+  return { name: problem?.name ?? says, node };
+}

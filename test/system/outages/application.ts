@@ -1,0 +1,50 @@
+import { createApiClient } from "../../../src/demo/openbao/api-client.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+
+/** An application that keeps sending requests, whatever their outcome. */
+export type Application = Disposable;
+
+const INTERVAL_MS = 500;
+
+/** Its pool of connections. When 128 writes wait, a leader does not respond at all, which is an incident of its own. */
+const CONCURRENCY = 40;
+
+/**
+ * Starts an application that writes new secrets through each node in turn: a cluster in which nothing is written hides
+ * most incidents. While one write waits, others of the same path wait before Vault counts them.
+ */
+export async function startApplication(cluster: OpenBaoCluster): Promise<Application> {
+  const token = await cluster.createToken(`path "cubbyhole/*" { capabilities = ["create", "read", "update"] }`);
+  const api = await createApiClient(cluster.caFile);
+  let waiting = 0;
+  return every(INTERVAL_MS, async (iteration) => {
+    const node = cluster.nodes[iteration % cluster.nodes.length];
+    if (node === undefined || waiting >= CONCURRENCY) return;
+    waiting++;
+    const order = {
+      method: "POST",
+      path: `cubbyhole/order-${iteration}`,
+      body: { turn: iteration },
+      token,
+      timeoutMs: 600_000,
+    };
+    await api({ address: node.address, ...order }).finally(() => waiting--);
+  });
+}
+
+/** Each of these clients queries again as soon as it has its response, so they make a queue of a fixed length. */
+export function keepRequesting(clients: number, send: () => Promise<unknown>): Application {
+  const stopped = new AbortController();
+  const requestLoop = async (): Promise<void> => {
+    while (!stopped.signal.aborted) await send();
+  };
+  for (let client = 0; client < clients; client++) requestLoop().catch(() => undefined);
+  return { [Symbol.dispose]: () => stopped.abort() };
+}
+
+/** Sends requests at a steady rate, without waiting for the responses. */
+export function every(milliseconds: number, send: (iteration: number) => Promise<unknown>): Application {
+  let iteration = 0;
+  const timer = setInterval(() => void send(iteration++).catch(() => undefined), milliseconds);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}

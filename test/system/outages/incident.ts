@@ -1,0 +1,50 @@
+import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import type { Remedy } from "../../../src/diagnosis/problem.ts";
+import type { RunningPrometheus } from "../../support/prometheus.ts";
+import type { IncidentFixture } from "./incident-fixture.ts";
+
+/** An incident that happened to real users, reproduced on a real cluster. */
+export type Incident = {
+  /** Its number in docs/development/incidents.md, which links the public reports. Absent if there is none. */
+  readonly report?: `V${number}`;
+  /** What happened, as a sentence. */
+  readonly title: string;
+  /** The only product on which it is made; default: both. */
+  readonly only?: ServerProduct;
+  /** The name of the problem that must be reported. */
+  readonly problem: string;
+  /** Problems that are true as well. No other may be reported beside it. */
+  readonly beside?: readonly string[];
+  /** What made it worse when it was tried on a real server. */
+  readonly harmful?: readonly Remedy[];
+  /** What the runbook must find, where it says so in its own words; default: the problem's sentence. */
+  readonly finding?: string;
+  /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */
+  readonly advice?: string;
+  /** HCL at the end of every node's configuration. */
+  readonly extraConfig?: string;
+  /** Default `impatient`. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
+  readonly rules?: "shipped" | "impatient";
+  /** The problems for whose alerts it is also the test case (`test/system/alerts/cases`), each with the product to run it on. */
+  readonly alertCases?: Readonly<Record<string, ServerProduct>>;
+  /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
+  readonly unwatched?: true;
+  readonly make: (environment: IncidentEnvironment) => Promise<ActiveIncident>;
+};
+
+/** A healthy cluster that sealwatch has not polled yet. */
+export type IncidentEnvironment = Pick<IncidentFixture, "cluster" | "backups" | "hold"> & {
+  /**
+   * Begins to scrape, and waits until sealwatch finds the cluster healthy. Without it, sealwatch meets the incident at
+   * its first poll.
+   */
+  readonly watch: () => Promise<RunningPrometheus>;
+};
+
+/** An incident that has been provoked. */
+export type ActiveIncident = {
+  /** The node at which the problem must be reported; absent: it is the whole cluster's. */
+  readonly node?: string;
+  /** Does what sealwatch advises, after which the problem must end. Absent where only time helps. */
+  readonly heal?: () => Promise<unknown>;
+};

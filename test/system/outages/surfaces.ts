@@ -1,0 +1,154 @@
+import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
+import type { Problem, Remedy } from "../../../src/diagnosis/problem.ts";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { textsOf } from "../../../src/runbook-test/evaluate.ts";
+import { isWithdrawn } from "../../../src/runs/engine/guard.ts";
+import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
+import { line } from "../../../src/slack/render/mrkdwn.ts";
+import { waitForRun } from "../runbooks/drills/run-drill.ts";
+import type { PrometheusAlert, RunningPrometheus } from "../../support/prometheus.ts";
+import { PROBLEM_ALERTS } from "../../support/rules.ts";
+import { giveUp, openRunbook } from "../../support/slack-actions.ts";
+import type { IncidentFixture } from "./incident-fixture.ts";
+
+/** A problem, and the sentence that every interface must show for it. */
+export type ExpectedProblem = { readonly problem: Problem; readonly sentence: string };
+
+/** A cluster needs so long to notice some faults, and a busy machine longer. */
+const PATIENCE_MS = 200_000;
+
+/** Waits until a query finds something; the error says which problems are reported instead. */
+export async function waitForSeries(prometheus: RunningPrometheus, query: string): Promise<void> {
+  const isThere = async (): Promise<true | undefined> =>
+    (await prometheus.query(query)).length > 0 ? true : undefined;
+  try {
+    await waitFor(query, isThere, { timeoutMs: PATIENCE_MS, everyMs: 200 });
+  } catch (error) {
+    const reported = await prometheus.query("sealwatch_problem");
+    const names = reported.map(({ metric }) => `${metric["problem"]} ${metric["vault_node"] ?? ""}`.trim());
+    throw new Error(`${query}: told is ${names.join(", ")}`, { cause: error });
+  }
+}
+
+/** Waits until Prometheus fires the alert with that sentence. */
+export async function waitForAlertAt(
+  { prometheus }: IncidentFixture,
+  { problem, sentence }: ExpectedProblem,
+): Promise<PrometheusAlert> {
+  return await waitFor(
+    `${problem.alert} firing with "${sentence}"`,
+    async () =>
+      (await prometheus.alerts()).find(
+        ({ state, labels, annotations }) =>
+          state === "firing" && labels["alertname"] === problem.alert && annotations["summary"] === sentence,
+      ),
+    { timeoutMs: PATIENCE_MS + problem.settlesMs, everyMs: 200 },
+  );
+}
+
+/** A runbook that was opened from an alert's card, up to where it waits for people. */
+export type Opened = {
+  readonly runbook: string;
+  /** Everything that it showed them. */
+  readonly said: string;
+  /** The calls to which they may agree now, and the commands that they are to type. */
+  readonly offered: readonly string[];
+};
+
+/** Waits for the alert's card that shows the sentence, and opens its runbook there. */
+export async function openFromCard(
+  fixture: IncidentFixture,
+  { problem, sentence }: ExpectedProblem,
+  node: string | undefined,
+): Promise<Opened> {
+  const inJson = JSON.stringify(line(sentence)).slice(1, -1);
+  return await openAndRead(fixture, [problem.alert ?? "", inJson], node === undefined ? {} : { node });
+}
+
+/** Opens the runbook on the card that holds these texts, lets it go on until it needs people, and aborts it there. */
+export async function openAndRead(
+  fixture: IncidentFixture,
+  texts: readonly string[],
+  inputs: Readonly<Record<string, string>>,
+): Promise<Opened> {
+  const runId = await openRunbook(fixture, "alice", texts, inputs);
+  const loaded = await waitForRun(fixture, runId, "wait for people, or end", ({ run }) => isWaiting(run));
+  const events = (await fixture.app.core.store.runs.read(runId)).map(({ event }) => event);
+  const { run } = loaded;
+  if (run.status === "open") await giveUp(fixture, loaded, "alice", { what: "abort", reason: "it was read" });
+  return {
+    runbook: run.runbook.id,
+    said: events.flatMap(textsOf).join("\n"),
+    offered: [
+      ...(run.status === "open" && run.phase.name === "gate" ? [run.phase.gate.plan.call.name] : []),
+      ...events.flatMap((event) => (event.type === "ManualBegun" ? event.commands : [])),
+    ],
+  };
+}
+
+/** A watched task may have its advice in its first line of progress. */
+function isWaiting(run: LoadedRun["run"]): boolean {
+  if (run.status === "finished") return true;
+  const { phase } = run;
+  if (phase.name === "manual") return phase.watch === undefined || phase.progress !== undefined || isWithdrawn(phase);
+  return ["gate", "asking", "stuck", "unknown", "held"].includes(phase.name);
+}
+
+/** By what a call or a command is known that does it. */
+const MARKS: Readonly<Record<Remedy, RegExp>> = {
+  "step-down": /step-down/u,
+  restart: /restart/u,
+  remove: /remove-peer/u,
+  "peers.json": /peers\.json/u,
+  sighup: /HUP|reload/u,
+  unseal: /unseal/u,
+};
+
+/** Picks the offers that do one of these. */
+export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): readonly string[] {
+  return offered.filter((offer) => harmful.some((remedy) => MARKS[remedy].test(offer)));
+}
+
+/**
+ * Waits until the wanted problems and their alerts are reported at two scrapes in a row, and nothing else than what is
+ * true beside them: a consequence may come before its cause, and must not stay.
+ */
+export async function waitForOnly(
+  fixture: IncidentFixture,
+  wanted: readonly Problem[],
+  beside: readonly Problem[] = [],
+): Promise<void> {
+  const namesOf = (problems: readonly Problem[]) => problems.flatMap(({ name, alert = name }) => [name, alert]);
+  // What has no alert is true for months, such as a version without fixes.
+  const allowed = namesOf([...wanted, ...beside, ...PROBLEMS.filter(({ alert }) => alert === undefined)]);
+  const scrapes = new Set<number | undefined>();
+  const isRight = async (): Promise<true | undefined> => {
+    const reported = await reportedNames(fixture);
+    if (reported.some((name) => !allowed.includes(name)) || namesOf(wanted).some((name) => !reported.includes(name))) {
+      scrapes.clear();
+      throw new Error(`told is: ${reported.join(", ")}`);
+    }
+    const [scrape] = await fixture.prometheus.query('timestamp(up{job="sealwatch"})');
+    return scrapes.add(scrape?.value).size >= 2 ? true : undefined;
+  };
+  await waitFor(`only [${namesOf(wanted).join(", ")}]`, isRight, { timeoutMs: PATIENCE_MS, everyMs: 500 });
+}
+
+/** The problems in the metrics, and the problems' alerts that no other alert silences. */
+async function reportedNames({ prometheus, alertmanager }: IncidentFixture): Promise<readonly string[]> {
+  const [problems, alerts] = await Promise.all([prometheus.query("sealwatch_problem"), alertmanager.alerts()]);
+  const heard = alerts.filter(
+    ({ labels, status }) => PROBLEM_ALERTS.includes(labels["alertname"] ?? "") && status.state === "active",
+  );
+  return [
+    ...problems.map(({ metric }) => metric["problem"] ?? ""),
+    ...heard.map(({ labels }) => labels["alertname"] ?? ""),
+  ];
+}
+
+/** Names what `sealwatch status` says must not be done now. */
+export async function forbiddenNow(fixture: IncidentFixture): Promise<readonly Remedy[]> {
+  const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
+  return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));
+}

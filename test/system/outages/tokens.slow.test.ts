@@ -1,0 +1,44 @@
+import { describeWith } from "../../support/real.ts";
+import { repeat, write } from "./operator.ts";
+import { runIncidents } from "./run-incidents.ts";
+import type { Incident } from "./incident.ts";
+
+const ATTEMPT = { vault: "sys/generate-root/attempt", openbao: "sys/generate-root-token/attempt" };
+
+const INCIDENTS: readonly Incident[] = [
+  {
+    report: "V6",
+    title: "The emergency root token cannot be made: another attempt is open",
+    problem: "open-ceremony",
+    alertCases: { "open-ceremony": "openbao" },
+    make: async ({ cluster, watch }) => {
+      await watch();
+      const path = ATTEMPT[cluster.product];
+      await write(cluster, path);
+      return { heal: async () => await cluster.call(await cluster.activeNode(), "DELETE", path) };
+    },
+  },
+  {
+    report: "V14",
+    title: "One token is revoked, and 1 200 go with it",
+    problem: "many-tokens-ended",
+    alertCases: { "many-tokens-ended": "vault" },
+    make: async ({ cluster, watch }) => {
+      const leader = await cluster.activeNode();
+      const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
+      await repeat(1200, async () => await cluster.call(leader, "POST", "auth/token/create", {}, token));
+      await watch();
+      // The work outlasts the request.
+      void cluster.call(await cluster.activeNode(), "POST", "auth/token/revoke", { token }).catch(() => undefined);
+      return {};
+    },
+  },
+];
+
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with tokens, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
+});
+
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with tokens, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
+});

@@ -1,0 +1,70 @@
+import { join } from "node:path";
+import { describe } from "@jest/globals";
+import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
+import { standbysOf } from "../runbooks/drills/inspect.ts";
+import { createSealable } from "../../support/namespaces.ts";
+import { describeWith } from "../../support/real.ts";
+import { slowDownDisk } from "../../support/slow-disk.ts";
+import { keepRequesting } from "./application.ts";
+import { joinAnew, write } from "./operator.ts";
+import { runIncidents } from "./run-incidents.ts";
+import type { Incident } from "./incident.ts";
+
+const INCIDENTS: readonly Incident[] = [
+  {
+    title: "Each write to the leader's audit log takes 100 ms, and requests queue for it",
+    problem: "slow-requests",
+    advice: "show which device is slow. Check its disk, or the network to its receiver.",
+    rules: "shipped",
+    make: async ({ cluster, watch, hold }) => {
+      await watch();
+      const leader = await cluster.activeNode();
+      const { name, pid = 0, directory } = leader;
+      const logs = AUDIT_DEVICES.map(({ file }) => join(directory, file));
+      const disk = hold(slowDownDisk(pid, 100, logs));
+      // The log takes five requests a second, and the application makes two.
+      const clients = hold(keepRequesting(4, async () => await cluster.call(leader, "GET", "auth/token/lookup-self")));
+      return { node: name, heal: async () => await disk.mend().then(clients[Symbol.dispose]) };
+    },
+  },
+  {
+    title: "A dead node is removed from raft, and none takes its place",
+    problem: "too-few-voters",
+    beside: ["non-member"],
+    finding: "outside raft",
+    advice: "can only join with an empty data directory",
+    harmful: ["restart"],
+    rules: "shipped",
+    alertCases: { "too-few-voters": "vault" },
+    make: async ({ cluster, watch }) => {
+      await watch();
+      const [node] = await standbysOf(cluster);
+      await node.kill();
+      await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
+      return { heal: async () => await joinAnew(node) };
+    },
+  },
+  {
+    title: "A namespace with its own key shares is sealed",
+    only: "openbao",
+    problem: "sealed-namespace",
+    alertCases: { "sealed-namespace": "openbao" },
+    make: async ({ cluster, watch }) => {
+      const unseal = await createSealable(cluster, "team");
+      await watch();
+      await write(cluster, "sys/namespaces/team/seal");
+      return { heal: unseal };
+    },
+  },
+];
+
+// Their alerts wait for up to 15 minutes.
+describe("incidents without a public report,", () => {
+  describeWith(["vault", "strace", "prometheus", "alertmanager"], "on HashiCorp Vault", () => {
+    runIncidents("vault", INCIDENTS);
+  });
+
+  describeWith(["openbao", "strace", "prometheus", "alertmanager"], "on OpenBao", () => {
+    runIncidents("openbao", INCIDENTS);
+  });
+});

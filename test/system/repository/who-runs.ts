@@ -1,0 +1,26 @@
+/* documented-commands.slow.test.ts gives every shell line of the Markdown files to a shell, except these. */
+
+/** The form of such lines, and why that test cannot run them. */
+export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
+  [/^npm (?:ci|test|run demo|run test:tools)$/u, "They are steps of .ci/run."],
+  [/^npm install /u, "The tests in test/system/package run them."],
+  [/^apt-get install /u, "It installs into the machine."],
+  [/^(?:export SEALWATCH_SERVER=|sealwatch (?:login|logout|approve RUN)$)/u, "They need a person in a browser."],
+  [/^sealwatch drill restore --from nightly --report /u, "It needs key holders."],
+  [/^(?:helm install|kubectl) /u, "They need a Kubernetes cluster."],
+  [/^docker /u, "They need a container engine."],
+  [/^npm run mutate -- --concurrency 1$/u, "It fetches some 200 packages, and takes 18 minutes."],
+  [/^npm run bench -- (?:cost|growth)$/u, "Its sizes are fixed, and too large. Another bench runs in its place."],
+];
+
+/** Only known commands are run, so that a new line in a manual cannot change the machine unseen. */
+const KNOWN_HERE =
+  /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |npm run test:all -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
+
+export const QUICK_START = "docs/getting-started.md";
+
+export function whoRuns(line: string, file?: string): "documented-commands" | "quick-start" | "nobody" | undefined {
+  if (file === QUICK_START) return "quick-start";
+  if (NOT_RUN.some(([form]) => form.test(line))) return "nobody";
+  return KNOWN_HERE.test(line) ? "documented-commands" : undefined;
+}

@@ -1,0 +1,51 @@
+import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { parse, stringify } from "yaml";
+import { packageRoot } from "../../../../src/lib/package/files.ts";
+import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
+import { call } from "../../../cli/captured-io.ts";
+import { requireBinary } from "../../../support/binaries.ts";
+import { waitUntilSettled } from "../../../support/settled.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
+
+const SCRIPTS = {
+  sealwatch: `exec "${process.execPath}" "${join(packageRoot, "src/main.ts")}" "$@"`,
+  sudo: 'exec "$@"',
+  // The servers are no services, so the drill does what this prints.
+  systemctl: 'echo "$@"',
+};
+
+/**
+ * Restarts the drill's sealwatch with the configuration and logins from `init`, but the drill's Slack and people.
+ * Returns an administrator's shell, which is logged in and has no `VAULT_ADDR`.
+ */
+export async function reconfigureFromInit(
+  { cluster, directory, configFile, env, stopApp }: DrillFixture,
+  adjust = (config: { readonly clusters: readonly object[] }): object => config,
+): Promise<Account> {
+  const home = join(directory, "admin");
+  await mkdir(home);
+  await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));
+  for (const [name, line] of Object.entries(SCRIPTS))
+    await writeFile(join(home, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
+  await writeFile(join(home, ".vault-token"), cluster.rootToken, { mode: 0o600 });
+  const shell = { ...env, PATH: `${home}:/usr/sbin:/usr/bin:/bin`, HOME: home, VAULT_CACERT: cluster.caFile };
+  const startAgain = await stopApp();
+  const { listen, slack, access, runbooks } = parse(await readFile(configFile, "utf8"));
+  await rm(configFile);
+  const connected = { ...shell, VAULT_ADDR: (await cluster.activeNode()).address };
+  const options = ["--name", "prod", "--approver", "bob", "--approver", "carol", "--out", directory];
+  const { code, err } = await call(["init", ...options], connected);
+  if (code !== 0) throw new Error(err);
+  // `init` may hold up the raft links of this process, and so cause an election.
+  await waitUntilSettled(cluster);
+  await runLine("sh vault-setup.sh", { cwd: directory, env: connected });
+  await writeFile(
+    configFile,
+    stringify(
+      adjust({ ...parse(await readFile(configFile, "utf8")), listen, slack, access, runbooks, signIn: undefined }),
+    ),
+  );
+  await startAgain();
+  return { cwd: directory, env: shell };
+}

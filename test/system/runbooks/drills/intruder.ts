@@ -1,0 +1,102 @@
+import { readFile } from "node:fs/promises";
+import { setTimeout as pause } from "node:timers/promises";
+import { Agent, request } from "undici";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
+
+/** One secret that an intruder got, by the machine's clock. */
+type Got = { readonly node: string; readonly at: number };
+
+/** Reads a secret with a leaked token on every node, again and again. */
+export type Intruder = AsyncDisposable & {
+  readonly token: string;
+  /** Names the token in the audit log and in lists; no secret, and still to be seen by nobody in full. */
+  readonly accessor: string;
+  /** Names of the nodes that returned the secret since a moment (`Date.now()`). */
+  readonly gotFrom: (since: number) => readonly string[];
+  /** How many requests it has sent since a moment, whatever their result. */
+  readonly askedSince: (since: number) => number;
+  /** Waits until these nodes (default: all) have returned the secret once more. */
+  readonly getsFrom: (...nodes: readonly OpenBaoNode[]) => Promise<void>;
+  /** Waits until it got nothing anywhere for so many of its rounds over all nodes. */
+  readonly getsNothing: (rounds?: number) => Promise<void>;
+};
+
+/** Enables userpass with one user who may read that secret, and gives what logs in as them: the status, and the token if there is one. */
+export async function prepareLogin(
+  cluster: OpenBaoCluster,
+): Promise<() => Promise<{ readonly status: number; readonly token: string }>> {
+  const active = await cluster.activeNode();
+  await cluster.call(active, "POST", "sys/auth/userpass", { type: "userpass" });
+  await cluster.call(active, "POST", "sys/policies/acl/payments", { policy: READS });
+  const user = { password: "canary-of-the-contractor", token_policies: "payments" };
+  await cluster.call(active, "POST", "auth/userpass/users/contractor", user);
+  return async () => {
+    const path = "auth/userpass/login/contractor";
+    const { statusCode, body } = await cluster.call(active, "POST", path, { password: user.password }, "");
+    const token = (body as { readonly auth?: { readonly client_token: string } } | undefined)?.auth?.client_token;
+    return { status: statusCode, token: token ?? "" };
+  };
+}
+
+/** How long it waits between two reads of one node: a client that hurries, and leaves the machine time for others. */
+const INTERVAL_MS = 100;
+
+const READS = 'path "payments/*" { capabilities = ["read"] }';
+
+/** Puts a secret into the cluster, leaks a token for it (or takes one that a login gave), and begins to read on every node. */
+export async function startIntruder(cluster: OpenBaoCluster, given?: string): Promise<Intruder> {
+  const active = await cluster.activeNode();
+  // A second intruder finds it mounted already.
+  await cluster.call(active, "POST", "sys/mounts/payments", { type: "kv" });
+  await cluster.call(active, "POST", "payments/database", { password: "canary-of-payments" });
+  const token = given ?? (await cluster.createToken(READS));
+  const { body } = await cluster.call(active, "POST", "auth/token/lookup", { token });
+  const { accessor } = (body as { readonly data: { readonly accessor: string } }).data;
+  const got: Got[] = [];
+  const requestTimes: number[] = [];
+  const end = new AbortController();
+  // It keeps its connections, as clients do. A handshake for each read would take the processor from sealwatch, which runs in this process.
+  const dispatcher = new Agent({ connect: cluster.caFile === "" ? {} : { ca: await readFile(cluster.caFile) } });
+  const read = async ({ address }: OpenBaoNode): Promise<string> => {
+    const options = { dispatcher, headers: { "x-vault-token": token }, headersTimeout: 20_000 };
+    return await (await request(`${address}/v1/payments/database`, options)).body.text();
+  };
+  const loops = cluster.nodes.map(async (node) => {
+    while (!end.signal.aborted) {
+      const response = await read(node).catch(() => "");
+      const at = Date.now();
+      requestTimes.push(at);
+      if (response.includes("canary-of-payments")) got.push({ node: node.name, at });
+      await pause(INTERVAL_MS, undefined, { signal: end.signal }).catch(() => undefined);
+    }
+  });
+  const gotFrom = (since: number): readonly string[] => [
+    ...new Set(got.filter(({ at }) => at >= since).map(({ node }) => node)),
+  ];
+  const requestsSince = (since: number): number => requestTimes.filter((at) => at >= since).length;
+  return {
+    token,
+    accessor,
+    gotFrom,
+    askedSince: requestsSince,
+    getsFrom: async (...nodes) => {
+      const since = Date.now();
+      const wanted = (nodes.length === 0 ? cluster.nodes : nodes).map(({ name }) => name);
+      await waitFor(`the intruder read on ${wanted.join(", ")}`, async () =>
+        wanted.every((name) => gotFrom(since).includes(name)) ? true : undefined,
+      );
+    },
+    getsNothing: async (rounds = 3) => {
+      await waitFor("the intruder get nothing", async () => {
+        const last = got.at(-1)?.at ?? 0;
+        return requestsSince(last + 1) >= rounds * cluster.nodes.length ? true : undefined;
+      });
+    },
+    [Symbol.asyncDispose]: async () => {
+      end.abort();
+      await dispatcher.destroy();
+      await Promise.all(loops);
+    },
+  };
+}

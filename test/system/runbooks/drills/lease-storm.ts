@@ -1,0 +1,93 @@
+import { readFile } from "node:fs/promises";
+import { Agent, request } from "node:https";
+import { setTimeout as delay } from "node:timers/promises";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+
+const AT_ONCE = 128;
+const BACK_OFF_MS = 100;
+
+/** At most 100 leases a second, however fast the machine is. */
+const INTERVAL_MS = 10;
+const MOST_ROUNDS = 20;
+
+/** The role whose leases explode, and one that is used as it should be. */
+export const BATCH = "ssh/creds/batch";
+export const WEB = "ssh/creds/web";
+
+/** A client that requests credentials all the time instead of using those that it has. */
+export type NoisyClient = AsyncDisposable & {
+  /** Responses so far, by their code. */
+  readonly codes: ReadonlyMap<number, number>;
+  readonly stop: () => Promise<void>;
+};
+
+/**
+ * Mounts the SSH engine with two roles of one-time passwords: each that is requested is a real lease, in storage and
+ * with a timer.
+ */
+export async function mountLeaseSources(cluster: OpenBaoCluster): Promise<void> {
+  const active = await cluster.activeNode();
+  const call = async (path: string, body: unknown): Promise<void> => {
+    const { statusCode } = await cluster.call(active, "POST", path, body);
+    if (statusCode >= 300) throw new Error(`${path} was answered ${statusCode}`);
+  };
+  await call("sys/mounts/ssh", { type: "ssh", config: { default_lease_ttl: "2h" } });
+  for (const role of ["batch", "web"])
+    await call(`ssh/roles/${role}`, { key_type: "otp", default_user: "deploy", cidr_list: "127.0.0.0/8" });
+}
+
+/** Creates this many leases at a path, concurrently; continues with the next leader when the node loses leadership. */
+export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count: number): Promise<void> {
+  const todo = { left: count };
+  for (let round = 0; todo.left > 0; round++) {
+    if (round === MOST_ROUNDS) throw new Error(`${todo.left} of ${count} leases could not be made at ${path}`);
+    await using lender = await openLender(cluster, await cluster.activeNode());
+    const requestLeases = async (): Promise<void> => {
+      while (todo.left > 0) {
+        todo.left--;
+        if ((await lender.ask(path).catch(() => 0)) === 200) continue;
+        todo.left++;
+        return;
+      }
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, requestLeases));
+  }
+}
+
+/** Starts a client that requests one lease after the other. */
+export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<NoisyClient> {
+  const lender = await openLender(cluster, await cluster.activeNode());
+  const codes = new Map<number, number>();
+  const controller = new AbortController();
+  const requestLoop = (async () => {
+    while (!controller.signal.aborted) {
+      const code = await lender.ask(path).catch(() => 0);
+      codes.set(code, (codes.get(code) ?? 0) + 1);
+      // One that is refused tries again a little later, as a client library would.
+      await delay(code === 200 ? INTERVAL_MS : BACK_OFF_MS);
+    }
+  })();
+  const stop = async (): Promise<void> => {
+    controller.abort();
+    await requestLoop;
+    await lender[Symbol.asyncDispose]();
+  };
+  return { codes, stop, [Symbol.asyncDispose]: stop };
+}
+
+type Lender = AsyncDisposable & { readonly ask: (path: string) => Promise<number> };
+
+async function openLender(cluster: OpenBaoCluster, { address }: OpenBaoNode): Promise<Lender> {
+  const agent = new Agent({ keepAlive: true, maxSockets: AT_ONCE, ca: await readFile(cluster.caFile, "utf8") });
+  const headers = { "x-vault-token": cluster.rootToken };
+  const requestLeases = async (path: string): Promise<number> =>
+    await new Promise((resolve, reject) => {
+      const outgoing = request(new URL(`/v1/${path}`, address), { agent, method: "POST", headers }, (response) => {
+        response.resume();
+        response.on("end", () => resolve(response.statusCode ?? 0));
+      });
+      outgoing.on("error", reject);
+      outgoing.end(JSON.stringify({ ip: "127.0.0.1" }));
+    });
+  return { ask: requestLeases, [Symbol.asyncDispose]: async () => await Promise.resolve(agent.destroy()) };
+}

@@ -1,0 +1,73 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
+import { requireBinary } from "../../../support/binaries.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
+
+/** The snapshot from before the upgrade. */
+export const NAME = "before.snap";
+
+/** Through `retry_join`, by itself: it is sealed then, and no longer empty. */
+export async function joined(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
+  await waitFor(`${node.name} join`, async () => {
+    const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");
+    return (body as { readonly initialized: boolean }).initialized ? true : undefined;
+  });
+}
+
+export async function led(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
+  await waitFor(`${node.name} lead`, async () =>
+    (await cluster.call(node, "GET", "sys/health", undefined, "")).statusCode === 200 ? true : undefined,
+  );
+}
+
+export function backup({ directory }: DrillFixture): string {
+  return join(directory, "backups", NAME);
+}
+
+export async function saveSnapshot(fixture: DrillFixture): Promise<void> {
+  const active = await fixture.cluster.activeNode();
+  await bao(fixture, active, ["operator", "raft", "snapshot", "save", backup(fixture)], fixture.cluster.rootToken);
+}
+
+export async function bao(
+  fixture: DrillFixture,
+  node: OpenBaoNode,
+  args: readonly string[],
+  token: string,
+): Promise<void> {
+  const env = {
+    VAULT_ADDR: node.address,
+    VAULT_CACERT: fixture.cluster.caFile,
+    VAULT_TOKEN: token,
+    HOME: fixture.directory,
+  };
+  await promisify(execFile)(requireBinary(`${fixture.cluster.product}-previous`), args, { env });
+}
+
+export async function write(cluster: OpenBaoCluster, name: string, value: number): Promise<void> {
+  await waitFor(`${name} written`, async () => {
+    const active = await cluster.activeNode();
+    const { statusCode } = await cluster.call(active, "POST", `kept/${name}`, { value });
+    return statusCode === 204 ? true : undefined;
+  });
+}
+
+export async function read(cluster: OpenBaoCluster, node: OpenBaoNode, name: string): Promise<number | undefined> {
+  const { body } = await cluster.call(node, "GET", `kept/${name}`);
+  return (body as { readonly data?: { readonly value?: number } }).data?.value;
+}
+
+export async function identityOf(node: OpenBaoNode, cluster: OpenBaoCluster): Promise<string> {
+  const { body } = await cluster.call(node, "GET", "sys/health", undefined, "");
+  return (body as { readonly cluster_id: string }).cluster_id;
+}
+
+export async function versionsOf(cluster: OpenBaoCluster): Promise<string[]> {
+  const responses = await Promise.all(
+    cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/health", undefined, "")),
+  );
+  return responses.map(({ body }) => (body as { readonly version: string }).version);
+}

@@ -1,0 +1,105 @@
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import { describeOnBoth } from "../../../support/real.ts";
+import { waitUntilSettled } from "../../../support/settled.ts";
+import { nodesWithoutKey, stepDown } from "../../outages/cut-rotation.ts";
+import { approvedBy, runDrill, skippedBy } from "./run-drill.ts";
+import { startDrill } from "./drill-fixture.ts";
+import { restartStandbys } from "./restart-standbys.ts";
+import { termAt, allTextOf } from "./inspect.ts";
+
+jest.setTimeout(400_000);
+
+const COMMAND = { command: "runbook rotate-keyring prod" };
+const SCRIPT = { rotate: approvedBy("bob"), "each.loaded": skippedBy("alice", "it keeps the old term") };
+
+/** Raft's traffic takes this long each way during the call, so that the hang-up can aim at one write. */
+const DELAY_MS = 150;
+
+/** So many writes store the keyring, and then the leader uses the new key. The next write hands it to the standbys. */
+const KEYRING_WRITES: Readonly<Record<ServerProduct, number>> = { vault: 2, openbao: 3 };
+
+describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cut off", (product) => {
+  it("leaves a standby that seals itself when it takes over, and a second rotation does not prevent that", async () => {
+    await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
+    const { cluster, leader } = fixture;
+
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+    await cluster.call(leader, "PUT", "sys/rotate");
+
+    expect(ended.run).toMatchObject({ result: "stopped" });
+    expect(allTextOf(ended)).not.toContain("every node has it");
+    expect(await termAt(cluster, leader)).toBe(3);
+    expect(await stepDown(cluster, leader)).toBeUndefined();
+  });
+
+  it("leads to restart-standbys if the term rose, and then a standby takes over", async () => {
+    await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
+    const { cluster, leader } = fixture;
+
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+    const restarted = await restartStandbys(fixture);
+
+    expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
+    expect(restarted.ended.run).toMatchObject({ result: "resolved" });
+    await waitUntilSettled(cluster);
+    expect(await stepDown(cluster, leader)).toBeDefined();
+    expect(await nodesWithoutKey(cluster)).toEqual([]);
+  });
+
+  it("opens a second gate if the term stayed, and after that rotation a standby takes over", async () => {
+    await using fixture = await startCutOff(product, 1);
+    const { cluster, leader } = fixture;
+
+    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+
+    expect(ended.run).toMatchObject({ result: "resolved" });
+    expect(ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
+    expect(await stepDown(cluster, leader)).toBeDefined();
+    await waitUntilSettled(cluster);
+  });
+});
+
+/** A drill in which the connection of the first rotation breaks during this write of the leader, counted from 1. */
+async function startCutOff(product: ServerProduct, write: number) {
+  await using stack = new AsyncDisposableStack();
+  const proxy = stack.use(createServer());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const addresses = (cluster: OpenBaoCluster) => {
+    proxy.on("connection", cutFirstRotation(cluster, (2 * write - 1) * DELAY_MS));
+    return { "vault-0": `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+  };
+  const options = { product, nodes: 3, tls: false, links: true, multiplier: 5 } as const;
+  const fixture = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
+  await waitUntilSettled(fixture.cluster);
+  const leader = await fixture.cluster.activeNode();
+  expect(leader.name).toBe("vault-0");
+  const started = stack.move();
+  return { ...fixture, leader, [Symbol.asyncDispose]: async () => await started.disposeAsync() };
+}
+
+/** Passes each connection on to `vault-0`. */
+function cutFirstRotation(cluster: OpenBaoCluster, afterMs: number): (caller: Socket) => void {
+  const leader = cluster.node("vault-0");
+  const links = cluster.nodes.flatMap((node) => (node === leader ? [] : (node.link ?? [])));
+  let wasCut = false;
+  return (caller) => {
+    const server = connect(Number(new URL(leader.address).port), "127.0.0.1");
+    const hangUp = (): void => {
+      for (const socket of [caller, server]) socket.destroy();
+    };
+    for (const socket of [caller, server]) socket.on("error", hangUp).on("close", hangUp);
+    caller.on("data", (bytes) => {
+      if (wasCut || !bytes.includes("PUT /v1/sys/rotate ")) return;
+      wasCut = true;
+      for (const link of links) link.delay(DELAY_MS);
+      setTimeout(() => {
+        hangUp();
+        for (const link of links) link.reconnect();
+      }, afterMs);
+    });
+    caller.pipe(server).pipe(caller);
+  };
+}

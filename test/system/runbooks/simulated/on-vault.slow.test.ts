@@ -1,0 +1,83 @@
+import { describe, expect, it, jest } from "@jest/globals";
+import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
+import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
+import { runSuite } from "../../../../src/runbook-test/run-suite.ts";
+import type { PreparedTest } from "../../../../src/runbook-test/test-file.ts";
+import { FULL_RUN } from "../../../support/tiers.ts";
+
+jest.setTimeout(1_800_000);
+
+/** These ask people for other things on Vault, and have tests of their own for it. */
+const WITH_OWN_TESTS = new Set(["audit-device-failure", "emergency-seal"]);
+
+/** Tests of what only OpenBao does, by the beginning of their names. */
+const ONLY_OPENBAO = [
+  "OpenBao 2.7",
+  // Its standbys handle requests about their machines and raft's members themselves.
+  "the audit hangs, the server's metrics with it",
+  "the network between the nodes is slow",
+  "a node leads again before anybody looks",
+  "no number explains it, and the token may not read the machines",
+  "it cannot be brought back after all",
+  // The simulated Vault reports a KMS failure at once, so nobody has to find it.
+  "the KMS fails while the node in hand is down",
+  // Only OpenBao restarts for a root token, and only its removed nodes stay unsealed.
+  "OpenBao is not restarted while that would cost the quorum",
+  "a single OpenBao node restarts in an announced outage",
+  "it is unsealed, but no member",
+  "the lost nodes are gone for good",
+  "enough nodes are unsealed, and the network between them is cut",
+  "a disk is full and processors are busy",
+  "the leader's machine alone is short of CPU",
+  "a survivor is sealed, and the lost come back",
+  // Vault's community edition has neither non-voters nor namespaces.
+  "non-voters are gone",
+  "most nodes run, and most voters do not",
+  "a role in a nested namespace",
+  "an unfinished search that found nothing",
+  "after an unfinished search",
+  // It does not count its responses by status code.
+  "an alert whose problem cannot be checked",
+  // Its standbys report their own term.
+  "the key is rotated, and OpenBao's standby",
+  // Its nodes do not notice their removal.
+  "nobody leads after the call",
+  "OpenBao's removed node",
+  "raft is asked as soon as there is a leader",
+];
+
+/** `openbao.org` is the domain of an operator's annotations, not the name of a program. */
+const withVaultNames = (text: string): string => text.replaceAll(/\b(?:open)?bao\b(?!\.org)/gu, "vault");
+
+/** A test that names a version keeps it. */
+function onVault(prepared: PreparedTest, version: string): readonly PreparedTest[] {
+  const { test, entry } = prepared;
+  const setting = { version, ...prepared.setting, product: "vault" } as const;
+  if (prepared.setting.product === "vault") return [{ ...prepared, setting }];
+  if (WITH_OWN_TESTS.has(entry.runbook.id) || ONLY_OPENBAO.some((name) => test.name.startsWith(name))) return [];
+  const { says, commands } = test.expect;
+  const expected = {
+    ...test.expect,
+    says: says.map(withVaultNames),
+    commands: commands?.map(withVaultNames),
+  };
+  return [{ ...prepared, setting, test: { ...test, expect: expected } }];
+}
+
+const { suites } = await loadTests([builtinRunbooks]);
+
+// The drills play Vault 1.21.4 itself.
+const VERSIONS = FULL_RUN ? ["1.21.4", "2.2.2"] : ["2.2.2"];
+
+describe.each(VERSIONS)("on a simulated HashiCorp Vault %s", (version) => {
+  it.each(suites)("$entry.runbook.id comes out as its tests say, with Vault's commands", async (suite) => {
+    const tests = suite.tests.flatMap((test) => onVault(test, version));
+
+    const played = await runSuite({ ...suite, tests }, { crashEverywhere: false, wanted: () => true });
+
+    expect(tests).not.toEqual([]);
+    expect(
+      played.tests.flatMap(({ name, flops: failures }) => failures.map(({ differences }) => ({ name, differences }))),
+    ).toEqual([]);
+  });
+});
