@@ -26,7 +26,7 @@ describe("sealwatch policy kubernetes-auth", () => {
     { name: "no service account", cluster: { auth: login("r") }, flags: [], says: "--service-account NAMESPACE/NAME" },
     { name: "every service account", cluster: { auth: login("r") }, flags: ["--service-account", "*/*"], says: "NAME" },
     { name: "--json", cluster: { auth: login("r") }, flags: [...ACCOUNT, "--json"], says: "--json is not" },
-    { name: "a cluster without such a login", cluster: {}, flags: ACCOUNT, says: "has no login" },
+    { name: "a cluster without such a login", flags: ACCOUNT, says: "has no login" },
     {
       name: "a drill's login alone",
       cluster: { restoreDrill: { auth: login("r") } },
@@ -94,7 +94,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the pri
   afterAll(async () => await api[Symbol.asyncDispose]());
 
   it.each(["vault", "openbao"] as const)("lets sealwatch, and no other account, log in to %s", async (product) => {
-    await using cluster = await openBaoForTest({ product, nodes: 1, multiplier: 5 });
+    await using cluster = await openBaoForTest({ product, nodes: 1 });
     await using directory = await temporaryDirectory();
     const node = await cluster.activeNode();
     const jwtFile = join(directory.path, "token");

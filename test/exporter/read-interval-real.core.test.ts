@@ -51,7 +51,7 @@ async function expectRemovedMember(cluster: OpenBaoCluster, watch: Watch): Promi
 
 describeOnBoth(["vault", "openbao", "openssl"], "cached responses and connections", (product) => {
   it("cost two scrapers at most five audited requests in 15 s, and hide no change", async () => {
-    await using cluster = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
+    await using cluster = await openBaoForTest({ product, nodes: 3 });
     const leader = await cluster.activeNode();
     using relay = await startRelay(leader.address);
     const standbys = cluster.nodes.filter(({ name }) => name !== leader.name);

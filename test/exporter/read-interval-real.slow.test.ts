@@ -8,7 +8,7 @@ const BEATS = 40;
 
 describeWith(["openbao", "openssl"], "OpenBao with namespaces, behind one address,", () => {
   it("gets at most five audited requests in 15 s, and a namespace that is sealed shows at the next scrape", async () => {
-    await using cluster = await openBaoForTest({ product: "openbao", nodes: 3, multiplier: 5 });
+    await using cluster = await openBaoForTest({ product: "openbao", nodes: 3 });
     const leader = await cluster.activeNode();
     for (let team = 0; team < 12; team++) await post(cluster, namespaceApi(`team${team}`));
     await using watch = await startCachedWatch({ ...cluster, nodes: [leader] });

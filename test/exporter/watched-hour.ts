@@ -46,7 +46,6 @@ async function watch(server: (typeof SERVERS)[number], scrapes: number): Promise
     binary: requireBinary(server),
     nodes: 3,
     tls: false,
-    multiplier: 5,
     ports: { from: port + 1, to: port + 199 },
   });
   using _writer = await startApplication(cluster);

@@ -25,7 +25,7 @@ const selfHealing = SELF_HEALER_KINDS.map((kind) => ({ kind, namespace: "deploy"
 export async function startRealFixture(product: ServerProduct): Promise<RealFixture> {
   await using stack = new AsyncDisposableStack();
   const api = stack.use(await startKubernetesApi());
-  const cluster = stack.use(await openBaoForTest({ product, nodes: 3, multiplier: 5 }));
+  const cluster = stack.use(await openBaoForTest({ product, nodes: 3 }));
   const variant = { strategy: "RollingUpdate", selfHealers: selfHealing, playsSelfHealers: false } as const;
   const pods = stack.use(await startPods(api, cluster, { ...LOCATION, ...variant }));
   const account = await createServiceAccount(api, "sealwatch", "sealwatch");

@@ -23,6 +23,8 @@ export async function openBaoForTest(options: TestClusterOptions): Promise<OpenB
     await startOpenBao({
       binary: options.binary ?? requireBinary(options.product ?? "openbao"),
       ports: portsOfWorker(),
+      // A single node cannot lose an election, so it need not wait for one.
+      ...(options.nodes === 1 && { multiplier: 1 }),
       ...options,
       directory: directory.path,
     }),

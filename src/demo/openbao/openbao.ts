@@ -52,8 +52,8 @@ export type OpenBaoOptions = {
   /** Serve metrics without a token; otherwise Vault's standbys do not serve their own. Default false. */
   readonly openMetrics?: boolean;
   /**
-   * Raft's `performance_multiplier`. Default 1, for quick elections: a leader then steps down if its heartbeats are
-   * half a second late. A cluster that is overloaded on purpose needs the servers' default of 5.
+   * Raft's `performance_multiplier`. Default 5, as on a real server: an election takes 5 to 10 s. With 1 it takes a
+   * fifth of that, but a leader steps down if its heartbeats are half a second late.
    */
   readonly multiplier?: number;
   /** How often the active node counts tokens and expiring leases. Default `10m`, as on a real server. */

@@ -93,7 +93,7 @@ ${security}${openMetrics ? "\n  telemetry {\n    unauthenticated_metrics_access 
 }
 
 /* Autopilot checks four times a second instead of every ten seconds. */
-function storage({ name, directory, tls, peers, multiplier = 1, isNonVoter = false }: ServerConfig): string {
+function storage({ name, directory, tls, peers, multiplier = 5, isNonVoter = false }: ServerConfig): string {
   const authority = tls === undefined ? "" : `\n    leader_ca_cert_file = ${quote(tls.caFile)}`;
   const joins = peers.map((peer) => `  retry_join {\n    leader_api_addr = ${quote(peer)}${authority}\n  }\n`);
   return `storage "raft" {

@@ -101,7 +101,7 @@ async function prepareCalls(fixture: DrillFixture) {
 
 describeOnBoth(["vault", "openbao", "openssl"], "an approved call that gets no token", (product) => {
   it("is made with the printed command, and the run sees its effect", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 }, { runbooks: ["move-leader"] });
+    await using fixture = await startDrill({ product, nodes: 3 }, { runbooks: ["move-leader"] });
     const { cluster, directory } = fixture;
     const { cli, tryCall } = await prepareCalls(fixture);
     const newAccessor = async () => (await cli("token create -policy=default -field=token_accessor")).trim();

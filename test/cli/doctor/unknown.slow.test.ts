@@ -38,7 +38,7 @@ const failedRules = (rows: readonly ReportRow[]) => [
 
 describeOnBoth(["vault", "openbao", "openssl", "haproxy", "postgresql"], "doctor", (product) => {
   it("names no cause when the network to healthy nodes is slow", async () => {
-    await using cluster = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
+    await using cluster = await openBaoForTest({ product, nodes: 3 });
     using stack = new DisposableStack();
     const relays = await Promise.all(
       cluster.nodes.map(async ({ name, address }) => ({ name, ...stack.use(await startRelay(address)) })),
@@ -91,7 +91,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy", "postgresql"], "doctor
   });
 
   it.each([{}, { expectedNodes: 1 }])("tries the token behind a round robin, with %j", async (more) => {
-    await using cluster = await openBaoForTest({ product, nodes: 3, tls: false, multiplier: 5 });
+    await using cluster = await openBaoForTest({ product, nodes: 3, tls: false });
     await using balancer = await startHaproxy(cluster.nodes, "round-robin");
     const { doctor } = await watch(cluster, [{ name: "vault", address: balancer.address }], more);
     for (let run = 0; run < 3; run++)

@@ -168,7 +168,7 @@ describe("the advice of sealwatch doctor --hardening", () => {
 
       it("reads a standby's own settings, or says that it does not report them", async () => {
         await using directory = await temporaryDirectory();
-        await using server = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
+        await using server = await openBaoForTest({ product, nodes: 3 });
         const checked = await prepareCheck(server, directory.path);
         await checked.configure({ nodes: checked.nodes, tls: { caFile: server.caFile } });
         const tls = async (state: string, seen: RegExp) =>

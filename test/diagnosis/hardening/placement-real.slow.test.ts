@@ -23,7 +23,7 @@ describeOnBoth(["vault", "openbao", "etcd", "kube-apiserver"], "the hardening po
     const { path } = stack.use(await temporaryDirectory());
     // Only OpenBao has lasting non-voters.
     const size = product === "vault" ? ({ nodes: 3 } as const) : ({ nodes: 5, nonVoters: 2 } as const);
-    server = stack.use(await openBaoForTest({ product, ...size, tls: false, multiplier: 5 }));
+    server = stack.use(await openBaoForTest({ product, ...size, tls: false }));
     checked = await prepareCheck(server, path);
   });
   afterAll(async () => await stack.disposeAsync());

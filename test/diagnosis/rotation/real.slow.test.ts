@@ -33,7 +33,7 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
 
   beforeAll(async () => {
     home = stack.use(await temporaryDirectory()).path;
-    server = stack.use(await openBaoForTest({ product, nodes: 1, tls: false, multiplier: 5 }));
+    server = stack.use(await openBaoForTest({ product, nodes: 1, tls: false }));
     for (const mount of ["kv", "team/kv"]) await mountKv(server, mount);
     await write(server, "sys/mounts/old", { type: "kv" });
     await write(server, "old/metadata/a", { password: "p" });

@@ -102,7 +102,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     await using stack = new AsyncDisposableStack();
     // One product stands for clusters with an audit device, the other for those without.
     const audit = product === "vault" ? AUDIT_DEVICES.slice(0, 1) : [];
-    const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, audit, multiplier: 5 }));
+    const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, audit }));
     const { you, bob } = await openShells(await publicDirectory(stack), cluster, prefix);
     const active = await cluster.activeNode();
     const vault = async (path: string) => (await cluster.call(await cluster.activeNode(), "GET", path)).body;

@@ -37,7 +37,7 @@ export async function openReaderShell(): Promise<ReaderShell> {
   await using stack = new AsyncDisposableStack();
   const { path: home } = stack.use(await temporaryDirectory());
   const checkout = await copyCheckout(home);
-  const vault = stack.use(await openBaoForTest({ nodes: 3, product: "vault", clusterName: "prod", multiplier: 5 }));
+  const vault = stack.use(await openBaoForTest({ nodes: 3, product: "vault", clusterName: "prod" }));
   const alertmanager = stack.use(
     await startAlertmanager({ directory: home, webhookUrl: "http://127.0.0.1:1", groupBy: [] }),
   );

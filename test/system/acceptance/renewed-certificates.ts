@@ -25,7 +25,7 @@ const log = (line: string): void => void process.stdout.write(`${new Date().toIS
 async function watch(product: "vault" | "openbao", minutes: number): Promise<number> {
   await using home = await temporaryDirectory();
   const file = (name: string): string => join(home.path, name);
-  await using cluster = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
+  await using cluster = await openBaoForTest({ product, nodes: 3 });
   // A node reads the authority of its clients only at its start, so that one stays.
   const clients = await createDatedAuthority(file("clients"));
   const renew = createRenewal(file, clients);

@@ -53,7 +53,7 @@ async function expectOneCard(around: Surroundings, changes: Readonly<Record<stri
 describeWith(["vault", "postgresql"], "two replicas on PostgreSQL, which nothing scrapes,", () => {
   it("post a sealed leader once, and resolve it after one of them has died", async () => {
     await using server = await startPostgresql();
-    await using around = await startSurroundings({ product: "vault", nodes: 3, multiplier: 5 });
+    await using around = await startSurroundings({ product: "vault", nodes: 3 });
     const { host, port } = server;
     const file = `${around.directory}/password`;
     await writeFile(file, ROLE.password);
@@ -66,7 +66,7 @@ describeWith(["vault", "postgresql"], "two replicas on PostgreSQL, which nothing
 
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
   it("posts a sealed leader once from two replicas, but not the election, opens its runbook and resolves", async () => {
-    await using around = await startSurroundings({ product, nodes: 3, multiplier: 5 });
+    await using around = await startSurroundings({ product, nodes: 3 });
     await expectOneCard(around);
   }, 240_000);
 

@@ -38,11 +38,11 @@ describe("a day in twelve minutes,", () => {
       async () => {
         await using backups = await temporaryDirectory();
         const destination = { name: "hourly", directory: backups.path, interval: `${HOUR_MS}ms`, refresh: "5s" };
-        await using fixture = await startIncidentFixture(
-          { product, nodes: 3, tls: false, multiplier: 5 },
-          await compressedRules(),
-          { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, entry: () => ({ backups: [destination] }) },
-        );
+        await using fixture = await startIncidentFixture({ product, nodes: 3, tls: false }, await compressedRules(), {
+          scrapeMs: SCRAPE_MS,
+          readInterval: `${SCRAPE_MS}ms`,
+          entry: () => ({ backups: [destination] }),
+        });
         const { cluster, prometheus } = fixture;
         const backUp = async (name: string) => await saveSnapshot(cluster, join(backups.path, `${name}.snap`));
         await backUp("first");

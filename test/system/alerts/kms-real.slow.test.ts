@@ -15,7 +15,7 @@ describe("the series behind VaultKmsUnavailable", () => {
     it("do not repeat an outage that is over when the node that saw it leads again", async () => {
       await using kms = await openBaoForTest({ nodes: 1, tls: false, namePrefix: "kms", clusterName: "kms" });
       const seal = { type: "transit", from: kms, checkEvery: "45s" } as const;
-      await using bao = await openBaoForTest({ nodes: 3, tls: false, multiplier: 5, seal });
+      await using bao = await openBaoForTest({ nodes: 3, tls: false, seal });
       const view = await exporterView(bao, [collector]);
       await using exporter = await serve({
         clusters: [view],

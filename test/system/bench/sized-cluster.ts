@@ -17,7 +17,7 @@ export function metricsAddressOf(address: string): string {
 /** Three raft nodes with TLS. Vault has one audit device. OpenBao keeps two, of which the benches read one. */
 export async function startBenchCluster(product: ServerProduct): Promise<OpenBaoCluster> {
   await using stack = new AsyncDisposableStack();
-  const cluster = stack.use(await openBaoForTest({ product, nodes: 3, multiplier: 5 }));
+  const cluster = stack.use(await openBaoForTest({ product, nodes: 3 }));
   if (product === "vault") {
     await cluster.call(await cluster.activeNode(), "DELETE", "sys/audit/file-b");
     await cluster.stop();

@@ -20,7 +20,7 @@ const PATIENCE = { timeoutMs: 180_000, everyMs: 100 };
 const BUILT = { program: "dist/sealwatch.cjs" };
 
 await buildProgram();
-await using around = await startSurroundings({ product: "vault", nodes: 3, multiplier: 5 });
+await using around = await startSurroundings({ product: "vault", nodes: 3 });
 const { cluster, slack, directory, env } = around;
 await using _alone = await serveProcess(await reconfigure(around, { alertmanager: undefined }), env, BUILT);
 const exporter = { slack: undefined, "store.path": join(directory, "scraped.db") };

@@ -46,9 +46,7 @@ const SECRETS = {
 export async function startChaosFixture(product: ServerProduct): Promise<ChaosFixture> {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());
-  const cluster = stack.use(
-    await openBaoForTest({ product, nodes: 3, clusterName: "prod", tls: false, multiplier: 3 }),
-  );
+  const cluster = stack.use(await openBaoForTest({ product, nodes: 3, clusterName: "prod", tls: false }));
   const postgresql = stack.use(await startPostgresql({ durable: true }));
   const database = { name: await postgresql.createDatabase(), port: postgresql.port };
   const slack = stack.use(await startSlack());

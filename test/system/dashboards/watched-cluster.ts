@@ -24,7 +24,7 @@ export type WatchedCluster = Awaited<ReturnType<typeof watchCluster>>;
 
 /** A real cluster of three, two replicas of sealwatch with every collector, and a Prometheus that scrapes both. */
 export async function watchCluster(product: ServerProduct, scrapeSeconds: number, resources: AsyncDisposableStack) {
-  const around = resources.use(await startSurroundings({ product, nodes: 3, multiplier: 3, usageGaugePeriod: "3s" }));
+  const around = resources.use(await startSurroundings({ product, nodes: 3, usageGaugePeriod: "3s" }));
   const { cluster, directory } = around;
   const local = join(directory, "backups");
   const offsite = join(directory, "offsite");

@@ -13,10 +13,7 @@ jest.setTimeout(300_000);
 
 describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "lost-peer with one address", (product) => {
   it("knows the node while it is down, removed and replaced", async () => {
-    await using fixture = await startDrill(
-      { product, nodes: 3, multiplier: 5 },
-      { runbooks: ["first-look", "lost-peer"] },
-    );
+    await using fixture = await startDrill({ product, nodes: 3 }, { runbooks: ["first-look", "lost-peer"] });
     await using balancer = await startHaproxy(fixture.cluster.nodes, "active-only");
     await reconfigure(fixture, { nodes: [{ name: "lb", address: balancer.address }] });
     await eventually("the nodes", async () =>

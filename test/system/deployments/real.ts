@@ -13,7 +13,7 @@ export async function realDeployment(product: ServerProduct, shape: Shape, binar
   const shared = storage === undefined || storage === "file" ? undefined : stack.use(await SHARED_STORAGES[storage]());
   const stanza = storage && { storageStanza: shared?.stanza ?? 'storage "file" { path = "data" }' };
   const cluster = stack.use(
-    await openBaoForTest({ product, nodes, nonVoters, tls, multiplier: 3, ...stanza, ...(binary && { binary }) }),
+    await openBaoForTest({ product, nodes, nonVoters, tls, ...stanza, ...(binary && { binary }) }),
   );
   let writer: Disposable | undefined;
   const held = stack.move();

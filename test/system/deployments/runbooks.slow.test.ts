@@ -107,7 +107,6 @@ describeOnBoth([...NEEDS, "haproxy"], "runbooks through a load balancer", (produ
     await using fixture = await startDrill({
       product,
       nodes: 3,
-      multiplier: 3,
       binary: requireBinary(`${product}-previous`),
     });
     await using balancer = await startHaproxy(fixture.cluster.nodes, balancing);

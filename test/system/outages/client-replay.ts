@@ -111,7 +111,7 @@ const SHOWN_WITHIN_MS = 100_000;
 
 /** Returns when each outage is shown, or is overdue. Nothing is repaired yet. */
 export async function replayOutages(resources: AsyncDisposableStack, product: ServerProduct, plans: readonly Plan[]) {
-  const cluster = { product, nodes: product === "vault" ? 1 : 3, tls: false, multiplier: 5 } as const;
+  const cluster = { product, nodes: product === "vault" ? 1 : 3, tls: false } as const;
   const fixture = resources.use(await startDrill(cluster, { runbooks: ["clients-failing"], ...withAuditLogs() }));
   const environment = await createEnvironment(fixture.cluster, resources);
   const replays: Replay[] = [];

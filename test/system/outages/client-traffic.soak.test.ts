@@ -163,9 +163,7 @@ describeOnBoth(
       async () => {
         await using resources = new AsyncDisposableStack();
         const options = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, ...withAuditLogs() };
-        const fixture = resources.use(
-          await startIncidentFixture({ product, nodes: 3, tls: false, multiplier: 5 }, {}, options),
-        );
+        const fixture = resources.use(await startIncidentFixture({ product, nodes: 3, tls: false }, {}, options));
         const environment = await createEnvironment(fixture.cluster, resources);
         // A login does not reset the count of typos on OpenBao's standbys, so they would really lock people out.
         if (product === "openbao")

@@ -117,7 +117,6 @@ describeOnBoth(
     runTestCases(product, watching, {
       scrapeMs: SCRAPE_MS,
       readInterval: `${SCRAPE_MS}ms`,
-      cluster: { multiplier: 5 },
     });
   },
 );

@@ -113,7 +113,7 @@ describeOnBoth(
     const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
     runTestCases(product, [...TEST_CASES, RESTARTS], {
       ...scraping,
-      cluster: { tls: true, links: true, multiplier: 5 },
+      cluster: { tls: true, links: true },
     });
   },
 );

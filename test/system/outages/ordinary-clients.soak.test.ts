@@ -73,7 +73,7 @@ describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"],
     "raise no alert: bursts, a batch job that ends, wrong passwords, 404s, a step-down and restarts",
     async () => {
       const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
-      await using fixture = await startIncidentFixture({ product, nodes: 3, tls: false, multiplier: 5 }, {}, scraping);
+      await using fixture = await startIncidentFixture({ product, nodes: 3, tls: false }, {}, scraping);
       const clients = fixture.hold(await startClients(fixture.cluster));
       await fixture.beginScrapes();
       fixture.hold(startBursts(fixture, clients));

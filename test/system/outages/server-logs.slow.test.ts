@@ -36,7 +36,7 @@ type Connect = (fixture: DrillFixture, resources: AsyncDisposableStack) => Promi
 async function replay(outage: ServerOutage, options: DrillOptions, connect: Connect): Promise<void> {
   await using resources = new AsyncDisposableStack();
   const prepared = await outage.prepare(resources);
-  const cluster = { product: outage.product, nodes: 3, multiplier: 2, ...prepared.options } as const;
+  const cluster = { product: outage.product, nodes: 3, ...prepared.options } as const;
   const fixture = resources.use(await startDrill(cluster, { runbooks: ["recover-cluster"], ...options }));
   resources.use(await startApplication(fixture.cluster));
   resources.use(every(5000, fixture.scrape));

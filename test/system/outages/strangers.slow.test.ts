@@ -48,7 +48,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "requests without a valid cre
   it("page no one and blame no one, until they lock a real client out", async () => {
     await using resources = new AsyncDisposableStack();
     const options = { runbooks: ["clients-failing"], readInterval: "5s", ...withAuditLogs() };
-    const fixture = resources.use(await startDrill({ product, nodes: 1, tls: false, multiplier: 5 }, options));
+    const fixture = resources.use(await startDrill({ product, nodes: 1, tls: false }, options));
     const environment = await createEnvironment(fixture.cluster, resources);
     const { admin, operator, createApplication } = environment;
     const anyone = new Client(fixture.cluster.nodes, 200);

@@ -25,7 +25,7 @@ export const headersOf = (person: Person) => ({ "x-person": person, "x-sealwatch
 /** A real cluster with a client and both logs, two replicas on PostgreSQL, Prometheus and Alertmanager. */
 export async function startTeamSetup(stack: AsyncDisposableStack, product: ServerProduct) {
   const postgresql = stack.use(await startPostgresql());
-  const around = stack.use(await startSurroundings({ product, nodes: 3, multiplier: 5 }));
+  const around = stack.use(await startSurroundings({ product, nodes: 3 }));
   const { cluster, slack, directory } = around;
   slack.setChannel({ id: "C0VAULT", name: "vault", members: [PEOPLE.alice, PEOPLE.bob] });
   await writeFile(join(directory, "backups", "nightly.snap"), snapshotArchive(1));

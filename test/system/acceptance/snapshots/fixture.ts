@@ -38,7 +38,7 @@ export type SnapshotFixture = Awaited<ReturnType<typeof startFixture>>;
 export async function startFixture(options: TestClusterOptions) {
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
-  const cluster = stack.use(await openBaoForTest({ tls: false, multiplier: 5, ...options }));
+  const cluster = stack.use(await openBaoForTest({ tls: false, ...options }));
   const gate: Gate = { asked: [], open: 0, mostOpen: 0 };
   const nodes: { name: string; address: string }[] = [];
   for (const { name, address } of cluster.nodes)

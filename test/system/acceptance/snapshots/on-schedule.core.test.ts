@@ -28,7 +28,7 @@ type CommandOutput = {
 describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) => {
   let fixture: SnapshotFixture;
   beforeAll(async () => {
-    fixture = await startFixture({ product, nodes: 1, multiplier: 1 });
+    fixture = await startFixture({ product, nodes: 1 });
   });
   afterAll(async () => await fixture[Symbol.asyncDispose]());
 

@@ -47,7 +47,7 @@ describeWith(["vault", "vault-previous", "chromium", "strace"], "by clicks at 37
     "$runbook is carried out within its clicks",
     async (emergency) => {
       const binary = requireBinary(emergency.runbook === "upgrade" ? "vault-previous" : "vault");
-      await using around = await startSurroundings({ product: "vault", nodes: 3, multiplier: 5, binary, tls: false });
+      await using around = await startSurroundings({ product: "vault", nodes: 3, binary, tls: false });
       await using held = new AsyncDisposableStack();
       const { slack, cluster, env } = around;
       const app = await startReadyApp({

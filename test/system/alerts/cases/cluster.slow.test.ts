@@ -129,7 +129,7 @@ function keepDoing(hold: AlertTestEnvironment["hold"], action: () => Promise<voi
 
 function playAll(product: ServerProduct): void {
   runTestCases(product, OUTAGES);
-  runTestCases(product, [LAGGING, STUCK], { cluster: { multiplier: 5 }, scrapeMs: USUAL_SCRAPE_MS });
+  runTestCases(product, [LAGGING, STUCK], { scrapeMs: USUAL_SCRAPE_MS });
 }
 
 describeWith(["vault", "strace", "prometheus", "alertmanager"], "alerts of a cluster, on HashiCorp Vault", () => {

@@ -136,7 +136,7 @@ const OF_THE_WAY: readonly AlertTestCase[] = [
 ];
 
 describeWith(["vault", "openssl", "prometheus", "alertmanager"], "alerts of connections, on HashiCorp Vault", () => {
-  runTestCases("vault", OF_TLS, { cluster: { tls: true, multiplier: 5 } });
+  runTestCases("vault", OF_TLS, { cluster: { tls: true } });
   runTestCases("vault", OF_THE_WAY, async (hold) => {
     const proxy = createServer(passOn).listen(0, "127.0.0.1");
     hold({ [Symbol.dispose]: () => proxy.close().closeAllConnections() });
@@ -145,6 +145,6 @@ describeWith(["vault", "openssl", "prometheus", "alertmanager"], "alerts of conn
       Object.assign(way, { target: cluster.node(BEHIND_PROXY).address, isCut: false, aheadSeconds: 0 });
       return { [BEHIND_PROXY]: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
     };
-    return { cluster: { multiplier: 5 }, addresses, scrapeMs: 4000 };
+    return { addresses, scrapeMs: 4000 };
   });
 });

@@ -113,7 +113,7 @@ function playAll(product: ServerProduct): void {
     storage = hold(await SHARED_STORAGES.postgresql());
     return { cluster: { storageStanza: storage.stanza } };
   });
-  runTestCases(product, THROUGH_HAPROXY, { cluster: { multiplier: 3 } });
+  runTestCases(product, THROUGH_HAPROXY);
 }
 
 const NEEDS = ["postgresql", "haproxy", "prometheus", "alertmanager"] as const;

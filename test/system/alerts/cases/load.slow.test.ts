@@ -61,7 +61,7 @@ describeOnBoth(
   "alerts of latency, leases and machines",
   (product) => {
     runTestCases(product, TEST_CASES, {
-      cluster: { nodes: 1, multiplier: 5 },
+      cluster: { nodes: 1 },
       config: () => ({ exporter: { collectors: [...DEFAULT_COLLECTORS, "host"] } }),
     });
   },

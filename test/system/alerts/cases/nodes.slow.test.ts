@@ -140,10 +140,10 @@ const NO_TELEMETRY: AlertTestCase = {
 };
 
 describeWith(["vault", "prometheus", "alertmanager"], "alerts of single nodes, on HashiCorp Vault", () => {
-  runTestCases("vault", ON_VAULT, { cluster: { links: true, multiplier: 5 }, scrapeMs: 4000 });
+  runTestCases("vault", ON_VAULT, { cluster: { links: true }, scrapeMs: 4000 });
   runTestCases("vault", [NO_TELEMETRY], { cluster: { nodes: 1 } });
 });
 
 describeWith(["openbao", "prometheus", "alertmanager"], "alerts of single nodes, on OpenBao", () => {
-  runTestCases("openbao", ON_OPENBAO, { cluster: { links: true, multiplier: 5 } });
+  runTestCases("openbao", ON_OPENBAO, { cluster: { links: true } });
 });

@@ -20,6 +20,6 @@ const TEST_CASE: AlertTestCase = {
 
 describeWith(["openbao", "openbao-previous", "prometheus", "alertmanager"], "alerts of versions, on OpenBao", () => {
   runTestCases("openbao", [TEST_CASE], async () => ({
-    cluster: { binary: requireBinary("openbao-previous"), multiplier: 5 },
+    cluster: { binary: requireBinary("openbao-previous") },
   }));
 });

@@ -115,7 +115,7 @@ describeOnBoth(["vault", "openbao"], "the filters of Loki and of sealwatch, on a
 
   beforeAll(async () => {
     const extraConfig = product === "openbao" ? "unsafe_allow_api_audit_creation = true" : "";
-    cluster = await openBaoForTest({ product, nodes: NODES, extraConfig, multiplier: NODES === 1 ? 1 : 5 });
+    cluster = await openBaoForTest({ product, nodes: NODES, extraConfig });
     active = await cluster.activeNode();
     const child = await cluster.call(active, "POST", "auth/token/create", { display_name: "harmless" });
     tokens = {

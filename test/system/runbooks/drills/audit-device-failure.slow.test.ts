@@ -62,7 +62,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
   });
 
   it("with a reader that is gone for good: the last resort kills the leader, and another node responds", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+    await using fixture = await startDrill({ product, nodes: 3 });
     const { cluster } = fixture;
     const active = await cluster.activeNode();
     const shell = await openShell(fixture);

@@ -23,7 +23,7 @@ const day = (days: number): Date => new Date(Date.now() + days * 86_400_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cluster", (product) => {
   it("with expired certificates on every node: sealwatch trusts no response, and sees each node read the file that was renewed long ago", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+    await using fixture = await startDrill({ product, nodes: 3 });
     const { cluster } = fixture;
     const before = await processesOf(cluster);
     for (const node of cluster.nodes) await showOldCertificate(cluster, node, -1);
@@ -65,7 +65,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
 
   describe("with wrong turns", () => {
     it("a key that does not fit, another name, another authority, half a chain and a lost name each keep the run at the standby", async () => {
-      await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+      await using fixture = await startDrill({ product, nodes: 3 });
       const { cluster } = fixture;
       const [leader, [standby], before] = [
         await cluster.activeNode(),

@@ -98,7 +98,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
 
   beforeAll(async () => {
     const options = { runbooks: ["first-look", "clients-failing"], readInterval: "5s" };
-    fixture = stack.use(await startDrill({ product, nodes: 3, tls: false, multiplier: 5 }, options));
+    fixture = stack.use(await startDrill({ product, nodes: 3, tls: false }, options));
     const { cluster } = fixture;
     leader = await cluster.activeNode();
     withDatabase = stack.use(await startClients(cluster));

@@ -31,7 +31,7 @@ const leftAlone: StepHandler = async () => {};
 describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (product) => {
   describeAsRoot("as root, who can mount a disk", () => {
     it("with raft's disk of a standby full: it looks healthy and is only a few entries behind, and a person's confirmation does not end the run", async () => {
-      await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+      await using fixture = await startDrill({ product, nodes: 3 });
       const { cluster, directory } = fixture;
       const [standby] = await standbysOf(cluster);
       await using disk = await moveDataToSmallDisk(cluster, standby);
@@ -72,7 +72,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
     describe("on the leader", () => {
       it("with the disk of its audit logs full: it cannot report that, deleting an open log frees nothing, and the log is rescued", async () => {
-        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+        await using fixture = await startDrill({ product, nodes: 3 });
         const { cluster, directory } = fixture;
         const leader = await cluster.activeNode();
         await using disk = await mountSmallDisk(join(leader.directory, "audit"), 32);
@@ -134,7 +134,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
       });
 
       it("with raft's disk almost full: it hands over before it fails", async () => {
-        await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+        await using fixture = await startDrill({ product, nodes: 3 });
         const { cluster } = fixture;
         const [node] = await standbysOf(cluster);
         await using disk = await moveDataToSmallDisk(cluster, node);
@@ -171,7 +171,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
     describe("without an alert", () => {
       it("with vault.db filling its disk: the server exits, a person names it, and it is started on a larger volume", async () => {
-        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+        await using fixture = await startDrill({ product, nodes: 3 });
         const { cluster } = fixture;
         const [node] = await standbysOf(cluster);
         // All nodes share this machine, so the leader would report an ext4 disk as its own.

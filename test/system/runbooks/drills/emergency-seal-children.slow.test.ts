@@ -21,7 +21,7 @@ const CHILDREN = 600;
 
 describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that has made hundreds", (product) => {
   it("finds it in the audit log, revokes it before its children, and follows the revocation to its end", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, tls: false, multiplier: 5, links: true }, LISTS);
+    await using fixture = await startDrill({ product, nodes: 3, tls: false, links: true }, LISTS);
     const { cluster } = fixture;
     const leader = await cluster.activeNode();
     const stolen = await stealToken(cluster);

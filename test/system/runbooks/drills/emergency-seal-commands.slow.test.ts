@@ -25,7 +25,7 @@ describeOnBoth(
   (product) => {
     it("work as printed, with the configuration from init", async () => {
       await using fixture = await startDrill(
-        { product, nodes: 3, multiplier: 5 },
+        { product, nodes: 3 },
         { runbooks: ["emergency-seal", "reopen-after-seal"] },
       );
       await using admin = await startAdmin(fixture);

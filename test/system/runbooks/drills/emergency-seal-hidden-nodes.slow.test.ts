@@ -11,7 +11,7 @@ jest.setTimeout(400_000);
 
 describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "emergency-seal behind a load balancer", (product) => {
   it("is not verified while a hidden node is unsealed", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 }, { runbooks: ["emergency-seal"] });
+    await using fixture = await startDrill({ product, nodes: 3 }, { runbooks: ["emergency-seal"] });
     const { cluster } = fixture;
     await using balancer = await startHaproxy(cluster.nodes, "active-only");
     // With one expected node, sealwatch does not look for the others' addresses.

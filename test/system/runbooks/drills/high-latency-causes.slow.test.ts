@@ -12,7 +12,7 @@ import { respondsInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from 
 jest.setTimeout(240_000);
 
 /** TLS costs the machine more than what these drills are about. */
-const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
+const THREE = { nodes: 3, tls: false } as const;
 const COMMAND = { command: "runbook high-latency prod" } as const;
 
 describeOnBoth(

@@ -31,7 +31,7 @@ describeOnBoth(
         past: calmHour(Date.now() / 1000),
       });
       await using fixture = await startDrill(
-        { product, nodes: 3, tls: false, links: true, multiplier: 5 },
+        { product, nodes: 3, tls: false, links: true },
         {
           config: () => ({
             prometheus: { url: prometheus.address },

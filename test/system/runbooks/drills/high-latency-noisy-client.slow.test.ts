@@ -19,7 +19,7 @@ const LARGE = 200_000;
 /** Enough to keep every processor busy. With twice as many, a slow machine completes no measurement within 2 s. */
 const AT_ONCE = 16 * availableParallelism();
 /** TLS costs the machine more than what these drills are about. */
-const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
+const THREE = { nodes: 3, tls: false } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it.each(["searched", "followed"])(

@@ -8,7 +8,7 @@ import { saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 jest.setTimeout(240_000);
 
 /** TLS costs the machine more than what these drills are about. */
-const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
+const THREE = { nodes: 3, tls: false } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it("with nothing wrong: it measures, says healthy and ends", async () => {

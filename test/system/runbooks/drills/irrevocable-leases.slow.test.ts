@@ -72,7 +72,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
     it(
       "a user that was dropped by hand is forced with the printed commands, and a healthy lease lives on",
       async () => {
-        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+        await using fixture = await startDrill({ product, nodes: 3 });
         await using database = await startPostgresql();
         const { cluster } = fixture;
         const { lend } = await mountDatabase(cluster, database);

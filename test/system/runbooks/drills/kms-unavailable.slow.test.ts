@@ -192,7 +192,6 @@ describe("with every node unsealed", () => {
       await using fixture = await startDrill({
         product: "vault",
         nodes: 3,
-        multiplier: 5,
         seal: { type: "transit", from: kms },
       });
       const { cluster } = fixture;

@@ -19,7 +19,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
   it(
     "with thousands of leases of one role and a client that makes more: the role is found, limited and revoked, and the other role keeps what it has",
     async () => {
-      await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+      await using fixture = await startDrill({ product, nodes: 3 });
       const { cluster } = fixture;
       await mountLeaseSources(cluster);
       await makeLeasesAt(cluster, WEB, USED_WELL);

@@ -8,7 +8,7 @@ jest.setTimeout(300_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "move-leader on a real cluster", (product) => {
   it("a standby takes over, and a second run for the same node changes nothing", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 }, { runbooks: ["move-leader"] });
+    await using fixture = await startDrill({ product, nodes: 3 }, { runbooks: ["move-leader"] });
     const { name: before } = await fixture.cluster.activeNode();
     const command = { command: `runbook move-leader prod ${before}` };
 

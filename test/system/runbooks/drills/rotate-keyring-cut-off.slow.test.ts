@@ -71,7 +71,7 @@ async function startCutOff(product: ServerProduct, write: number) {
     proxy.on("connection", cutFirstRotation(cluster, (2 * write - 1) * DELAY_MS));
     return { "vault-0": `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   };
-  const options = { product, nodes: 3, tls: false, links: true, multiplier: 5 } as const;
+  const options = { product, nodes: 3, tls: false, links: true } as const;
   const fixture = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
   await waitUntilSettled(fixture.cluster);
   const leader = await fixture.cluster.activeNode();

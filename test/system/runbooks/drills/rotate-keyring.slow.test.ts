@@ -19,7 +19,7 @@ const THREE = { cluster: "3 nodes, Shamir 2 of 3", begun: "/vault runbook" };
 
 describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluster", (product) => {
   it("from the alert's card: the term rises on every node, the old shares unseal, and the offered command works", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+    await using fixture = await startDrill({ product, nodes: 3 });
     const { cluster } = fixture;
     await cluster.call(await cluster.activeNode(), "POST", "cubbyhole/before", { written: "with the old key" });
 
@@ -53,7 +53,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
 
   describe("wrong turns", () => {
     it("rotates nothing while a node is sealed, nor while one is cut off and lags", async () => {
-      await using fixture = await startDrill({ product, nodes: 3, multiplier: 5, links: true });
+      await using fixture = await startDrill({ product, nodes: 3, links: true });
       const { cluster } = fixture;
       const standby = await standbyOf(cluster);
 

@@ -34,7 +34,7 @@ describeOnBoth(
   (product) => {
     it("stops at the team's condition, and in the end names the mounts that the new version did not load", async () => {
       await using fixture = await startDrill(
-        { product, nodes: 3, multiplier: 5, binary: requireBinary(`${product}-previous`) },
+        { product, nodes: 3, binary: requireBinary(`${product}-previous`) },
         ADAPTED,
       );
       const { cluster } = fixture;
