@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
 import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
 import { advanceRecovery, type Outcome } from "../../../src/diagnosis/recovery/advance.ts";
 import { inheritHistory, NO_HISTORY, type History, type Intent } from "../../../src/diagnosis/recovery/history.ts";
@@ -34,7 +35,16 @@ export type Search = Setup & {
   readonly plant?: (step: RecoveryStep) => readonly RecoveryStep[];
 };
 
-type Position = { readonly model: Model; readonly history: History };
+/** A model with what follows from it alone. Many positions share one, so each part is computed once. */
+type KnownModel = {
+  readonly id: number;
+  readonly model: Model;
+  readonly state: RecoveryState;
+  readonly evaluation: Evaluation | undefined;
+  /** The distinct models that one more fault leads to, each with the name of such a fault. */
+  afterFault?: ReadonlyMap<KnownModel, string>;
+};
+type Position = { readonly known: KnownModel; readonly history: History };
 type Fault = readonly [name: string, change: (model: Model) => void];
 
 const MAX_STEPS = 80;
@@ -47,48 +57,66 @@ export function explore(search: Search): { readonly states: number; readonly kin
   const { intent = {} } = search;
   const explored = new Map<string, number>();
   const kinds = new Set<StepKind>();
-  const see = (model: Model): RecoveryState => (search.diagnosed ? recoveryStateOf(diagnose(model)) : observe(model));
+  const models = new Map<string, KnownModel>();
   const path: string[] = [];
 
+  const know = (model: Model): KnownModel => {
+    const key = hash("sha1", JSON.stringify(model), "base64");
+    if (!models.has(key)) {
+      const evaluation = search.diagnosed ? diagnose(model) : undefined;
+      const state = evaluation ? recoveryStateOf(evaluation) : observe(model);
+      models.set(key, { id: models.size, model, state, evaluation });
+    }
+    return models.get(key);
+  };
+  const afterFault = (known: KnownModel): ReadonlyMap<KnownModel, string> =>
+    (known.afterFault ??= new Map(
+      everyFault(known.model).map(([name, fault]) => {
+        path.push(name);
+        const after = know(changed(known.model, fault));
+        path.pop();
+        return [after, name];
+      }),
+    ));
   /** The run after the cluster has changed. `otherwise` is how a step ends that is still pending. */
-  const react = ({ model, history }: Position, answer?: Outcome, otherwise?: Outcome): Position => {
-    const state = see(model);
+  const react = ({ known, history }: Position, answer?: Outcome, otherwise?: Outcome): Position => {
+    const { state } = known;
     const outcome = answer ?? (progressOf(state, intent, history) === "pending" ? otherwise : "withdrawn");
-    return { model, history: outcome ? advanceRecovery(state, intent, history, outcome).history : history };
+    return { known, history: outcome ? advanceRecovery(state, intent, history, outcome).history : history };
   };
   const visit = (event: string, reach: () => Position, faultsLeft: number): void => {
     if (path.push(event) > MAX_STEPS) throw new Error("loop");
     const position = reach();
-    const key = hash("sha1", JSON.stringify(position), "base64");
+    const key = hash("sha1", position.known.id + JSON.stringify(position.history), "base64");
     if ((explored.get(key) ?? -1) < faultsLeft) {
       expand(position, faultsLeft);
       explored.set(key, faultsLeft);
     }
     path.pop();
   };
-  const expand = ({ model, history }: Position, faultsLeft: number): void => {
+  const expand = ({ known, history }: Position, faultsLeft: number): void => {
+    const { model, evaluation } = known;
     const step = history.pending;
     kinds.add(step.kind);
     if (isEnd(model, step, path.includes("new run"))) return;
-    if (search.diagnosed) checkGuard(model, step);
+    if (evaluation) checkGuard(model, evaluation, step);
     const work = (): Position => {
-      if (search.knowsLosses && startsLostNode(model, step)) return react({ model, history }, "no");
+      if (search.knowsLosses && startsLostNode(model, step)) return react({ known, history }, "no");
       let answer: Outcome | undefined;
       const after = changed(model, (copy) => {
         for (const each of search.plant?.(step) ?? [step]) answer = obey(copy, each);
       });
-      return react({ model: after, history }, answer, "skipped");
+      return react({ known: know(after), history }, answer, "skipped");
     };
     visit(`${step.kind} ${step.nodes.join(",")}`, work, faultsLeft);
     if (faultsLeft === 0) return;
-    for (const [name, fault] of everyFault(model))
-      visit(name, () => react({ model: changed(model, fault), history }), faultsLeft - 1);
-    visit("new run", () => react({ model, history: inheritHistory(history) }), faultsLeft - 1);
+    for (const [after, name] of afterFault(known)) visit(name, () => react({ known: after, history }), faultsLeft - 1);
+    visit("new run", () => react({ known, history: inheritHistory(history) }), faultsLeft - 1);
   };
 
   try {
     for (const [name, model] of everyState(search).filter(([, each]) => search.from?.(each) ?? true))
-      visit(name, () => react({ model, history: NO_HISTORY }), search.faults);
+      visit(name, () => react({ known: know(model), history: NO_HISTORY }), search.faults);
   } catch (error) {
     throw new Error(`${error.message}: ${path.slice(0, 40).join(" → ")}`, { cause: error });
   }
@@ -166,10 +194,10 @@ const REMEDIES = {
   "peers-json": "peers.json",
 };
 
-function checkGuard(model: Model, { kind, nodes }: RecoveryStep): void {
+function checkGuard(model: Model, evaluation: Evaluation, { kind, nodes }: RecoveryStep): void {
   if (!(kind in REMEDIES)) return;
   const outage = kind === "stop" || (kind === "restart" && model.leader === -1);
-  const objection = objectToInstruction(diagnose(model), {
+  const objection = objectToInstruction(evaluation, {
     kind: REMEDIES[kind],
     nodes,
     outage,
