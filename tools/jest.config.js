@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { PORT_RANGES } from "../test/support/ports.ts";
 import { FULL_RUN } from "../test/support/tiers.ts";
 
 const rootDir = join(import.meta.dirname, "..");
@@ -27,8 +28,8 @@ export default {
   // Only stops what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
   testTimeout: FULL_RUN ? 360_000 : 120_000,
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",
-  // Some unit tests wait for a process. The runner gives the other tiers fewer workers.
-  maxWorkers: Math.ceil(availableParallelism() * 1.5),
+  // A test on real servers waits for more than half of its time. Each worker needs a range of ports.
+  maxWorkers: Math.min(PORT_RANGES, availableParallelism() * 2),
   // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must return within two seconds.
   maxConcurrency: 2,
   // On a busy machine a worker needs a moment to go; one that stays has leaked something, and Jest says so.

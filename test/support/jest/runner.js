@@ -1,9 +1,7 @@
-import { availableParallelism } from "node:os";
 import { relative } from "node:path";
 import TestRunner from "jest-runner";
 import { committedDurations, formatRemaining, recordedDurations } from "../results/durations.ts";
 import { passedFiles, readRecords, settingsDigest } from "../results/records.ts";
-import { PORT_RANGES } from "../ports.ts";
 import { tierOf } from "../tiers.ts";
 
 /** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. The package takes every core, and rebuilds dist. */
@@ -11,7 +9,7 @@ const ALONE =
   /\/test\/(?:system\/(?:runbooks\/drills\/high-latency|outages\/healthy|package\/installed|acceptance\/slack-rolling-restart)|exporter\/faults)/u;
 
 /**
- * Jest's own runner, with fewer workers for real servers. If a run that hangs is interrupted, it prints which files
+ * Jest's own runner, which runs a few files alone. If a run that hangs is interrupted, it prints which files
  * were still running.
  */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
@@ -34,7 +32,7 @@ export default class Runner extends TestRunner {
     const tests = run.resume ? this.#withoutPassed(allTests, run) : allTests;
     // Only `npm run test:all` sets these options.
     if ("resume" in run && !config.testNamePattern) this.#reportProgress(tests, run);
-    const groups = Map.groupBy(tests, ({ path }) => Math.min(config.maxWorkers, mostWorkers(path)));
+    const groups = Map.groupBy(tests, ({ path }) => (ALONE.test(path) ? 1 : config.maxWorkers));
     try {
       for (const [maxWorkers, group] of [...groups].sort(([left], [right]) => right - left)) {
         this._globalConfig = { ...config, maxWorkers };
@@ -65,7 +63,7 @@ export default class Runner extends TestRunner {
     const report = () => {
       const files = [...remaining].map((path) => ({
         file: relative(rootDir, path),
-        workers: Math.min(maxWorkers, mostWorkers(path)),
+        workers: ALONE.test(path) ? 1 : maxWorkers,
         elapsedSeconds: this.#running.has(path) ? (Date.now() - this.#running.get(path)) / 1000 : 0,
       }));
       if (files.length > 0) process.stderr.write(`${formatRemaining(files, durations)}\n`);
@@ -77,10 +75,4 @@ export default class Runner extends TestRunner {
         if (tierOf(path) !== "unit") report();
       });
   }
-}
-
-/** A file runs one cluster at a time. With more clusters than cores, heartbeats come late and leaders change by chance. */
-function mostWorkers(path) {
-  if (ALONE.test(path)) return 1;
-  return Math.min(PORT_RANGES, tierOf(path) === "unit" ? Infinity : availableParallelism());
 }
