@@ -4,7 +4,7 @@ import { productFor, skipOtherProduct, type TestNode } from "./products.ts";
 const choices = (name: string) =>
   Array.from({ length: 20 }, (_, commit) => productFor(`test/${name}.test.ts`, String(commit)));
 
-it.each(["system/runbooks/drills/sealed-node-auto.slow", "vault/any.contract.slow", "any.core", "any.soak"])(
+it.each(["system/runbooks/drills/emergency-seal-commands.slow", "vault/any.contract.slow", "any.core", "any.soak"])(
   "runs %s on both products",
   (name) => {
     expect(new Set(choices(name))).toEqual(new Set([undefined]));
@@ -12,9 +12,9 @@ it.each(["system/runbooks/drills/sealed-node-auto.slow", "vault/any.contract.slo
 );
 
 it("varies the product with the commit, for all drills of a runbook together", () => {
-  expect(new Set(choices("system/runbooks/drills/lost-peer.slow"))).toEqual(new Set(["vault", "openbao"]));
-  expect(choices("system/runbooks/drills/lost-peer-on-kubernetes.slow")).toEqual(
-    choices("system/runbooks/drills/lost-peer.slow"),
+  expect(new Set(choices("system/runbooks/drills/sealed-node-auto.slow"))).toEqual(new Set(["vault", "openbao"]));
+  expect(choices("system/runbooks/drills/sealed-node-on-kubernetes.slow")).toEqual(
+    choices("system/runbooks/drills/sealed-node-auto.slow"),
   );
 });
 

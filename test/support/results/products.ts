@@ -1,7 +1,7 @@
 /* A full run takes only one product for most slow tests that exist for both Vault and OpenBao. */
 import { createHash } from "node:crypto";
 import { tierOf } from "../tiers.ts";
-import { MAIN_RUNBOOKS, runbookOf } from "./subjects.ts";
+import { runbookOf } from "./subjects.ts";
 
 type Product = "vault" | "openbao";
 
@@ -16,10 +16,13 @@ export type TestNode = {
 /** Appended to the title of a skipped test, for the reader and for the reporter. */
 export const OTHER_PRODUCT = " (runs on the other product)";
 
+/** The subject of these is how the products differ: in their answers, their commands or their operators. */
+const ON_BOTH = /contract|drills\/(?:emergency-seal-commands|upgrade-under-operator)[.]/u;
+
 /** Undefined for both. Fixed for a commit, so a resumed run agrees; and for a runbook, so its row is complete. */
 export function productFor(file: string, commit: string): Product | undefined {
   const subject = runbookOf(file) ?? file;
-  if (tierOf(file) !== "slow" || file.includes("contract") || MAIN_RUNBOOKS.includes(subject)) return undefined;
+  if (tierOf(file) !== "slow" || ON_BOTH.test(file)) return undefined;
   return createHash("sha256").update(`${commit} ${subject}`).digest().readUInt8() % 2 === 0 ? "vault" : "openbao";
 }
 
