@@ -5,6 +5,7 @@ COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY tools/build.js tools/shipped.js tools/
 COPY src src
+COPY runbooks runbooks
 RUN node tools/build.js
 RUN node tools/shipped.js sbom > sbom.cdx.json
 

@@ -1,15 +1,13 @@
 #!/usr/bin/env node
 import { enableCompileCache } from "node:module";
-import { join } from "node:path";
-import { packageRoot } from "./lib/package/files.ts";
+import { cacheFolder } from "./lib/package/files.ts";
 import { mapCrashes } from "./lib/package/map-crashes.ts";
 import { keepHeapSmall } from "./lib/package/small-heap.ts";
 
 // Before the cache, because compiled code is valid only for the flags that it was compiled with.
 if (process.argv.includes("serve")) keepHeapSmall(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
-// Must come before the program is loaded, so that later starts compile nothing. The cache is inside the package's
-// folder and is removed with it.
-enableCompileCache(join(packageRoot, "node_modules", ".cache", "sealwatch"));
+// Must come before the program is loaded, so that later starts compile nothing.
+enableCompileCache(cacheFolder);
 mapCrashes();
 const { main } = await import("./index.ts");
 

@@ -146,4 +146,5 @@ const [, , entry, outdir] = process.argv;
 if (entry === undefined) {
   await rm(dist, { recursive: true, force: true });
   await Promise.all([compile(), copyFiles(), declare()]);
+  await promisify(execFile)(process.execPath, [join(dist, "app/runbooks-process.js"), "--shipped"]);
 } else await bundle([basename(entry)], dirname(entry), outdir);

@@ -18,7 +18,7 @@ import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
 import { mergePolicy, renderPolicy } from "../src/lib/vault-policy.ts";
 import { runbookTestJsonSchema } from "../src/runbook-test/test-file.ts";
-import { loadCatalog } from "../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../src/app/load-settings.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
 import { withInhibitions } from "./alerts/inhibitions.ts";
 import { problemAlerts, withProblemTexts } from "./alerts/problem-alerts.ts";
@@ -54,7 +54,7 @@ const NO_TERMINAL: Cli = {
 export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): Promise<ReadonlyMap<string, string>> {
   const collectors = createCollectors({ backups: [] });
   const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
-  const { runbooks, parts = [] } = await loadCatalog({ directory: builtinRunbooks, declarations });
+  const { runbooks, parts = [] } = await loadWithShipped({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
   const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), problems);

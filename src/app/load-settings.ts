@@ -1,8 +1,10 @@
+import { join } from "node:path";
 import { registryFor } from "../actions/registry.ts";
 import type { Config } from "../config/schema.ts";
 import type { SkippedConfigPart } from "../lib/finding.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
-import { loadCatalog, type CatalogSource, type LoadedCatalog } from "../runbook/catalog/load.ts";
+import { isShipped, loadCatalog, type CatalogSource, type LoadedCatalog } from "../runbook/catalog/load.ts";
+import { shippedCache } from "./shipped-cache.ts";
 import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";
 
 /** The configuration and its file; most subcommands need no more. */
@@ -18,12 +20,12 @@ export type Settings = ConfigSettings & LoadedCatalog;
 
 /** Never throws. Cached, because one command may need the runbooks several times. */
 export async function loadRunbooks(settings: RunbookSettings): Promise<LoadedCatalog> {
-  return await cachedCatalog(settings, async () => await loadCatalog(catalogSource(settings)));
+  return await cachedCatalog(settings, async () => await loadWithShipped(catalogSource(settings)));
 }
 
 /** Loads one runbook and what it includes. If it is broken or missing, loads all, so that a name can be suggested. */
 export async function loadRunbook(settings: RunbookSettings, id: string): Promise<LoadedCatalog> {
-  const alone = await loadCatalog({ ...catalogSource(settings), only: [`${id}.yaml`] });
+  const alone = await loadWithShipped({ ...catalogSource(settings), only: [`${id}.yaml`] });
   return alone.runbooks.has(id) ? alone : await loadRunbooks(settings);
 }
 
@@ -33,4 +35,19 @@ export function catalogSource({ config, leftOut = [] }: RunbookSettings): Catalo
   const declarations = registryFor(config.calls);
   if (leftOut.some(({ section }) => section === "access")) return { directory, added, declarations };
   return { directory, added, declarations, groups: config.access.groups.map(({ name }) => name) };
+}
+
+/**
+ * Loads like `loadCatalog`, but takes the shipped runbooks as they were validated before. They use only built-in checks
+ * and actions, so `declarations` must have those. Whoever needs all of them anyway fills the cache.
+ */
+export async function loadWithShipped(source: CatalogSource): Promise<LoadedCatalog> {
+  const needsAll = source.only === undefined && isShipped(join(source.directory, "*"));
+  const shipped = (await shippedCache.read()) ?? (needsAll ? await shippedCache.fill(validateShipped) : undefined);
+  return await loadCatalog({ ...source, shipped });
+}
+
+/** Without any group or call of a configuration, so that the result holds for every configuration. */
+export async function validateShipped(): Promise<LoadedCatalog> {
+  return await loadCatalog({ directory: builtinRunbooks, declarations: registryFor([]), groups: [] });
 }

@@ -7,6 +7,7 @@ import type { Logger } from "../lib/logger.ts";
 import { programFile } from "../lib/package/files.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
 import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";
+import { shippedCache } from "./shipped-cache.ts";
 
 const CHILD_PROGRAM = fileURLToPath(programFile("app/runbooks-process.ts"));
 const CHILD_FLAGS = ["--max-semi-space-size=2", "--disable-warning=ExperimentalWarning"];
@@ -14,11 +15,15 @@ const CHILD_TIMEOUT_MS = 60_000;
 
 /** Loads the runbooks for a running server. Validates them only if a file or a setting that they depend on has changed. */
 export async function readRunbooks(configured: RunbookSettings, logger: Logger): Promise<LoadedCatalog> {
-  return await cachedCatalog(configured, async (settings) => await validate(settings, logger));
+  return await cachedCatalog(configured, async (settings) => {
+    const { directory, directories = [] } = settings.config.runbooks;
+    const shipped = directory === undefined && directories.length === 0 ? await shippedCache.catalog() : undefined;
+    return shipped ?? (await validate(settings, logger));
+  });
 }
 
 /**
- * Validates in a child process, because it computes for about two seconds, which would delay scrapes, and takes memory
+ * Validates in a child process, because it can compute for seconds, which would delay scrapes, and takes memory
  * that the server would keep. Falls back to this process if the child fails.
  */
 async function validate(settings: RunbookSettings, logger: Logger): Promise<LoadedCatalog> {

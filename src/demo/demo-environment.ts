@@ -6,6 +6,7 @@ import { policyFor } from "../actions/policy.ts";
 import { actions, checks } from "../actions/registry.ts";
 import { createCleanup, startReadyApp, type ReadyApp } from "../app/app.ts";
 import { declarations } from "../app/core.ts";
+import { loadWithShipped } from "../app/load-settings.ts";
 import { systemClock, systemIds } from "../app/system.ts";
 import { loadConfig } from "../config/load.ts";
 import { createCollectors } from "../exporter/registry.ts";
@@ -13,7 +14,6 @@ import { formatFinding } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
 import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
-import { loadCatalog } from "../runbook/catalog/load.ts";
 import { snapshotArchive } from "../sandbox/vault/routes/raft.ts";
 import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
 import { startAlerting } from "./alerting.ts";
@@ -122,7 +122,7 @@ async function startChat(secrets: { readonly SLACK_BOT: string; readonly SLACK_A
 
 /** The policy that `sealwatch policy` prints for the demo's configuration. */
 async function fullPolicy(): Promise<readonly PolicyRule[]> {
-  const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
+  const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations });
   const collectors = createCollectors({ backups: [] });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   return mergePolicy([...collectors.flatMap((collector) => collector.policy), ...policyFor(sources)]);

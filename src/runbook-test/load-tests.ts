@@ -2,12 +2,13 @@ import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { z } from "zod";
 import { registryFor, type Registry } from "../actions/registry.ts";
+import { loadWithShipped } from "../app/load-settings.ts";
 import { loadCallsAndExec } from "../config/load-calls.ts";
 import { decodeYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument, unreadableFile } from "../lib/document/read-document.ts";
 import { readText } from "../lib/files/read-text.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
-import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
+import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { CustomCalls } from "./scripted-response.ts";
@@ -82,7 +83,7 @@ async function loadOne(
   const own = await readCustomCalls(file, text, config);
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
-  const { runbooks, parts, findings } = await loadCatalog({
+  const { runbooks, parts, findings } = await loadWithShipped({
     directory: dirname(file),
     includable,
     declarations,

@@ -123,7 +123,9 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
       await using directory = await temporaryDirectory();
       const config = join(directory.path, "sealwatch.json");
       const clusters = [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }];
-      await writeFile(config, JSON.stringify({ listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters }));
+      const settings = { listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters };
+      // The shipped runbooks alone need no process.
+      await writeFile(config, JSON.stringify({ ...settings, runbooks: { directories: [directory.path] } }));
       const server = spawn(process.execPath, [PROGRAM, "serve", "--config", config], { stdio: "ignore" });
       const reader = await waitFor("the process that reads", async () => {
         const [pid] = await childrenOf(server.pid ?? 0);

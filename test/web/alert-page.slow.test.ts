@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { declarations } from "../../src/app/core.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
-import { loadCatalog } from "../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
@@ -33,7 +33,7 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
   let address: string;
 
   beforeAll(async () => {
-    const { runbooks } = await loadCatalog({ directory: "runbooks", declarations });
+    const { runbooks } = await loadWithShipped({ directory: "runbooks", declarations });
     const entries = [...runbooks.values(), { runbook: OWN, included: {} }];
     const router = createWebRouter({
       runs: shownRuns(),

@@ -5,7 +5,7 @@ import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { REMEDIES, type Remedy } from "../../src/lib/remedy.ts";
-import { loadCatalog } from "../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { wordingHints } from "../../src/runbook/wording-hints.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
@@ -16,7 +16,7 @@ import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
 
 type Entry = Start["entry"];
 
-const shipped = [...(await loadCatalog({ directory: builtinRunbooks, declarations })).runbooks.values()];
+const shipped = [...(await loadWithShipped({ directory: builtinRunbooks, declarations })).runbooks.values()];
 
 function own(fields: object): Entry {
   const header = { id: "own", title: "-", meaning: "-", impact: "-", verify: "-", escalate: "-" };

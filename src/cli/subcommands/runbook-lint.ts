@@ -2,12 +2,13 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { registryFor, type Registry } from "../../actions/registry.ts";
+import { loadWithShipped } from "../../app/load-settings.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { builtinRunbooks, packageVersion } from "../../lib/package/files.ts";
 import { ownText } from "../../runbook/catalog/lint-files.ts";
-import { loadCatalog, type LoadedCatalog } from "../../runbook/catalog/load.ts";
+import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { rules } from "../../runbook/lint.ts";
 import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
 import { wordingHints } from "../../runbook/wording-hints.ts";
@@ -86,7 +87,7 @@ async function load(
   declarations: Registry,
 ): Promise<Pick<LoadedCatalog, "runbooks" | "findings">> {
   const source = { directory, includable, declarations, ...(only !== undefined && { only }) };
-  const { runbooks: whole, parts = [], findings } = await loadCatalog(source);
+  const { runbooks: whole, parts = [], findings } = await loadWithShipped(source);
   const runbooks = new Map([...whole, ...parts]);
   const strange = await Promise.all((only ?? []).filter((name) => !/\.ya?ml$/u.test(name)).map(noRunbook(directory)));
   const all = [...findings, ...strange];

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { declarations } from "../../app/core.ts";
-import { catalogSource } from "../../app/load-settings.ts";
+import { registryFor } from "../../actions/registry.ts";
+import { catalogSource, loadWithShipped } from "../../app/load-settings.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
-import { loadCatalog, type CatalogSource } from "../../runbook/catalog/load.ts";
+import type { CatalogSource } from "../../runbook/catalog/load.ts";
 import { searchRunbooks, usualFirst } from "../../runbook/request/search.ts";
 import { table, EXIT, reportFindings, type Io } from "../io.ts";
 import { defaultConfigFile } from "../options.ts";
@@ -18,7 +18,7 @@ export async function runbookList(
   { config, json }: ListOptions,
 ): Promise<number> {
   const list = async (source: CatalogSource): Promise<number> => {
-    const { runbooks, findings } = await loadCatalog(source);
+    const { runbooks, findings } = await loadWithShipped(source);
     reportFindings(io, findings, false);
     const all = [...runbooks.values()].map(({ runbook }) => runbook);
     const found = searchTerms.length === 0 ? usualFirst(all) : searchRunbooks(all, searchTerms.join(" ")).hits;
@@ -29,7 +29,8 @@ export async function runbookList(
     return rows.length === 0 ? EXIT.failed : EXIT.fine;
   };
   const file = config ?? defaultConfigFile(env);
-  if (config === undefined && !existsSync(file)) return await list({ directory: builtinRunbooks, declarations });
+  if (config === undefined && !existsSync(file))
+    return await list({ directory: builtinRunbooks, declarations: registryFor([]) });
   return await withSettings(
     { io, env, needsSecrets: false },
     file,

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { registryFor } from "../../actions/registry.ts";
-import { catalogSource } from "../../app/load-settings.ts";
+import { catalogSource, loadWithShipped } from "../../app/load-settings.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
-import { loadCatalog, type CatalogEntry, type CatalogSource } from "../../runbook/catalog/load.ts";
+import type { CatalogEntry, CatalogSource } from "../../runbook/catalog/load.ts";
 import type { Declarations } from "../../runbook/scope.ts";
 import type { Summaries } from "../../runs/engine/flow-text.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
@@ -38,7 +38,7 @@ export async function runbookShow(io: Io, env: Env, name: string, options: ShowO
 
 async function loadFile(io: Io, path: string, declarations: Declarations): Promise<CatalogEntry | undefined> {
   const file = basename(path).replace(/[.]test[.]yaml$/u, ".yaml");
-  const loaded = await loadCatalog({ directory: dirname(path), declarations, only: [file] });
+  const loaded = await loadWithShipped({ directory: dirname(path), declarations, only: [file] });
   const [entry] = loaded.runbooks.values();
   reportFindings(io, loaded.findings, false);
   if (entry === undefined && loaded.findings.length === 0)
@@ -47,9 +47,9 @@ async function loadFile(io: Io, path: string, declarations: Declarations): Promi
 }
 
 async function loadId(io: Io, id: string, source: CatalogSource): Promise<CatalogEntry | undefined> {
-  const entry = (await loadCatalog({ ...source, only: [`${id}.yaml`] })).runbooks.get(id);
+  const entry = (await loadWithShipped({ ...source, only: [`${id}.yaml`] })).runbooks.get(id);
   if (entry !== undefined) return entry;
-  const { runbooks, broken } = await loadCatalog(source);
+  const { runbooks, broken } = await loadWithShipped(source);
   const findings = broken.filter((each) => each.id === id || each.id === undefined).flatMap((each) => each.findings);
   reportFindings(io, findings, false);
   if (findings.length === 0) io.err(`sealwatch: there is no runbook "${id}"${suggestion(id, [...runbooks.keys()])}`);

@@ -13,7 +13,11 @@ export const packageRoot = folderOfManifest(import.meta.dirname);
 /** The runbooks that sealwatch ships. */
 export const builtinRunbooks = join(packageRoot, "runbooks");
 
-const isBuilt = import.meta.filename.endsWith(".js");
+/** Where a checkout or an installation keeps what it can compute again. It is removed with the package. */
+export const cacheFolder = join(packageRoot, "node_modules", ".cache", "sealwatch");
+
+/** False in a checkout, whose sources change. */
+export const isBuilt = import.meta.filename.endsWith(".js");
 const programFolder = pathToFileURL(join(packageRoot, isBuilt ? "dist" : "src", "/"));
 const { resolve } = createRequire(import.meta.url);
 

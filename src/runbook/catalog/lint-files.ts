@@ -27,7 +27,11 @@ type LintResult =
 /** Lints a file by its name, and caches the result. */
 export type FileLinter = (name: string) => LintResult;
 
-type Rules = { readonly declarations: Declarations; readonly groups?: readonly string[] };
+/** Valid runbooks and parts, by file name. */
+export type Validated = ReadonlyMap<string, LintedRunbook>;
+
+/** The files of `reused` are taken as they are. */
+type Rules = { readonly declarations: Declarations; readonly groups?: readonly string[]; readonly reused: Validated };
 
 const NOT_READ: LintResult = { ok: false, findings: [] };
 
@@ -79,12 +83,15 @@ function createLinter(files: Files, rules: Rules, listed: readonly string[], pla
   const library: Library = {
     ids: ids.filter((id) => !id.endsWith(PART_SUFFIX)),
     // A file whose id does not match its name cannot be included.
-    get: (id) => [assembled(`${id}.yaml`)?.runbook].find((runbook) => runbook?.id === id),
+    get: (id) =>
+      [(rules.reused.get(`${id}.yaml`) ?? assembled(`${id}.yaml`))?.runbook].find((runbook) => runbook?.id === id),
     isBroken: (id) => library.get(id) === undefined || !lint(`${id}.yaml`).ok,
   };
   const { declarations, groups } = rules;
   const surroundings = { library, ...(groups && { groups }) };
   const lint: FileLinter = cached<LintResult>(NOT_READ, (name) => {
+    const entry = rules.reused.get(name);
+    if (entry !== undefined) return { ok: true, entry };
     const read = files.get(name);
     if (read?.ok === false) {
       const { source, findings } = read;
@@ -119,6 +126,13 @@ const NEXT_FILE = "\n--- # file: ";
 /** The first file of an entry's `text`. */
 export function ownText(text: string): string {
   return text.split(NEXT_FILE)[0] ?? text;
+}
+
+/** The names of all files that went into a runbook or into one that it includes. */
+export function filesBehind(name: string, validated: Validated): readonly string[] {
+  const names = [name, ...Object.keys(validated.get(name)?.included ?? {}).map((id) => `${id}.yaml`)];
+  const further = names.flatMap((each) => validated.get(each)?.text.split(NEXT_FILE).slice(1) ?? []);
+  return [...names, ...further.map((text) => text.slice(0, text.indexOf("\n")))];
 }
 
 function wholeText(first: string, files: Files): string {

@@ -6,8 +6,8 @@ import type { BrokenRunbook } from "../broken-runbook.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
 import { isRunbookFile, listFolders, type Folder, type Folders, type Listing } from "./folders.ts";
-import { createFileLinter, type FileLinter, type LintedRunbook } from "./lint-files.ts";
-import { atStart, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
+import { createFileLinter, filesBehind, type FileLinter, type LintedRunbook, type Validated } from "./lint-files.ts";
+import { atStart, INHERITED, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
 
 /** A valid runbook with those that it includes, ready to be started. */
 export type CatalogEntry = LintedRunbook & {
@@ -45,6 +45,8 @@ export type CatalogSource = Folders & {
   readonly groups?: readonly string[];
   /** Load only these files, and those that they include. */
   readonly only?: readonly string[];
+  /** The shipped files as they are now, already validated. They are used unless another folder has a say in them. */
+  readonly shipped?: Validated | undefined;
   readonly readText?: (file: string) => Promise<string>;
 };
 
@@ -63,17 +65,35 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(locationsOf(name)[0].file, name));
   const wanted = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));
   const filesNamed = (name: string): readonly string[] => locationsOf(name).map(({ file }) => file);
-  const files = await readFiles(wanted, { known: listing.all, filesNamed, readText });
-  const lint = createFileLinter(files, source, listing.all.filter(isRunbookFile));
+  const reused = untouched(source.shipped ?? new Map(), (name) => isShipped(locationsOf(name)[0].file));
+  // A part is assembled anew for each runbook that uses it, so it is read even if it need not be linted.
+  const known = listing.all.filter((name) => !reused.has(name) || isPart(name));
+  const unread = wanted.filter((name) => !reused.has(name));
+  const files = await readFiles(unread, { known, filesNamed, readText });
+  const lint = createFileLinter(files, { ...source, reused }, listing.all.filter(isRunbookFile));
+  const hasShipped = (name: string): boolean => reused.has(name) || isReadFromShipped(files.get(name));
   const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
   for (const name of wanted) {
     const locations = locationsOf(name);
-    const location = { ...locationOf(locations, files.get(name)), ...shippedIn(lint(name), locations[0].file, files) };
-    const findings = addRunbook(name, location, lint, name.endsWith(partFile("")) ? parts : runbooks);
+    const location = {
+      ...locationOf(locations, files.get(name)),
+      ...shippedIn(lint(name), locations[0].file, hasShipped),
+    };
+    const findings = addRunbook(name, location, lint, isPart(name) ? parts : runbooks);
     if (findings.length > 0) broken.push({ ...namesOf(name, files), ...locations[0], findings });
   }
   const findings = sortFindings(broken.flatMap((each) => each.findings));
   return { runbooks, ...(parts.size > 0 && { parts }), broken, findings };
+}
+
+function isPart(name: string): boolean {
+  return name.endsWith(partFile(""));
+}
+
+/** The shipped runbooks of which no file is replaced or extended. */
+function untouched(shipped: Validated, counts: (name: string) => boolean): Validated {
+  const isUntouched = (name: string): boolean => counts(name) && (name !== INHERITED.part || counts(INHERITED.from));
+  return new Map([...shipped].filter(([name]) => filesBehind(name, shipped).every(isUntouched)));
 }
 
 type FileLocation = Omit<CatalogEntry, keyof LintedRunbook>;
@@ -98,13 +118,18 @@ function locationOf([top, ...below]: FileLocations, read: ReadFile | undefined):
   return base === undefined ? top : { ...base, file: top.file, extends: base.file };
 }
 
-function shippedIn(linted: ReturnType<FileLinter>, file: string, files: Files): Pick<FileLocation, "shippedIncludes"> {
+function shippedIn(
+  linted: ReturnType<FileLinter>,
+  file: string,
+  hasShipped: (name: string) => boolean,
+): Pick<FileLocation, "shippedIncludes"> {
   if (!linted.ok || isShipped(file)) return {};
-  const shippedIncludes = Object.keys(linted.entry.included).filter((id) => {
-    const read = files.get(`${id}.yaml`);
-    return read?.ok === true && isShipped(read.parsed.file);
-  });
+  const shippedIncludes = Object.keys(linted.entry.included).filter((id) => hasShipped(`${id}.yaml`));
   return shippedIncludes.length === 0 ? {} : { shippedIncludes };
+}
+
+function isReadFromShipped(read: ReadFile | undefined): boolean {
+  return read?.ok === true && isShipped(read.parsed.file);
 }
 
 export function isShipped(file: string): boolean {

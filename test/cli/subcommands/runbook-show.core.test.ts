@@ -6,7 +6,7 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import { renderFlow } from "../../../src/cli/runbook/render-flow.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { marksOf } from "../../../src/runbook/assembly/marks.ts";
-import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { flowOf } from "../../../src/runs/engine/flow.ts";
 import { flatten } from "../../../src/runs/engine/flow-model.ts";
@@ -150,7 +150,7 @@ If a person aborts
   });
 
   it("describes every step of every shipped runbook, with nothing left unfilled", async () => {
-    const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations: { checks, actions } });
+    const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations: { checks, actions } });
     expect(runbooks.size).toBeGreaterThan(12);
     for (const entry of runbooks.values()) {
       const flow = flowOf(entry, { checks, actions });

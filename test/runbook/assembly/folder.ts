@@ -6,7 +6,8 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
 import { runSuite } from "../../../src/runbook-test/run-suite.ts";
-import { loadCatalog, type LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../../src/app/load-settings.ts";
+import type { LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 
 /** Texts by the names of their files, without `.yaml`. */
 type Files = Readonly<Record<string, string>>;
@@ -34,7 +35,7 @@ export async function load(files: Files, names = Object.keys(files), later: stri
     declarations: { checks, actions },
     only: names.map((name) => `${name}.yaml`),
   };
-  return await inFolder(files, async (folder) => await loadCatalog({ ...source, added: [folder, ...later] }));
+  return await inFolder(files, async (folder) => await loadWithShipped({ ...source, added: [folder, ...later] }));
 }
 
 export async function findingsOf(files: Files): Promise<readonly string[]> {

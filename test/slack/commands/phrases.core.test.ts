@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "@jest/globals";
 import { declarations } from "../../../src/app/core.ts";
-import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { pickRunbook } from "../../../src/slack/actions/start-run.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { CHANNEL, fakeBot, type, type FakeBot } from "../fake-bot.ts";
@@ -126,7 +126,7 @@ const PHRASES = {
 
 let catalog: Bot["catalog"];
 beforeAll(async () => {
-  const { runbooks } = await loadCatalog({ directory: "runbooks", declarations });
+  const { runbooks } = await loadWithShipped({ directory: "runbooks", declarations });
   catalog = () => runbooks;
 }, 120_000);
 

@@ -5,7 +5,7 @@ import { NODE_STATES } from "../../../src/diagnosis/probe-nodes.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
-import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { BOARDS, display, PANELS } from "./grafana.ts";
 
 const QUERIES = [
@@ -81,7 +81,7 @@ describe("the dashboards", () => {
   });
 
   it("link only to runbooks that exist, with inputs that these take", async () => {
-    const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
+    const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations });
     const links = [...JSON.stringify(BOARDS).matchAll(/\/runbooks\/([\w-]+)\??([^"]*)"/gu)];
 
     expect(links).not.toEqual([]);

@@ -6,14 +6,14 @@ import { describe, expect, it } from "@jest/globals";
 import { matchRunbook } from "../../../../src/alerting/match-runbook.ts";
 import { declarations } from "../../../../src/app/core.ts";
 import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
-import { loadCatalog } from "../../../../src/runbook/catalog/load.ts";
+import { loadWithShipped } from "../../../../src/app/load-settings.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 import { readRules, SUBJECTS } from "../read-alerts.ts";
 import { countLines, findAll, LOKI_RULES, parseQuery } from "./logql.ts";
 
-const catalog = await loadCatalog({ directory: builtinRunbooks, declarations });
+const catalog = await loadWithShipped({ directory: builtinRunbooks, declarations });
 const runbooks = [...catalog.runbooks.values()].map(({ runbook }) => runbook);
 const ofPrometheus = (await Promise.all(SUBJECTS.map(readRules))).flat();
 

@@ -1,0 +1,187 @@
+/*
+ * Validating the shipped runbooks takes seconds, and gives the same result until they or the program change. So the
+ * build stores the result in `dist`, and a checkout beside Node's compile cache. Whoever can write there can change the
+ * program's code as well. A file that is missing, damaged or outdated only costs the time to validate again.
+ */
+import { createHash, randomUUID } from "node:crypto";
+import { readdirSync, readFileSync, statSync, type Stats } from "node:fs";
+import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { builtinRunbooks, cacheFolder, isBuilt, packageRoot, programFile } from "../lib/package/files.ts";
+import { PART_SUFFIX } from "../runbook/assembly/marks.ts";
+import { isRunbookFile } from "../runbook/catalog/folders.ts";
+import type { LintedRunbook, Validated } from "../runbook/catalog/lint-files.ts";
+import type { CatalogEntry, LoadedCatalog } from "../runbook/catalog/load.ts";
+
+/** None of these throws, unless `validate` does. */
+type ShippedCache = {
+  /** Undefined unless the stored result is that of today's runbooks and program. */
+  readonly read: () => Promise<Validated | undefined>;
+  /** The same, as the catalog of a configuration that has no runbooks of its own. */
+  readonly catalog: () => Promise<LoadedCatalog | undefined>;
+  /** Returns the valid files, and stores them if all are. An installation is written only by the build. */
+  readonly fill: (validate: () => Promise<LoadedCatalog>, options?: { readonly isBuild: true }) => Promise<Validated>;
+};
+
+type CacheLocation = {
+  readonly file: string;
+  readonly runbooks: string;
+  /** The folder of the program's code. */
+  readonly program: string;
+  /** For a checkout: when its code was loaded, and the file that lists the installed packages. */
+  readonly checkout?: { readonly loadedAt: number; readonly packages: string };
+};
+
+export function createShippedCache(location: CacheLocation): ShippedCache {
+  const { runbooks, checkout } = location;
+  let code: { readonly version: string | undefined } | undefined;
+  let held: { readonly key: string; readonly validated: Validated } | undefined;
+  const codeVersion = (): string | undefined => (code ??= { version: versionOfCode(location) }).version;
+  const read: ShippedCache["read"] = async () => {
+    const key = hashOfRunbooks(runbooks);
+    if (key === undefined) return undefined;
+    if (held?.key === key) return held.validated;
+    const version = codeVersion();
+    const validated = version === undefined ? undefined : await load(location, key + version).catch(() => undefined);
+    if (validated !== undefined) held = { key, validated };
+    return validated;
+  };
+  return {
+    read,
+    catalog: async () => {
+      const validated = await read();
+      return validated && catalogOf(validated, runbooks);
+    },
+    fill: async (validate, options) => {
+      const key = hashOfRunbooks(runbooks);
+      const catalog = await validate();
+      const validated = validatedOf(catalog);
+      // If a file changed meanwhile, it is unknown which version was validated.
+      if (key === undefined || catalog.broken.length > 0 || key !== hashOfRunbooks(runbooks)) return validated;
+      held = { key, validated };
+      const version = checkout !== undefined || options?.isBuild ? versionOfCode(location) : undefined;
+      if (version !== undefined) await store(location.file, key + version, validated).catch(() => undefined);
+      return validated;
+    },
+  };
+}
+
+const PROGRAM = fileURLToPath(programFile(""));
+
+export const shippedCache = createShippedCache({
+  file: join(isBuilt ? PROGRAM : cacheFolder, "shipped-runbooks.jsonl"),
+  runbooks: builtinRunbooks,
+  program: PROGRAM,
+  ...(!isBuilt && {
+    checkout: { loadedAt: performance.timeOrigin, packages: join(packageRoot, "node_modules", ".package-lock.json") },
+  }),
+});
+
+/** Limits what is hashed. A runbook of this size is refused. */
+const MAX_BYTES = 1_000_000;
+
+function hashOfRunbooks(folder: string): string | undefined {
+  try {
+    const hash = createHash("sha256");
+    for (const name of readdirSync(folder).filter(isCandidate).sort()) {
+      const stats = statSync(join(folder, name));
+      if (!stats.isFile() || stats.size > MAX_BYTES) return undefined;
+      hash.update(`${name}\0${stats.size}\0`).update(readFileSync(join(folder, name)));
+    }
+    return hash.digest("hex");
+  } catch {
+    return undefined;
+  }
+}
+
+/** A `.yml` file is not read, but reported. */
+function isCandidate(name: string): boolean {
+  return isRunbookFile(name) || name.endsWith(".yml");
+}
+
+/**
+ * A build replaces the code and the stored result together, so its code needs no version. Undefined if a source has
+ * changed since this process began, because it is then unknown which version runs.
+ */
+function versionOfCode({ program, checkout }: CacheLocation): string | undefined {
+  if (checkout === undefined) return "";
+  try {
+    const files = readdirSync(program, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
+    const paths = [checkout.packages, ...files.map(({ parentPath, name }) => join(parentPath, name)).sort()];
+    // Unlike the time of modification, that of the last change cannot be set back.
+    const changes = paths.map((path) => ({ path, at: statSync(path).ctimeMs }));
+    return changes.every(({ at }) => at < checkout.loadedAt) ? JSON.stringify([process.version, changes]) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** An entry names its includes, so that each runbook is stored once. */
+type StoredEntry = Omit<LintedRunbook, "included"> & { readonly included: readonly string[] };
+
+/** The first line of the file. It covers the second too, so a damaged file counts as an outdated one. */
+function headerOf(key: string, body: Uint8Array): string {
+  return `"${createHash("sha256").update(key).update(body).digest("hex")}"\n`;
+}
+
+async function store(file: string, key: string, validated: Validated): Promise<void> {
+  const entries = [...validated.values()].map((each): StoredEntry => ({
+    ...each,
+    included: Object.keys(each.included),
+  }));
+  const body = Buffer.from(`${JSON.stringify(entries)}\n`);
+  const temporary = `${file}.${randomUUID()}`;
+  await mkdir(dirname(file), { recursive: true });
+  try {
+    await writeFile(temporary, [headerOf(key, body), body], { flag: "wx", mode: 0o644 });
+    await rename(temporary, file);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}
+
+async function load({ file, program }: CacheLocation, key: string): Promise<Validated | undefined> {
+  const handle = await open(file);
+  try {
+    if (!isAsSafeAs(await handle.stat(), statSync(program))) return undefined;
+    const bytes = await handle.readFile();
+    const body = bytes.subarray(bytes.indexOf("\n") + 1);
+    if (bytes.toString("utf8", 0, bytes.length - body.length) !== headerOf(key, body)) return undefined;
+    const entries = JSON.parse(body.toString("utf8")) as readonly StoredEntry[];
+    const includedOf = (ids: readonly string[]): LintedRunbook["included"] =>
+      Object.fromEntries(
+        ids.flatMap((id) => entries.filter(({ runbook }) => runbook.id === id).map(({ runbook }) => [id, runbook])),
+      );
+    return new Map(
+      entries.map((each) => [`${each.runbook.id}.yaml`, { ...each, included: includedOf(each.included) }]),
+    );
+  } finally {
+    await handle.close();
+  }
+}
+
+/** True if no other user can write the file who cannot write the program too. */
+function isAsSafeAs(file: Stats, program: Stats): boolean {
+  const isOwned = file.uid === program.uid || file.uid === process.getuid?.();
+  const allowed = program.mode & (file.gid === program.gid ? 0o022 : 0o002);
+  return isOwned && (file.mode & 0o022 & ~allowed) === 0;
+}
+
+function validatedOf({ runbooks, parts = new Map() }: LoadedCatalog): Validated {
+  return new Map(
+    [...runbooks, ...parts].map(([id, { runbook, included, text, digest }]) => [
+      `${id}.yaml`,
+      { runbook, included, text, digest },
+    ]),
+  );
+}
+
+function catalogOf(validated: Validated, folder: string): LoadedCatalog {
+  const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
+  for (const [name, entry] of validated) {
+    const { id } = entry.runbook;
+    (id.endsWith(PART_SUFFIX) ? parts : runbooks).set(id, { ...entry, file: join(folder, name) });
+  }
+  return { runbooks, ...(parts.size > 0 && { parts }), broken: [], findings: [] };
+}
