@@ -4,7 +4,7 @@ import { FailureError } from "../lib/failure.ts";
 type WaitOptions = {
   /** Default 60 000: on a busy machine a server may need half of that to start. */
   readonly timeoutMs?: number;
-  /** Pause between two probes; default 25. */
+  /** Pause between two probes. By default it is a tenth of the time waited so far, from 25 to 250 ms. */
   readonly everyMs?: number;
   /** Ends the wait at once with the signal's reason, for instance because the process died. */
   readonly signal?: AbortSignal;
@@ -19,8 +19,9 @@ export async function waitFor<T>(
   probe: () => Promise<T | undefined>,
   options: WaitOptions = {},
 ): Promise<T> {
-  const { timeoutMs = 60_000, everyMs = 25, signal } = options;
-  const deadline = performance.now() + timeoutMs;
+  const { timeoutMs = 60_000, everyMs, signal } = options;
+  const began = performance.now();
+  const deadline = began + timeoutMs;
   let lastError: unknown;
   do {
     signal?.throwIfAborted();
@@ -31,8 +32,9 @@ export async function waitFor<T>(
     } catch (error) {
       lastError = error;
     }
+    const pauseMs = everyMs ?? Math.min(Math.max((performance.now() - began) / 10, 25), 250);
     // An abort is handled at the top of the loop, which throws its reason instead of a plain AbortError.
-    await delay(everyMs, undefined, signal === undefined ? {} : { signal }).catch(() => undefined);
+    await delay(pauseMs, undefined, signal === undefined ? {} : { signal }).catch(() => undefined);
   } while (performance.now() < deadline);
   signal?.throwIfAborted();
   throw gaveUp(what, timeoutMs, lastError);

@@ -30,17 +30,19 @@ export type NodesPlan = {
   readonly openMetrics: boolean;
   readonly bare?: boolean | undefined;
   readonly multiplier?: number | undefined;
+  /** The first node's multiplier, if it differs. */
+  readonly firstMultiplier?: number | undefined;
   readonly usageGaugePeriod?: string | undefined;
   readonly extraConfig: string;
   readonly podNetwork?: PodNetwork | undefined;
   readonly findPorts: (count: number) => Promise<readonly number[]>;
 };
 
-type StartedNodes = {
+export type StartedNodes = {
   readonly nodes: readonly OpenBaoNode[];
   readonly closeLinks: () => Promise<void>;
-  /** Adds `retry_join` to every configuration, so that a node that lost its data rejoins when it is started. */
-  readonly enableRetryJoin: () => Promise<void>;
+  /** Rewrites every configuration file. A node reads its file when it is next started. */
+  readonly reconfigure: (changes: Partial<Pick<NodesPlan, "retryJoin" | "firstMultiplier">>) => Promise<void>;
 };
 
 type NodeLayout = {
@@ -75,7 +77,7 @@ export async function startNodes(plan: NodesPlan): Promise<StartedNodes> {
     const starts = await Promise.allSettled(nodes.map((node) => node.start()));
     const failed = starts.find((start) => start.status === "rejected");
     if (failed === undefined)
-      return { nodes, closeLinks, enableRetryJoin: () => writeConfigs({ ...plan, retryJoin: true }, layouts) };
+      return { nodes, closeLinks, reconfigure: (changes) => writeConfigs({ ...plan, ...changes }, layouts) };
     await Promise.all(nodes.map((node) => node.kill()));
     await closeLinks();
     if (attempt === ATTEMPTS || !(await someAreTaken(layouts))) throw failed.reason;
@@ -118,7 +120,7 @@ async function chooseLayouts(plan: NodesPlan): Promise<readonly NodeLayout[]> {
 }
 
 async function writeConfigs(plan: NodesPlan, layouts: readonly NodeLayout[]): Promise<void> {
-  const { clusterName, sealStanza, product, audit, authority, openMetrics, multiplier, extraConfig } = plan;
+  const { clusterName, sealStanza, product, audit, authority, openMetrics, extraConfig } = plan;
   for (const layout of layouts) {
     const { name, directory, port, clusterPort, reachedAt, certificate } = layout;
     await mkdir(dataDirectory(directory), { recursive: true });
@@ -127,6 +129,7 @@ async function writeConfigs(plan: NodesPlan, layouts: readonly NodeLayout[]): Pr
     const isNonVoter = plan.nonVoters?.includes(name) === true;
     const peers =
       plan.retryJoin || isNonVoter ? layouts.filter((other) => other !== layout).map((other) => other.address) : [];
+    const multiplier = (layout === layouts[0] ? plan.firstMultiplier : undefined) ?? plan.multiplier;
     const shared = { clusterName, sealStanza, product, audit, openMetrics, multiplier, extraConfig };
     const config = {
       ...shared,

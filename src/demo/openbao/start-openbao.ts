@@ -22,7 +22,7 @@ import type {
 import { prepareSeal } from "./seals.ts";
 import { AUDIT_DEVICES } from "./server-config.ts";
 import type { ClusterKeys } from "./server-node.ts";
-import { startNodes } from "./start-nodes.ts";
+import { startNodes, type StartedNodes } from "./start-nodes.ts";
 
 /** Starts a cluster of real servers on 127.0.0.1. They exit with `stop()`, with disposal, or with this process. */
 export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoCluster> {
@@ -45,7 +45,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   const sealStanza = await prepareSeal(seal, directory, clusterName);
   const product = await productOf(binary);
   const audit = auditOf(options);
-  // When `initialize` joins the nodes, `retry_join` would only cost 2 s per attempt (OpenBao's pause).
+  // When `formCluster` joins the nodes, `retry_join` would only cost 2 s per attempt (OpenBao's pause).
   const retryJoin = options.initialize === false;
   const shared = {
     binary,
@@ -65,20 +65,18 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     usageGaugePeriod: options.usageGaugePeriod,
     extraConfig,
   };
-  const { nodes, closeLinks, enableRetryJoin } = await startNodes({
+  const { nodes, closeLinks, reconfigure } = await startNodes({
     ...shared,
     storageStanza: options.storageStanza,
     nonVoters: names.slice(names.length - (options.nonVoters ?? 0)),
     podNetwork: options.podNetwork,
     retryJoin,
+    firstMultiplier: firstMultiplierOf(options),
     findPorts: async (count) => await findFreePorts(count, options.ports),
   });
   const cluster = createCluster({ name: clusterName, product, caFile, api, keys, nodes, closeLinks });
   try {
-    if (!retryJoin) {
-      await initialize({ nodes, seal, api, keys, caFile, product, audit }, options);
-      await enableRetryJoin();
-    }
+    if (!retryJoin) await initialize({ nodes, seal, api, keys, caFile, product, audit, reconfigure }, options);
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -100,7 +98,7 @@ async function productOf(binary: string): Promise<ServerProduct> {
   }
 }
 
-/** `initialize` fills in `keys`. */
+/** `initializeFirst` fills in `keys`. */
 type Initialization = {
   readonly nodes: readonly OpenBaoNode[];
   readonly seal: OpenBaoSeal;
@@ -109,25 +107,58 @@ type Initialization = {
   readonly caFile: string;
   readonly product: ServerProduct;
   readonly audit: readonly AuditDevice[];
+  readonly reconfigure: StartedNodes["reconfigure"];
 };
 
-/** Initializes the first node, joins the others, and waits until all are unsealed, have their votes, and one is the leader. */
-async function initialize(parts: Initialization, { storageStanza, nonVoters = 0 }: OpenBaoOptions): Promise<void> {
-  const { nodes, api, keys } = parts;
-  const [first, ...others] = nodes;
+/**
+ * `sys/init` waits for an election timeout, which is 5 to 10 s by default. So the first node is initialized with the
+ * fastest timing, and restarted with the cluster's. As the only voter, it then elects itself at once.
+ */
+function firstMultiplierOf(options: OpenBaoOptions): number | undefined {
+  return options.initialize === false || options.storageStanza !== undefined || options.multiplier === 1
+    ? undefined
+    : 1;
+}
+
+async function initialize(parts: Initialization, options: OpenBaoOptions): Promise<void> {
+  const [first] = parts.nodes;
   if (first === undefined) return;
   await initializeFirst(first, parts);
+  if (firstMultiplierOf(options) !== undefined) {
+    await first.kill();
+    await parts.reconfigure({ firstMultiplier: undefined });
+    await first.start();
+  }
+  await formCluster(first, parts, options);
+  // A node that lost its data rejoins when it is started.
+  await parts.reconfigure({ retryJoin: true, firstMultiplier: undefined });
+}
+
+/** Joins the others to the first node, and waits until all are unsealed, have their votes, and one is the leader. */
+async function formCluster(
+  first: OpenBaoNode,
+  parts: Initialization,
+  { storageStanza, nonVoters = 0 }: OpenBaoOptions,
+): Promise<void> {
+  const { nodes, api, keys } = parts;
   await first.unseal();
   await waitFor(`${first.name} lead`, async () => ((await readLeader(api, first.address)).isSelf ? true : undefined));
   if (parts.product === "vault") await enableAudit(first, parts);
   const count = nodes.length - nonVoters;
   if (storageStanza === undefined) for (const node of nodes.slice(1, count)) await joinRaft(node, first, parts);
-  await Promise.all(others.map((node) => node.unseal()));
+  await Promise.all(nodes.slice(1).map((node) => node.unseal()));
   if (storageStanza !== undefined) return;
-  await waitFor(`${count} voters in ${first.name}'s raft`, async () => {
-    const { healthy, voters } = await readAutopilot(api, first.address, keys.rootToken);
-    return healthy && voters.length === count ? true : undefined;
-  });
+  await waitFor(
+    `${count} voters in ${first.name}'s raft`,
+    async () => {
+      // Autopilot promotes a node after its first heartbeat. A standby sends that once it has looked up the leader, which
+      // it does by itself only after 2.5 s.
+      await Promise.all(nodes.slice(1, count).map(({ address }) => readLeader(api, address)));
+      const { healthy, voters } = await readAutopilot(api, first.address, keys.rootToken);
+      return healthy && voters.length === count ? true : undefined;
+    },
+    { everyMs: 100 },
+  );
 }
 
 const InitResponse = z.object({
@@ -190,8 +221,7 @@ type ClusterParts = {
 function createCluster({ name, product, caFile, api, keys, nodes, closeLinks }: ClusterParts): OpenBaoCluster {
   const call: OpenBaoCluster["call"] = (node, method, path, ...[body, token = keys.rootToken]) =>
     api({ address: node.address, method, path, body, token });
-  const activeNode = (): Promise<OpenBaoNode> =>
-    waitFor(`an active node in ${name}`, () => findActiveNode(api, nodes), { everyMs: 50 });
+  const activeNode = (): Promise<OpenBaoNode> => waitFor(`an active node in ${name}`, () => findActiveNode(api, nodes));
   const stop = async (): Promise<void> => {
     await Promise.all(nodes.map((node) => node.kill()));
   };

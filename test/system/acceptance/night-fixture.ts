@@ -153,7 +153,7 @@ export async function seeRun(
       const loaded = await app.core.runs.get(runId);
       return loaded !== undefined && fits(loaded) ? loaded : undefined;
     },
-    { timeoutMs, everyMs: 50 },
+    { timeoutMs },
   );
 }
 

@@ -70,7 +70,7 @@ export async function waitForRun(
         last = await fixture.app.core.runs.get(runId);
         return last !== undefined && fits(last) ? last : undefined;
       },
-      { timeoutMs: PATIENCE_MS, everyMs: 50 },
+      { timeoutMs: PATIENCE_MS },
     );
   } catch (error) {
     throw new Error(`${what}: ${last === undefined ? "there is no such run" : standing(last)}`, { cause: error });
