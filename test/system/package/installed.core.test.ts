@@ -1,5 +1,6 @@
 /*
  * Installs sealwatch as the manual says, outside the checkout, and runs it on the Nodes that it supports. Runs the image too.
+ * No other test file may build or read the checkout's `dist`, because these tests build it anew.
  */
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -13,6 +14,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, it, jest } from "@jest/globals";
 import { checkPackages, checkSbom } from "./contents.ts";
+import { describeTarball } from "./describe-tarball.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
 import { examine, install, LOCAL_TARBALL, MOST_MEGABYTES, pack, PRINTED } from "./printed-installs.ts";
@@ -151,7 +153,9 @@ describe("the image:", () => {
 
 describe("the package:", () => {
   let folder = "";
-  beforeAll(async () => await pack(work));
+  let packed: readonly string[] = [];
+  beforeAll(async () => void (packed = await pack(work)));
+  describeTarball(() => packed);
   it("the manual installs it globally and locally, from a tarball and from a git URL", () => {
     const kinds = PRINTED.map((line) => `${line.includes(" -g ")} ${line.includes("GIT_URL")}`);
     assert.equal(new Set(kinds).size, 4);

@@ -19,8 +19,12 @@ export const PRINTED = [...new Set(lines)];
 export const LOCAL_TARBALL = `npm install ./${TARBALL}`;
 export const MOST_MEGABYTES = 120;
 
-export async function pack(work: string): Promise<void> {
-  await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: packageRoot });
+/** Builds `dist` and packs it, with as few open files as `podman build` allows. Returns the paths in the tarball. */
+export async function pack(work: string, checkout = packageRoot): Promise<readonly string[]> {
+  const command = 'ulimit -n 1024 && npm pack --silent --json --pack-destination "$0"';
+  const { stdout } = await run("sh", ["-c", command, work], { cwd: checkout });
+  const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
+  return files.map(({ path }) => path);
 }
 
 /** A tarball must be in `work`. `GIT_URL` is the checkout's last commit. */

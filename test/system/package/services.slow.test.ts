@@ -16,6 +16,7 @@ import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
+import { copyCheckout } from "../acceptance/reader-shell.ts";
 import { makeSnapshot } from "../../backup/make-snapshot.ts";
 import { handleAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "../../kms/key-vault.ts";
 import { createMotoKey, REGION } from "../../kms/moto-key.ts";
@@ -128,7 +129,7 @@ describeWith(NEEDS, "the installed tarball reaches", () => {
 
   beforeAll(async () => {
     const { path } = stack.use(await temporaryDirectory());
-    await pack(path);
+    await pack(path, await copyCheckout(path));
     main = join((await install(LOCAL_TARBALL, path)).modules, "sealwatch/dist/main.js");
     const aws = await startAws(stack);
     const clouds = await startKeyServices(stack, path);
