@@ -1,8 +1,9 @@
-import { writeFile } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it } from "@jest/globals";
+import { expect, it, jest } from "@jest/globals";
 import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { packageRoot } from "../../../src/lib/package/files.ts";
 import { definitionPath } from "../../../src/runbook/steps.ts";
 import { requiredPhrase } from "../../../src/runs/engine/guard.ts";
 import { answerOptions } from "../../../src/runs/screen/request.ts";
@@ -18,9 +19,11 @@ import { PEOPLE } from "../../support/slack-people.ts";
 import { startScenarioFixture, type ScenarioFixture } from "./slack-scenarios-fixture.ts";
 
 /*
- * Every builtin runbook, from the first click to its end, by people who have nothing but Slack, over both transports. The stand-in takes no payload that
+ * Every builtin runbook, from the first click to its end, by people who have nothing but Slack. The stand-in takes no payload that
  * Slack would refuse, so a refused call is a fault of ours. Here the cluster is simulated; test/system/runbooks/drills has the real ones.
  */
+
+jest.setTimeout(240_000);
 
 /** How a person comes to the runbook: from an alert's card, by a typed command, or through the form. */
 type Beginning =
@@ -46,7 +49,7 @@ type Scenario = {
 const BATCH = "database/creds/batch";
 
 /** One play of every builtin runbook. */
-export const PLAYS: readonly Scenario[] = [
+const PLAYS: readonly Scenario[] = [
   {
     runbook: "audit-device-failure",
     begin: { alert: { alertname: "VaultAuditBlocked", severity: "critical", vault_cluster: "prod" } },
@@ -252,28 +255,31 @@ async function unsealNext({ cluster, app }: ScenarioFixture): Promise<void> {
   cluster.unseal(requested.name);
 }
 
-/** Plays them all over one transport, some at a time: most of a play is waiting. */
-export function describePlays(mode: "socket" | "http"): void {
-  it.concurrent.each(PLAYS)(
-    "$runbook is carried out to its end by people who have nothing but Slack, and leaves no question, nothing refused, no secret",
-    async (scenario) => {
-      await using fixture = await startScenarioFixture(mode, scenario.seal, scenario.members);
-      await scenario.breakIt?.(fixture);
-      const runId = await begin(fixture, scenario);
-      const { ended, mended: fixed } = await runToEnd(fixture, runId, scenario);
-      expect(ended.run).toMatchObject({ status: "finished", result: scenario.ends ?? "resolved" });
-      expect([...fixed].sort()).toEqual(Object.keys(scenario.mend ?? {}).sort());
-      await fixture.app.slack?.idle();
-      const end = await fixture.message("the end in the thread", (message) =>
-        JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/end`),
-      );
-      expect(JSON.stringify(end.blocks)).toContain(`sha256:${ended.head}`);
-      expectNoButtons(fixture, runId, scenario.ends === undefined ? /Resolved/u : /Stopped|Not fixed/u);
-      expectNothingRefused(fixture);
-      expectNoSecret(fixture);
-    },
-  );
-}
+it("has a play for every builtin runbook", async () => {
+  const files = (await readdir(join(packageRoot, "runbooks"))).filter((name) => /^[^.]+[.]yaml$/u.test(name));
+  expect(PLAYS.map(({ runbook }) => `${runbook}.yaml`).sort()).toEqual(files.sort());
+});
+
+// A transport knows nothing of runbooks, so the plays take turns. Each transport gets cards, commands, forms and gates.
+it.concurrent.each(PLAYS.map((play, index) => ({ ...play, mode: index % 2 === 0 ? "socket" : "http" }) as const))(
+  "$runbook is carried out to its end by people who have nothing but Slack over $mode, and leaves no question, nothing refused, no secret",
+  async ({ mode, ...scenario }) => {
+    await using fixture = await startScenarioFixture(mode, scenario.seal, scenario.members);
+    await scenario.breakIt?.(fixture);
+    const runId = await begin(fixture, scenario);
+    const { ended, mended: fixed } = await runToEnd(fixture, runId, scenario);
+    expect(ended.run).toMatchObject({ status: "finished", result: scenario.ends ?? "resolved" });
+    expect([...fixed].sort()).toEqual(Object.keys(scenario.mend ?? {}).sort());
+    await fixture.app.slack?.idle();
+    const end = await fixture.message("the end in the thread", (message) =>
+      JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/end`),
+    );
+    expect(JSON.stringify(end.blocks)).toContain(`sha256:${ended.head}`);
+    expectNoButtons(fixture, runId, scenario.ends === undefined ? /Resolved/u : /Stopped|Not fixed/u);
+    expectNothingRefused(fixture);
+    expectNoSecret(fixture);
+  },
+);
 
 /** No prompt still has buttons, and the card shows the outcome. */
 function expectNoButtons({ slack }: ScenarioFixture, runId: string, outcome: RegExp): void {
