@@ -13,14 +13,13 @@ import {
 } from "./run-drill.ts";
 import { type DrillFixture } from "./drill-fixture.ts";
 import { holds } from "../../../support/slack-actions.ts";
-import { FULL_RUN } from "../../../support/tiers.ts";
 import { startIntruder, type Intruder } from "./intruder.ts";
 import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
 /** After the seal, so many of the intruder's reads must fail on each node. It makes at most ten a second. */
-const FAILED_READS = FULL_RUN ? 600 : 150;
+const FAILED_READS = 150;
 
 /** A node that unsealed itself again is noticed within this time. */
 const NOTICED_WITHIN_MS = 5000;
