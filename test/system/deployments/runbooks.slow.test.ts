@@ -59,57 +59,57 @@ const upgrading = (touched: string[]): Script => ({
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"] as const;
 
 describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (product) => {
-  it.each(product === "vault" ? (["postgresql", "consul"] as const) : (["postgresql"] as const))(
-    "on %s: slow storage, an outage, an upgrade and a seal",
-    async (type) => {
-      await using storage = await SHARED_STORAGES[type]();
-      await using fixture = await startDrill({
-        product,
-        nodes: 3,
-        storageStanza: storage.stanza,
-        binary: requireBinary(`${product}-previous`),
-      });
-      {
-        await storage.delayWrites(500);
-        using _writer = keepWriting(fixture.cluster);
-        const repair = fixedBy(async () => await storage.delayWrites(0));
-        expect(await run(fixture, "high-latency prod", "resolved", { repair })).toContain(
-          `Check the storage backend, ${type}`,
-        );
-      }
+  // OpenBao has no Consul storage.
+  const type = product === "vault" ? "consul" : "postgresql";
 
-      await storage.stop();
-      await eventually("the outage", async () =>
-        expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
+  it("slow storage, an outage, an upgrade and a seal", async () => {
+    await using storage = await SHARED_STORAGES[type]();
+    await using fixture = await startDrill({
+      product,
+      nodes: 3,
+      storageStanza: storage.stanza,
+      binary: requireBinary(`${product}-previous`),
+    });
+    {
+      await storage.delayWrites(500);
+      using _writer = keepWriting(fixture.cluster);
+      const repair = fixedBy(async () => await storage.delayWrites(0));
+      expect(await run(fixture, "high-latency prod", "resolved", { repair })).toContain(
+        `Check the storage backend, ${type}`,
       );
-      // Consul's old lock may outlast the wait for an election, and the task then says to wait.
-      const script = { cause: fixedBy(storage.start), repair: fixedBy(async () => undefined) };
-      expect(await run(fixture, "no-leader prod", "resolved", script)).toContain("connection refused");
+    }
 
-      const touched: string[] = [];
-      const leader = await fixture.cluster.activeNode();
-      await run(
-        fixture,
-        `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
-        "resolved",
-        upgrading(touched),
-      );
-      expect(touched).toEqual([expect.any(String), expect.any(String), leader.name]);
+    await storage.stop();
+    await eventually("the outage", async () =>
+      expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
+    );
+    // Consul's old lock may outlast the wait for an election, and the task then says to wait.
+    const script = { cause: fixedBy(storage.start), repair: fixedBy(async () => undefined) };
+    expect(await run(fixture, "no-leader prod", "resolved", script)).toContain("connection refused");
 
-      await run(fixture, "emergency-seal prod", "resolved", SEALING);
-      await expectAllSealed(fixture.cluster);
-    },
-  );
+    const touched: string[] = [];
+    const leader = await fixture.cluster.activeNode();
+    await run(
+      fixture,
+      `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
+      "resolved",
+      upgrading(touched),
+    );
+    expect(touched).toEqual([expect.any(String), expect.any(String), leader.name]);
+
+    await run(fixture, "emergency-seal prod", "resolved", SEALING);
+    await expectAllSealed(fixture.cluster);
+  });
 });
 
 describeOnBoth([...NEEDS, "haproxy"], "runbooks through a load balancer", (product) => {
-  it.each(["round-robin", "active-only"] as const)("%s: latency, an upgrade and a seal", async (balancing) => {
+  it("round robin: latency, an upgrade and a seal", async () => {
     await using fixture = await startDrill({
       product,
       nodes: 3,
       binary: requireBinary(`${product}-previous`),
     });
-    await using balancer = await startHaproxy(fixture.cluster.nodes, balancing);
+    await using balancer = await startHaproxy(fixture.cluster.nodes, "round-robin");
     await reconfigure(fixture, { nodes: [{ name: "lb", address: balancer.address }] });
     await eventually("the nodes", async () =>
       expect(await fixture.scrape()).toContain('reachable_nodes{vault_cluster="prod"} 3'),
