@@ -12,7 +12,7 @@ import { postAlerts, startAlertmanager } from "../../support/alertmanager.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
-import { describeOnBoth, describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { holds, PEOPLE, reconfigure, startSurroundings, type Surroundings } from "./night-fixture.ts";
 import { serveProcess } from "./served-process.ts";
@@ -30,46 +30,35 @@ async function hasSeen({ directory, env }: Surroundings, problem: string): Promi
   return memories.some(({ memory }) => memory.includes(problem)) || undefined;
 }
 
-/** Two replicas, of which the first is killed while the card is open. */
-async function expectOneCard(around: Surroundings, changes: Readonly<Record<string, unknown>> = {}): Promise<void> {
-  const { cluster, slack, env } = around;
-  const file = await reconfigure(around, { alertmanager: undefined, exporter: undefined, ...changes });
-  await using first = await serveProcess(file, env);
-  await using _second = await serveProcess(file, env);
-  const node = await cluster.activeNode();
-
-  await node.seal();
-  const card = await cardWith(around, `${node.name} of prod is sealed`);
-  await slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
-  await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
-  await first.kill("SIGKILL");
-  await node.unseal();
-  // The card shows the end of its run sooner: the alert waits for the dead replica's lock.
-  await slack.waitForMessage(({ text }) => text.startsWith("Resolved: VaultNodeSealed"), PATIENCE_MS);
-
-  expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
-}
-
-describeWith(["vault", "postgresql"], "two replicas on PostgreSQL, which nothing scrapes,", () => {
-  it("post a sealed leader once, and resolve it after one of them has died", async () => {
+describeOnBoth(["vault", "openbao", "postgresql"], "two replicas on PostgreSQL, which nothing scrapes,", (product) => {
+  it("post a sealed leader once but not the election, open its runbook, and resolve it after one of them has died", async () => {
     await using server = await startPostgresql();
-    await using around = await startSurroundings({ product: "vault", nodes: 3 });
+    await using around = await startSurroundings({ product, nodes: 3 });
     const { host, port } = server;
     const file = `${around.directory}/password`;
     await writeFile(file, ROLE.password);
     const login = { user: ROLE.user, password: { file }, tls: { mode: "disable" } };
-    await expectOneCard(around, {
-      store: { postgres: { host, port, database: await server.createDatabase(), ...login } },
-    });
+    const store = { postgres: { host, port, database: await server.createDatabase(), ...login } };
+    const { cluster, slack, env } = around;
+    const config = await reconfigure(around, { alertmanager: undefined, exporter: undefined, store });
+    await using first = await serveProcess(config, env);
+    await using _second = await serveProcess(config, env);
+    const node = await cluster.activeNode();
+
+    await node.seal();
+    const card = await cardWith(around, `${node.name} of prod is sealed`);
+    await slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
+    await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
+    await first.kill("SIGKILL");
+    await node.unseal();
+    // The card shows the end of its run sooner: the alert waits for the dead replica's lock.
+    await slack.waitForMessage(({ text }) => text.startsWith("Resolved: VaultNodeSealed"), PATIENCE_MS);
+
+    expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
   }, 400_000);
 });
 
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
-  it("posts a sealed leader once from two replicas, but not the election, opens its runbook and resolves", async () => {
-    await using around = await startSurroundings({ product, nodes: 3 });
-    await expectOneCard(around);
-  }, 240_000);
-
   it("posts nothing for a restart with auto-unseal, and the quorum for a node that stays down", async () => {
     await using kms = await openBaoForTest({ product, nodes: 1 });
     await using around = await startSurroundings({ product, nodes: 3, seal: { type: "transit", from: kms } });
