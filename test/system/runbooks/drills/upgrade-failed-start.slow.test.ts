@@ -5,11 +5,12 @@ import { visibleText } from "../../acceptance/threads/count-words.ts";
 import { captureIo } from "../../../cli/captured-io.ts";
 import { every } from "../../outages/application.ts";
 import { WITH_LOG_FILES } from "../../outages/log-files.ts";
-import { editConfig } from "../../outages/operator.ts";
+import { editConfig, write } from "../../outages/operator.ts";
 import { forbidMlock } from "../../outages/server-outages.ts";
-import { requireBinary } from "../../../support/binaries.ts";
+import { readVersion, requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { startDrill } from "./drill-fixture.ts";
+import { endDrill } from "./record.ts";
 import { runDrill, type StepContext } from "./run-drill.ts";
 import { currentNode, OFFERED, preparedBy, unsealed } from "./upgrade-steps.ts";
 
@@ -41,15 +42,16 @@ async function expectCauseInTask({ fixture, loaded: { run } }: StepContext): Pro
   }
 }
 
-describeWith(["vault", "vault-2", "openssl"], "upgrade on Vault to a version that exits at startup", () => {
-  it("shows why in the waiting task, in Slack and the terminal, and goes on after the fix", async () => {
+describeWith(["vault", "vault-2", "openssl"], "upgrade from Vault 1 to Vault 2, which exits at startup", () => {
+  it("shows why in the waiting task, in Slack and the terminal, goes on after the fix, and then sees a key ceremony", async () => {
     await using fixture = await startDrill({ product: "vault", nodes: 3 }, { ...OFFERED, ...WITH_LOG_FILES });
     using _scrapes = every(15_000, fixture.scrape);
+    const version = await readVersion("vault-2");
     let swaps = 0;
 
-    const { ended } = await runDrill(
+    const carried = await runDrill(
       fixture,
-      { command: "runbook upgrade prod version=2.0.1 snapshot=before.snap stable=1s" },
+      { command: `runbook upgrade prod version=${version} snapshot=before.snap stable=1s` },
       {
         ...preparedBy("alice"),
         "rolling.swap": async (context) => {
@@ -69,6 +71,21 @@ describeWith(["vault", "vault-2", "openssl"], "upgrade on Vault to a version tha
       },
     );
 
-    expect([swaps, ended.run]).toMatchObject([2, { result: "resolved" }]);
+    const { cluster } = fixture;
+    expect([swaps, carried.ended.run]).toMatchObject([2, { result: "resolved" }]);
+    for (const node of cluster.nodes)
+      expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ version, sealed: false });
+    await endDrill(fixture, carried, {
+      name: "upgrade-to-2",
+      fault: `an upgrade to ${version}, whose first node cannot lock its memory`,
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook upgrade",
+      verified: `every node's own sys/health says unsealed, and ${version}`,
+    });
+
+    // From 2.0 on, reading a ceremony's status takes a token.
+    await write(cluster, "sys/generate-root/attempt");
+    const next = await runDrill(fixture, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
+    expect(next.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("root token") });
   });
 });

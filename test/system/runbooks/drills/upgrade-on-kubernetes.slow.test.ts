@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoNode, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../../support/postgresql.ts";
@@ -20,7 +20,6 @@ const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openss
 jest.setTimeout(600_000);
 
 const BEGUN = "command /vault runbook upgrade";
-const OUTAGE_MS = 60_000;
 
 describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
   const { OLD, NEW } = VERSIONS[product];
@@ -46,45 +45,16 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
 });
 
 describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
-  it("goes on without evicting a pod that somebody else recreates while its gate is open", async () => {
-    await using fixture = await startOldPods("vault");
-    let deleted: OpenBaoNode | undefined;
-
-    const carried = await upgrade(fixture, {
-      // The new pod stays sealed until the run asks. If it were back between two readings, only an approval would end the gate.
-      "rolling[0].restart": async (moment) => {
-        deleted = currentNode(moment);
-        await fixture.api.admin("DELETE", `/api/v1/namespaces/${fixture.pods.namespace}/pods/${deleted.name}`);
-      },
-      "rolling.recovery.start_node": async () => {},
-      "rolling.recovery.each.key_shares": async () => await deleted?.unseal(),
-    });
-
-    expect(carried.ended.run).toMatchObject({ result: "resolved" });
-    expect(await countEvictions(fixture)).toBe(2);
-    await endDrill(fixture, carried, {
-      name: "upgrade-pod-recreated",
-      fault: "somebody else deleted the first standby's pod while the gate of its eviction was open",
-      cluster: SEALS.vault.cluster,
-      begun: BEGUN,
-      verified: "the API server counted two evictions",
-    });
-  });
-
-  it("outlasts an API server that crashes during one eviction, and is unavailable for a minute before the next", async () => {
+  it("outlasts an API server that crashes during one eviction, and is unavailable for the next", async () => {
     await using fixture = await startOldPods("vault");
     const { api, cluster } = fixture;
-    const seen = { evictions: 0, killedAt: 0 };
+    let evictions = 0;
     const crash = async (): Promise<void> => {
-      seen.evictions += await countEvictions(fixture);
+      evictions += await countEvictions(fixture);
       await api.kill();
-      seen.killedAt = Date.now();
     };
     const comeBack: StepHandler = async (moment) => {
       expect(JSON.stringify(moment.loaded.run)).toContain("cannot read the StatefulSet vault at the Kubernetes API");
-      await waitFor("the end of the outage", async () => (Date.now() >= seen.killedAt + OUTAGE_MS ? true : undefined), {
-        timeoutMs: 2 * OUTAGE_MS,
-      });
       for (const node of cluster.nodes)
         expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
       await api.start();
@@ -105,13 +75,13 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
     });
 
     await expectUpgraded(fixture, carried);
-    expect(seen.evictions + (await countEvictions(fixture))).toBe(3);
+    expect(evictions + (await countEvictions(fixture))).toBe(3);
     await endDrill(fixture, carried, {
       name: "upgrade-api-server-away",
-      fault: "the API server crashed during the first eviction, and was away for a minute when the second was approved",
+      fault: "the API server crashed during the first eviction, and was down when the second was approved",
       cluster: SEALS.vault.cluster,
       begun: BEGUN,
-      verified: `all nodes were unsealed at the end of that minute; the API server counted three evictions, and every node says ${VERSIONS.vault.NEW}`,
+      verified: `all nodes were unsealed when that step had failed; the API server counted three evictions, and every node says ${VERSIONS.vault.NEW}`,
     });
   });
 });

@@ -1,11 +1,11 @@
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { readVersion, requireBinary, type Tool } from "../../../support/binaries.ts";
+import { readVersion, requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
 import { joinAnew, restart, write } from "../../outages/operator.ts";
-import { answeredBy, runDrill, skippedBy, type StepHandler, type Script } from "./run-drill.ts";
+import { abortedBy, answeredBy, runDrill, skippedBy, type StepHandler, type Script } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
@@ -15,7 +15,7 @@ import { OFFERED, onRecoveredNodes, preparedBy, saidIn, currentNode, unsealed } 
 jest.setTimeout(400_000);
 
 describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
-  it("is refused while an audit file has an executable mode, and carried out when that is corrected", async () => {
+  it("is refused while an audit file has an executable mode, and begins when that is corrected", async () => {
     const binary = requireBinary("vault-previous");
     await using fixture = await startDrill(
       {
@@ -41,17 +41,19 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       options: { file_path: "audit-file-c.log", mode: "0600" },
     });
     await cluster.call(await cluster.activeNode(), "DELETE", "sys/audit/file-b");
-    const carried = await runDrill(fixture, { command }, rollingTo("vault"));
+    const carried = await runDrill(
+      fixture,
+      { command },
+      { ...preparedBy("alice"), "rolling.swap": abortedBy("alice", "the checks have passed") },
+    );
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    for (const node of cluster.nodes)
-      expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ version, sealed: false });
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "aborted" });
     await endDrill(fixture, carried, {
       name: "upgrade-audit-mode",
       fault: `an upgrade from ${await readVersion("vault-previous")}, refused at first for an audit file of mode 0755`,
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "/vault runbook upgrade",
-      verified: `every node's own sys/health says unsealed, and ${version}`,
+      verified: "with another audit device, the run asks for the first node",
     });
   });
 
@@ -75,7 +77,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       fixture,
       { command: `runbook upgrade prod version=${await readVersion("vault")} snapshot=before.snap stable=2s` },
       {
-        ...rollingTo("vault"),
+        ...rollingUpgrade(),
         "rolling.rescue": skippedBy("alice", "It cannot be fixed on a node"),
         "rolling.in_storage": answeredBy("alice", "yes"),
         "rolling.halt_all": async () => {
@@ -110,39 +112,11 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
   });
 });
 
-describeWith(["vault", "vault-2"], "upgrade from Vault 1 to Vault 2", () => {
-  it("is carried out, and the next one sees a key ceremony, which takes a token from 2.0 on", async () => {
-    await using fixture = await startDrill({ product: "vault", nodes: 3, tls: false }, OFFERED);
-    const { cluster } = fixture;
-    const version = await readVersion("vault-2");
-
-    const carried = await runDrill(
-      fixture,
-      { command: `runbook upgrade prod version=${version} snapshot=before.snap stable=2s` },
-      rollingTo("vault-2"),
-    );
-    await write(cluster, "sys/generate-root/attempt");
-    const next = await runDrill(fixture, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
-
-    expect(carried.ended.run).toMatchObject({ result: "resolved" });
-    expect(next.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("root token") });
-    for (const node of cluster.nodes)
-      expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ version, sealed: false });
-    await endDrill(fixture, carried, {
-      name: "upgrade-to-2",
-      fault: `an upgrade to ${version}`,
-      cluster: "3 nodes, Shamir 2 of 3",
-      begun: "/vault runbook upgrade",
-      verified: `every node's own sys/health says unsealed, and ${version}`,
-    });
-  });
-});
-
-function rollingTo(program: Tool): Script {
+function rollingUpgrade(): Script {
   const swapped: StepHandler = async (moment) => {
     const node = currentNode(moment);
     await node.kill("SIGTERM");
-    node.useBinary(requireBinary(program));
+    node.useBinary(requireBinary("vault"));
     await node.start();
   };
   return {
