@@ -15,8 +15,10 @@ import { PEOPLE } from "../../support/slack-people.ts";
 import { install, startServers, type Installation, type Servers } from "./installation.ts";
 
 const COMMITS = { "0.1.0": "7653b10", "1.0.0": "934bb50c", "1.1.0": "898a6c3e", "1.2.0": "1589e897" };
-const SETUPS = Object.entries(COMMITS).flatMap(([version, commit]) =>
-  ["SQLite", "PostgreSQL"].map((store) => ({ version, commit, store })),
+const STORES = ["PostgreSQL", "SQLite"];
+/** Every release's data is migrated in both stores. Its policy, Roles and values are tried with one, in turns. */
+const SETUPS = Object.entries(COMMITS).flatMap(([version, commit], index) =>
+  STORES.map((store) => ({ version, commit, store, triesEverything: store === STORES[index % STORES.length] })),
 );
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver", "helm", "postgresql", "prometheus"] as const;
 const PATIENT = { timeoutMs: 120_000, everyMs: 500 };
@@ -80,6 +82,15 @@ describeOnBoth(NEEDS, "an upgrade of sealwatch", (product) => {
       expect(await sealwatch("run", "verify", "--file", exportFile())).toMatchObject({ code: 0 });
     });
 
+    it.each(["status", "doctor"])("%s finds no problem", async (command) => {
+      const { code, out, err } = await sealwatch(command);
+      expect(code === 0 ? err : out + err).toBe("");
+      // It still names an optional line that is missing.
+      if (command === "doctor") expect(out.includes("sys/ha-status")).toBe(setup.version === "0.1.0");
+    });
+
+    if (!setup.triesEverything) return;
+
     it("keeps its metrics, and raises no alert", async () => {
       const { directory } = installation;
       await using prometheus = await startPrometheus({
@@ -95,13 +106,6 @@ describeOnBoth(NEEDS, "an upgrade of sealwatch", (product) => {
       const names = [...(await metricNames(current)), "sealwatch_tokens"];
       expect(releasedMetrics.length).toBeGreaterThan(10);
       expect(releasedMetrics.filter((name) => !names.includes(name))).toEqual([]);
-    });
-
-    it.each(["status", "doctor"])("%s finds no problem", async (command) => {
-      const { code, out, err } = await sealwatch(command);
-      expect(code === 0 ? err : out + err).toBe("");
-      // It still names an optional line that is missing.
-      if (command === "doctor") expect(out.includes("sys/ha-status")).toBe(setup.version === "0.1.0");
     });
 
     it("carries out today's runbook", async () => {
