@@ -81,34 +81,6 @@ async function stepDownUntilFailed(cluster: OpenBaoCluster, leader: OpenBaoNode,
 }
 
 describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluster", (product) => {
-  describe("from Shamir to transit", () => {
-    it("migrates, and every node then unseals itself after a restart", async () => {
-      await using kms = await startKms(product);
-      await using fixture = await startBefore("auto-unseal", kms);
-      const hands = await operatorFor(fixture, kms);
-
-      const carried = await migrate(fixture, "auto-unseal", hands.script("auto-unseal"));
-
-      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await expectMigrated(fixture, "auto-unseal");
-      const done = Object.entries(stepsOf(carried.ended)).flatMap(([id, status]) => (status === "done" ? [id] : []));
-      expect(done.filter((id) => /[.](?:start_again|unseal)$/u.test(id))).toEqual(
-        [0, 1, 2].map((round) => `restarts[${round}].start_again`),
-      );
-      const snapshots = (await readdir(backupsOf(fixture), { recursive: true })).filter((name) =>
-        name.endsWith(".snap"),
-      );
-      expect(snapshots.sort()).toEqual([expect.stringContaining("new-seal-"), expect.stringContaining("old-seal-")]);
-      await endDrill(fixture, carried, {
-        name: "seal-migration-to-transit",
-        fault: "none: the cluster goes from Shamir to a transit key",
-        cluster: SHAMIR,
-        begun: "/vault runbook seal-migration",
-        verified: `${VERIFIED}; each node unsealed itself after a restart`,
-      });
-    });
-  });
-
   describe("from transit to Shamir", () => {
     it("migrates, and the recovery key then unseals every node while the KMS is stopped", async () => {
       await using kms = await startKms(product);
@@ -123,6 +95,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await expectMigrated(fixture, "shamir");
+      const snapshots = (await readdir(backupsOf(fixture), { recursive: true })).filter((name) =>
+        name.endsWith(".snap"),
+      );
+      expect(snapshots.sort()).toEqual([expect.stringContaining("new-seal-"), expect.stringContaining("old-seal-")]);
       await endDrill(fixture, carried, {
         name: "seal-migration-to-shamir",
         fault: "none: the cluster goes from a transit key to Shamir",
@@ -174,6 +150,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(stepsOf(carried.ended)).toMatchObject({ "pending[0].resume": "done", step_down: "done" });
       await expectMigrated(fixture, "auto-unseal");
+      // Every node unsealed itself after its restart.
+      const done = Object.entries(stepsOf(carried.ended)).flatMap(([id, status]) => (status === "done" ? [id] : []));
+      expect(done.filter((id) => /[.](?:start_again|unseal)$/u.test(id))).toEqual(
+        [0, 1, 2].map((round) => `restarts[${round}].start_again`),
+      );
       await endDrill(fixture, carried, {
         name: "seal-migration-wrong-turns",
         fault:
