@@ -48,13 +48,25 @@ async function expectOneSnapshot(storage: BackupStorage): Promise<void> {
   ]);
 }
 
+function listenerWith(limit: string, port: number): string {
+  return `listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:0"\n tls_disable = true\n ${limit} = "5s"\n}\n`;
+}
+
 describe("snapshots under faults", () => {
   describeOnBoth(["vault", "openbao", "moto"], "a snapshot of 20 MiB", (product) => {
     let fixture: SnapshotFixture;
     let moto: RunningMoto;
     let buckets = 0;
+    let ports: { readonly requestLimit: number; readonly writeLimit: number };
     beforeAll(async () => {
-      [fixture, moto] = await Promise.all([startFixture({ product, nodes: 1 }), startMoto()]);
+      const [requestLimit, writeLimit] = await findFreePorts(2, {
+        from: portsOfWorker().to - 10,
+        to: portsOfWorker().to,
+      });
+      ports = { requestLimit, writeLimit };
+      const extraConfig =
+        listenerWith("max_request_duration", requestLimit) + listenerWith("http_write_timeout", writeLimit);
+      [fixture, moto] = await Promise.all([startFixture({ product, nodes: 1, extraConfig }), startMoto()]);
       await fill(fixture.cluster, 20);
     });
     afterEach(() => void (fixture.gate.beforePiece = undefined));
@@ -180,22 +192,38 @@ describe("snapshots under faults", () => {
       expect([await keysIn(fixture.storageOf(destination)), await unfinishedIn(bucket)]).toEqual([[], []]);
     });
 
-    it("is not cut off by the server's limit of 90 s for a request", async () => {
-      const disk = await fixture.directory();
-      const startedAt = performance.now();
-      // The sockets hold a few MiB, so the server has most of it still to send after 100 s.
-      fixture.gate.beforePiece = async (passed) =>
-        await delay(Math.max(0, Math.min(passed / MIB, 2) * 52_000 - (performance.now() - startedAt)));
-      const { ended } = startCommand(fixture, [
-        "snapshot",
-        "save",
-        "-c",
-        await fixture.configure([taking(disk, ONCE)]),
-      ]);
-      expect(await ended).toMatchObject({ code: 0 });
-      expect(performance.now() - startedAt).toBeGreaterThan(100_000);
+    it("is not cut off by the listener's max_request_duration", async () => {
+      const { disk, ended } = await saveSlowly(ports.requestLimit);
+      expect(ended).toMatchObject({ code: 0 });
       expect(await intactSnapshotsIn(fixture.storageOf(disk))).toHaveLength(1);
     });
+
+    it("names the listener's http_write_timeout when that aborts it", async () => {
+      const { disk, ended } = await saveSlowly(ports.writeLimit);
+      expect(ended).toMatchObject({
+        code: 1,
+        err: expect.stringContaining("http_write_timeout ended the snapshot after"),
+      });
+      expect(await readdir(disk.directory)).toEqual([]);
+    });
+
+    /** Holds the download for twice the listeners' limits. The sockets take a few MiB, so the server has the rest to send. */
+    async function saveSlowly(port: number) {
+      await using slow = await serveHttp((response, incoming) =>
+        relay(
+          `http://127.0.0.1:${port}`,
+          incoming,
+          response,
+          async (passed) => await delay(passed === 0 && incoming.url?.endsWith("/snapshot") === true ? 10_000 : 0),
+        ),
+      );
+      const disk = await fixture.directory();
+      const clusters = [
+        { name: "prod", nodes: [{ name: "vault-0", address: slow.endpoint }], backups: [taking(disk, ONCE)] },
+      ];
+      const { ended } = startCommand(fixture, ["snapshot", "save", "-c", await fixture.configure([], { clusters })]);
+      return { disk, ended: await ended };
+    }
   });
 
   describeOnBoth(
@@ -325,31 +353,6 @@ describe("snapshots under faults", () => {
       await untilAttempt(served, 1, "disk");
       const nodes = (await intactSnapshotsIn(fixture.storageOf(disk))).map(({ metadata }) => metadata?.node);
       expect(nodes).toEqual([(await fixture.cluster.activeNode()).name]);
-    });
-
-    it("names the listener's http_write_timeout when that aborts a slow snapshot", async () => {
-      const [port] = await findFreePorts(1, { from: portsOfWorker().to - 10, to: portsOfWorker().to });
-      const extraConfig = `listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:0"\n tls_disable = true\n http_write_timeout = "5s"\n}`;
-      await using fixture = await startFixture({ product, nodes: 1, extraConfig });
-      await fill(fixture.cluster, 20);
-      await using slow = await serveHttp((response, incoming) =>
-        relay(
-          `http://127.0.0.1:${port}`,
-          incoming,
-          response,
-          async (passed) => await delay(passed === 0 && incoming.url?.endsWith("/snapshot") === true ? 10_000 : 0),
-        ),
-      );
-      const disk = await fixture.directory();
-      const clusters = [
-        { name: "prod", nodes: [{ name: "vault-0", address: slow.endpoint }], backups: [taking(disk, ONCE)] },
-      ];
-      const { ended } = startCommand(fixture, ["snapshot", "save", "-c", await fixture.configure([], { clusters })]);
-      expect(await ended).toMatchObject({
-        code: 1,
-        err: expect.stringContaining("http_write_timeout ended the snapshot after"),
-      });
-      expect(await readdir(disk.directory)).toEqual([]);
     });
 
     it.each(["dies", "steps down"])("gives one whole snapshot if its leader %s in mid-stream", async (fault) => {
