@@ -15,40 +15,31 @@ import { endDrill } from "./record.ts";
 jest.setTimeout(400_000);
 
 /** `shows` is in what the person reads, followed by the output of the command for the audit log. */
-const OUTAGES = [
-  {
-    fault: "signingKeyRotated",
-    request: "jwtLogin",
-    problem: /"mount-failing".*"auth\/jwt\/"/u,
-    shows: /× auth\/jwt\/login/u,
-  },
-  {
-    fault: "roleLockedOut",
+const OUTAGES = {
+  signingKeyRotated: { request: "jwtLogin", problem: /"mount-failing".*"auth\/jwt\/"/u, shows: /× auth\/jwt\/login/u },
+  roleLockedOut: {
     request: "deployLogin",
     problem: /"(?:clients-refused|mount-degraded)".*"auth\/ci\/"/u,
     shows: /has locked out 1 user[^]*\/unlock\//u,
   },
-  {
-    fault: "policyOverwritten",
+  policyOverwritten: {
     request: "readAsShop",
     problem: /"clients-refused".*"billing\/"/u,
     shows: /its policy denies the path[^]*token-shop[^]*× billing\/app/u,
   },
-  {
-    fault: "quotaTooLow",
+  quotaTooLow: {
     request: "readBilling",
     problem: /"clients-refused".*"billing\/"/u,
     shows: /read sys\/quotas\/rate-limit\/billing/u,
   },
-  {
-    fault: "mountDisabled",
+  mountDisabled: {
     request: "readBilling",
     problem: /"clients-refused".*"billing\/"/u,
     shows: /Nothing is mounted at billing\//u,
   },
-  { fault: "keyVersionRetired", request: "decrypt", problem: /"client-errors"/u, shows: /× transit\/decrypt\/cards/u },
-  { fault: "versioningEnabled", request: "readSettings", problem: /"client-errors"/u, shows: /× settings\/app/u },
-];
+  keyVersionRetired: { request: "decrypt", problem: /"client-errors"/u, shows: /× transit\/decrypt\/cards/u },
+  versioningEnabled: { request: "readSettings", problem: /"client-errors"/u, shows: /× settings\/app/u },
+};
 
 describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a change", (product) => {
   const stack = new AsyncDisposableStack();
@@ -71,7 +62,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
     return [text, ...commands, ...results.map(({ printed }) => printed)].join("\n");
   }
 
-  async function drill(fault, cure) {
+  async function drill(fault, cure, mount?: string) {
     let read = "";
     const fix = async ({ loaded: { run } }) => {
       read = await readAndType(run);
@@ -89,11 +80,25 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       await doneBy("alice")(moment);
     };
     const script = product === "openbao" && fault === "roleLockedOut" ? { fix_unwatched: fixAtStandbys } : { fix };
-    const carried = await runDrill(fixture, { command: "runbook clients-failing prod" }, script);
+    const command = `runbook clients-failing prod${mount === undefined ? "" : ` mount=${mount}`}`;
+    const carried = await runDrill(fixture, { command }, script);
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     const story = { cluster: "3 nodes", begun: "/vault runbook", verified: "the client's request succeeds" };
     await endDrill(fixture, carried, { ...story, name: `clients-failing-${fault}`, fault });
     return read;
+  }
+
+  /** A failure is confirmed after 45 s, so faults at different mounts begin together. Gives their cures. */
+  async function cause(...faults) {
+    const cures = [];
+    for (const fault of faults) cures.push(await clients.faults[fault]());
+    await Promise.all(faults.map(async (fault) => await notice(OUTAGES[fault].problem)));
+    return cures;
+  }
+
+  async function expectLedTo(fault, read) {
+    expect(read).toMatch(OUTAGES[fault].shows);
+    expect(await clients.requests[OUTAGES[fault].request](leader)).toBe(200);
   }
 
   beforeAll(async () => {
@@ -116,25 +121,35 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
   }, 240_000);
   afterAll(async () => await stack.disposeAsync());
 
-  // OpenBao does not count status codes.
-  const visible = OUTAGES.filter(({ problem }) => product === "vault" || !problem.test('"client-errors"'));
+  it("notices a rotated signing key, a locked role and an overwritten policy in two minutes, and leads to each", async () => {
+    const [publish, unlock, restore] = await cause("signingKeyRotated", "roleLockedOut", "policyOverwritten");
 
-  it.each(visible)(
-    "notices $fault in two minutes, and leads to its cause",
-    async ({ fault, request, problem, shows }) => {
-      const cure = await clients.faults[fault]();
-      await notice(problem);
+    await expectLedTo("signingKeyRotated", await drill("signingKeyRotated", publish, "auth/jwt"));
+    await expectLedTo("roleLockedOut", await drill("roleLockedOut", unlock, "auth/ci"));
+    await expectLedTo("policyOverwritten", await drill("policyOverwritten", restore));
+  });
 
-      expect(await drill(fault, cure)).toMatch(shows);
-      expect(await clients.requests[request](leader)).toBe(200);
-    },
-  );
+  it("notices paths that are gone or refuse their input in two minutes, and names them", async () => {
+    const [mountAgain] = await cause("mountDisabled");
+    await expectLedTo("mountDisabled", await drill("mountDisabled", mountAgain));
 
-  it("does not take a mount that is half disabled for a missing plugin", async () => {
+    // OpenBao does not count status codes.
+    if (product === "openbao") return;
+    const cures = await cause("keyVersionRetired", "versioningEnabled");
+    const read = await drill("clientErrors", async () => await Promise.all(cures.map(async (cure) => await cure())));
+    await expectLedTo("keyVersionRetired", read);
+    await expectLedTo("versioningEnabled", read);
+  });
+
+  it("leads to a quota that is too low, and does not take a mount that is half disabled for a missing plugin", async () => {
     const { cluster } = fixture;
     const restorePassword = await withDatabase.faults.databasePasswordChanged();
     await cluster.call(leader, "DELETE", "sys/mounts/database");
-    await notice(/"mount-(?:failing|unavailable)".*"database\/"/u);
+    const [[removeQuota]] = await Promise.all([
+      cause("quotaTooLow"),
+      notice(/"mount-(?:failing|unavailable)".*"database\/"/u),
+    ]);
+    await expectLedTo("quotaTooLow", await drill("quotaTooLow", removeQuota, "billing"));
     // The problem's advice sends people to this line.
     expect(await leader.log()).toMatch(/unmount failed.*failed to revoke/u);
 
