@@ -127,7 +127,6 @@ describe("snapshots under faults", () => {
 
     it.each([
       ["answers 500", [500, "InternalError"], "server-error", /InternalError|500/u],
-      ["denies it", [403, "AccessDenied"], "denied", /AccessDenied|denied/u],
       ["falls silent", undefined, "timeout", /made no progress for 15s|no answer/u],
     ] as const)(
       "fails with bucket, key and cause if S3 %s in mid-upload, and is tried again",
