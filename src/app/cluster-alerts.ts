@@ -6,6 +6,7 @@ import type { FiringAlerts } from "../diagnosis/firing.ts";
 import { abortable } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { OpenStoreOptions } from "./postgres-options.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
 
@@ -29,7 +30,7 @@ export async function readClusterAlerts(sources: AlertSources, cluster: string):
 async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly ClusterAlert[] | undefined> {
   if (alertmanager === undefined) return undefined;
   const reading = view(async (store) => await readFiringAlerts(store, new Map()));
-  const received = await abortable(reading, AbortSignal.timeout(TIMEOUT_MS), lateStore);
+  const received = await abortable(reading, timeoutSignal(TIMEOUT_MS), lateStore);
   if (received === undefined) throw new FailureError({ reason: "not-found", retryable: false, message: NO_STORE });
   return received.map(({ name, severity, cluster, node, summary, runbook, since, mayHaveEnded }) => ({
     name,

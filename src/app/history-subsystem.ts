@@ -2,6 +2,7 @@ import type { Evaluation } from "../diagnosis/evaluation.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { createPeriodicTask } from "../lib/periodic-task.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { MonitoringContext } from "./monitoring.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -43,7 +44,7 @@ export function historySubsystem({ config, store, diagnosis, logger }: Monitorin
       stop = async () => {
         const flushed = task.stop().then(async () => await record(true));
         const released = flushed.then(async () => await recorder.release().catch(log));
-        await finishesInTime(released, { signal: AbortSignal.timeout(STOP_MS) });
+        await finishesInTime(released, { signal: timeoutSignal(STOP_MS) });
       };
     },
     stop: async () => {

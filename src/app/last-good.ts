@@ -5,6 +5,7 @@ import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { untilAborted } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { openDestinationClient } from "./backups.ts";
 
 /** Read on every use, because a reload may change the backup destinations. */
@@ -30,7 +31,7 @@ function withListingLimit(destination: DestinationClient): DestinationClient {
   return {
     ...destination,
     list: async (signal) => {
-      const limited = AbortSignal.any([signal, AbortSignal.timeout(LISTING_TIMEOUT_MS)]);
+      const limited = AbortSignal.any([signal, timeoutSignal(LISTING_TIMEOUT_MS)]);
       return await untilAborted(destination.list(limited), limited, "cannot list it");
     },
   };

@@ -5,6 +5,7 @@ import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import { createPeriodicTask, type PeriodicTask } from "../lib/periodic-task.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { refusalBody } from "../server-log/refusal.ts";
 import { hasLogSource } from "./log-targets.ts";
 import type { MonitoringContext } from "./monitoring.ts";
@@ -29,7 +30,7 @@ export function startLogs(context: MonitoringContext): void {
     start: async () => {
       const service = (await import("./server-logs.ts")).openServerLogs(reloadable.config.current, env);
       logs.service = service;
-      const storeDeadline = AbortSignal.timeout(FIRST_SYNC_MS);
+      const storeDeadline = timeoutSignal(FIRST_SYNC_MS);
       const synced = Promise.withResolvers<void>();
       const ready = finishesInTime(synced.promise, { signal: storeDeadline });
       tasks = [

@@ -12,6 +12,7 @@ import { cachedRead } from "../lib/cache.ts";
 import { abortable, finishesInTime } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { siteOf } from "../lib/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -138,7 +139,7 @@ function withPeriodicReload(memory: StoredMemory): StoredMemory {
 
 /** A subcommand goes on without a store that is missing, unreadable for this user, or slow. */
 export async function waitBriefly(reading: Promise<unknown>): Promise<void> {
-  await abortable(reading, AbortSignal.timeout(RECALL_MS)).catch(() => undefined);
+  await abortable(reading, timeoutSignal(RECALL_MS)).catch(() => undefined);
 }
 
 function backupsOf({ config, watches }: DiagnosisOptions, name: string): Sources["backups"] {
@@ -150,7 +151,7 @@ function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: numb
   const read = createRecordedRuns();
   return (cluster, withinMs) => async (since) => {
     const reading = view(async ({ runs }) => await read(runs, cluster, since));
-    return (await abortable(reading, AbortSignal.timeout(withinMs), lateStore)) ?? [];
+    return (await abortable(reading, timeoutSignal(withinMs), lateStore)) ?? [];
   };
 }
 
@@ -164,10 +165,10 @@ function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: 
     return async (signal) => {
       const { openServerLogs } = await import("./server-logs.ts");
       const logs = (opened ??= openServerLogs(config, env));
-      const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGS_MS)]);
+      const deadline = AbortSignal.any([signal, timeoutSignal(LOGS_MS)]);
       const stored = view(async ({ records }) => await logs.sync(name, { get: async (key) => await records.get(key) }));
       // What the server has stored names the callers of tokens that were issued long ago.
-      await finishesInTime(Promise.allSettled([stored]), { signal: AbortSignal.timeout(STORED_LOGS_MS) });
+      await finishesInTime(Promise.allSettled([stored]), { signal: timeoutSignal(STORED_LOGS_MS) });
       await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline, AUDIT_LOGS_MS), stored]), {
         signal: deadline,
       });

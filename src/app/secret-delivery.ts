@@ -4,6 +4,7 @@ import type { DeliveryReport } from "../kubernetes/delivery/report.ts";
 import { cacheAge } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { systemClock } from "./system.ts";
 
 type DeliverySources = {
@@ -71,7 +72,7 @@ export function createDeliverySources(
           if (reading !== undefined || (report && cacheAge(report.at, systemClock.now()) < intervalMs)) return report;
           const started = Promise.allSettled([read()]);
           if (report === undefined && firstWaitMs > 0)
-            await finishesInTime(started, { signal: AbortSignal.timeout(firstWaitMs) });
+            await finishesInTime(started, { signal: timeoutSignal(firstWaitMs) });
           return reader.report;
         },
       };

@@ -1,16 +1,17 @@
 import { createHash, randomBytes } from "node:crypto";
 import { hostname, userInfo } from "node:os";
 import type { Clock, Ids } from "../lib/clock.ts";
+import { runningTime } from "../lib/running-time.ts";
 
 export { realTimers as systemTimers } from "../lib/wire/real-timers.ts";
 
 /** Letters and digits that cannot be mistaken for one another when read aloud. */
 const ALPHABET = "23456789abcdefghjkmnpqrstuvwxyz";
 
-export const systemClock: Clock = { now: () => Date.now() };
+export const systemClock: Clock = { now: () => Date.now(), runningTime };
 
 /** Only for measuring durations: its values are not dates, and setting the system clock does not affect it. */
-export const monotonicClock: Clock = { now: () => Math.round(performance.now()) };
+export const monotonicClock: Clock = { now: () => Math.round(performance.now()), runningTime };
 
 /** A random number from 0 to 1, for jitter. */
 export const systemRandom = (): number => Math.random();

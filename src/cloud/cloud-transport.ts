@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "../lib/backoff.ts";
 import { createBodyLimit } from "../lib/body-limit.ts";
 import { abortable } from "../lib/deadline.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { ExplainedError, isTransient, HttpStatusError, WRONG_SERVER } from "./cloud-failure.ts";
@@ -146,7 +147,7 @@ async function readText(body: AsyncIterable<Buffer>, maxBytes: number): Promise<
 
 /** The SDKs' logins have no time limit, and not all of them can be aborted. */
 export async function awaitLogin<T>(login: Promise<T>, limits: CloudLimits, signal: AbortSignal): Promise<T> {
-  const late = AbortSignal.timeout(limits.idleTimeoutMs);
+  const late = timeoutSignal(limits.idleTimeoutMs);
   try {
     return await abortable(login, AbortSignal.any([signal, late]));
   } catch (error) {

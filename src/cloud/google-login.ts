@@ -1,5 +1,6 @@
 import type { AuthClient, AwsClientOptions, IdentityPoolClientOptions } from "google-auth-library";
 import { z } from "zod";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { ExplainedError, verdictOnConnection } from "./cloud-failure.ts";
@@ -56,7 +57,7 @@ async function openClient(
   const { createFetch } = await import("../lib/wire/dispatcher.ts");
   const carry = createFetch({ connectMs: limits.connectMs, proxies });
   const send: Fetch = async (url, init) =>
-    await carry(url, { ...init, redirect: "manual", signal: AbortSignal.timeout(limits.idleTimeoutMs) });
+    await carry(url, { ...init, redirect: "manual", signal: timeoutSignal(limits.idleTimeoutMs) });
   try {
     if (json !== undefined) return await clientOfFile(json, send);
     return await new GoogleAuth({ scopes: SCOPES, projectId: ANY_PROJECT, clientOptions: through(send) }).getClient();

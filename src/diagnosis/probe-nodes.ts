@@ -1,4 +1,4 @@
-import type { Clock, Timestamp } from "../lib/clock.ts";
+import { stopwatch, type Clock, type Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure, type Failure, type Obstacle } from "../lib/failure.ts";
 import type { CallOptions, ListenerProbe } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -117,6 +117,7 @@ export async function probeNode(
   { clock, call, only, healthOf, leaderOf }: NodeProbeOptions,
 ): Promise<NodeProbe> {
   const requestedAt = clock.now();
+  const elapsed = stopwatch(clock);
   const readIfWanted = async <T>(kind: ProbeKind, read: () => Promise<T>): Promise<T | undefined> =>
     only === undefined || only.includes(kind) ? await read() : undefined;
   let leaderMs: number | undefined;
@@ -124,10 +125,11 @@ export async function probeNode(
     readIfWanted("sys/health", async () => ({
       response: await (healthOf?.(node) ?? node.health(call)),
       receivedAt: clock.now(),
+      tookMs: elapsed(),
     })),
     readIfWanted("sys/seal-status", async () => await node.sealStatus(call)),
     readIfWanted("sys/leader", async () => await (leaderOf?.(node) ?? node.leader(call))).finally(
-      () => (leaderMs = clock.now() - requestedAt),
+      () => (leaderMs = elapsed()),
     ),
     readIfWanted("listener", async () => await node.probeListener(call)),
   ]);
@@ -139,7 +141,7 @@ export async function probeNode(
     ...responses,
     listener: valueOf(listenerResult),
     requestedAt,
-    healthMs: timed && timed.receivedAt - requestedAt,
+    healthMs: timed?.tookMs,
     leaderMs,
     clockSkewSeconds: timed && clockSkew(timed.response.serverTimeSeconds, requestedAt, timed.receivedAt),
     failure: healthResult.status === "rejected" ? toFailure(healthResult.reason) : undefined,

@@ -5,6 +5,7 @@ import { Router, type Request, type Response } from "express";
 import type { Clock, Timers } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { debugText } from "./debug-page.ts";
 import { chooseFormat, CONTENT_TYPES, expose, PAGE_END, type PageFormat } from "./expose.ts";
 import { DEFAULT_MODULE, type ExporterSetup, type ScrapeTimeouts } from "./modules.ts";
@@ -24,7 +25,7 @@ export type MetricsRouterOptions = {
   readonly history: ProbeHistory;
   readonly observe?: ScrapeState["observe"];
   readonly logger?: Logger;
-  /** Default: `AbortSignal.timeout`. */
+  /** Default: `timeoutSignal`. */
   readonly deadline?: (milliseconds: number) => AbortSignal;
 };
 
@@ -50,7 +51,7 @@ const READING_MS = 30_000;
 
 /** Serves `/metrics` and `/probe`. */
 export function createMetricsRouter(options: MetricsRouterOptions): Router {
-  const { logger = silentLogger, deadline = (milliseconds) => AbortSignal.timeout(milliseconds) } = options;
+  const { logger = silentLogger, deadline = timeoutSignal } = options;
   const scraper: Scraper = {
     observe: () => {},
     ...options,
@@ -108,7 +109,7 @@ async function handleScrape(
 export function scrapeTimeoutMs(header: string | undefined, { defaultMs, offsetMs }: ScrapeTimeouts): number {
   const headerMs = Number(header) * 1000;
   if (!Number.isFinite(headerMs) || headerMs <= 0) return defaultMs;
-  // `AbortSignal.timeout` throws for a fraction, and 16.1 * 1000 has one.
+  // 16.1 * 1000 has a fraction.
   return Math.round(Math.min(MAX_SCRAPE_MS, Math.max(headerMs / 2, headerMs - offsetMs)));
 }
 

@@ -1,8 +1,9 @@
 import type { Deadline } from "../diagnosis/call-budget.ts";
-import type { Clock, Timestamp } from "../lib/clock.ts";
+import { stopwatch, type Clock, type Timestamp } from "../lib/clock.ts";
 import { finishesInTime, untilAborted } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { isDrSecondary } from "../vault/endpoints/health.ts";
 import type { ReaderKind } from "../vault/response-cache.ts";
@@ -111,7 +112,7 @@ export function prepareReads(
   const passthrough = createPassthrough({
     ...shared,
     rules,
-    startedAt: clock.now(),
+    elapsed: stopwatch(clock),
     clusters,
     config,
     wanted,
@@ -166,7 +167,7 @@ async function collectInTime(collector: Collector, context: CollectContext): Pro
   const work = collector.collect(context);
   const needsGrace = graceMs !== undefined && !(await finishesInTime(work, { signal }));
   const what = `cannot finish collector ${name} on ${cluster.name}`;
-  return await untilAborted(work, needsGrace ? AbortSignal.timeout(graceMs) : signal, what);
+  return await untilAborted(work, needsGrace ? timeoutSignal(graceMs) : signal, what);
 }
 
 /**

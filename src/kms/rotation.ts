@@ -1,4 +1,5 @@
 import { toFailure } from "../lib/failure.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { KeyDescription } from "./key.ts";
 
 export type Rotation = Pick<KeyDescription, "rotatedAt" | "rotatesAt">;
@@ -14,7 +15,7 @@ export async function withRotation(
 ): Promise<KeyDescription> {
   if (description.state !== "enabled") return description;
   try {
-    return { ...description, ...(await read(AbortSignal.any([signal, AbortSignal.timeout(ROTATION_MS)]))) };
+    return { ...description, ...(await read(AbortSignal.any([signal, timeoutSignal(ROTATION_MS)]))) };
   } catch (error) {
     return { ...description, rotationFailure: toFailure(error) };
   }

@@ -11,6 +11,7 @@ import {
   type KubernetesLogin,
 } from "../lib/kubernetes.ts";
 import { plain } from "../lib/plain-text.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import { redact } from "../lib/secret.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Options } from "./workload.ts";
@@ -41,7 +42,7 @@ export function createRequests(login: KubernetesLogin, setting = "kubernetes.kub
     opened ??= await openKubernetes(login, setting);
     const { client, until } = opened;
     const { signal, timeoutMs } = options;
-    const bounded = timeoutMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
+    const bounded = timeoutMs === undefined ? signal : AbortSignal.any([signal, timeoutSignal(timeoutMs)]);
     try {
       return await request.send(client, until(bounded));
     } catch (error) {

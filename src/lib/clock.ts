@@ -2,7 +2,18 @@
 export type Timestamp = number;
 
 /** The program's only source of time; `app/system.ts` has the real one. */
-export type Clock = { readonly now: () => Timestamp };
+export type Clock = {
+  readonly now: () => Timestamp;
+  /** See `running-time.ts`. A simulated clock never stalls, and needs none. */
+  readonly runningTime?: () => number;
+};
+
+/** Starts to time a call. The result gives the milliseconds since then, without the stalls of this process. */
+export function stopwatch(clock: Clock): () => number {
+  const read = (): number => clock.runningTime?.() ?? clock.now();
+  const startedAt = read();
+  return () => Math.round(read() - startedAt);
+}
 
 /**
  * The age of a cached value. One from the future is from before the clock was set back, so its age is unknown; it
@@ -16,7 +27,16 @@ export function cacheAge(at: Timestamp, now: Timestamp): number {
 export type Ids = { readonly next: (kind: string) => string };
 
 /** `after` calls back once and returns the function that cancels it; `app/system.ts` has the real timers. */
-export type Timers = { readonly after: (milliseconds: number, callback: () => void) => () => void };
+export type Timers = {
+  readonly after: (milliseconds: number, callback: () => void) => () => void;
+  /** `after` in running time: see `running-time.ts`. Simulated timers never stall, and need none. */
+  readonly limit?: Timers["after"];
+};
+
+/** Like `timers.after`, for the time that someone else may take: the stalls of this process do not count. */
+export function afterLimit(timers: Timers, milliseconds: number, callback: () => void): () => void {
+  return timers.limit?.(milliseconds, callback) ?? timers.after(milliseconds, callback);
+}
 
 /** Resolves after the given time, or earlier when the signal aborts. Never rejects. */
 export async function wait(milliseconds: number, timers: Timers, signal?: AbortSignal): Promise<void> {

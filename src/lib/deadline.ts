@@ -1,4 +1,4 @@
-import type { Timers } from "./clock.ts";
+import { afterLimit, type Timers } from "./clock.ts";
 import { FailureError } from "./failure.ts";
 
 /** A time, a signal, or both: whichever comes first ends the wait. */
@@ -25,7 +25,7 @@ export async function withDeadline<T, Late>(
     }
   };
   const onAbort = (): void => end("aborted");
-  const cancel = timeoutMs === undefined ? undefined : timers.after(timeoutMs, () => end("timeout"));
+  const cancel = timeoutMs === undefined ? undefined : afterLimit(timers, timeoutMs, () => end("timeout"));
   if (signal?.aborted === true) onAbort();
   signal?.addEventListener("abort", onAbort, { once: true });
   try {

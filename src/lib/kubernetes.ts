@@ -1,6 +1,7 @@
 import type { Configuration, KubeConfig } from "@kubernetes/client-node";
 import { createBodyLimit } from "./body-limit.ts";
 import { FailureError, nestedErrorCode, type FailureReason } from "./failure.ts";
+import { timeoutSignal } from "./running-time.ts";
 
 export type KubernetesLogin = {
   /** Default: the service account of our own pod. */
@@ -21,7 +22,7 @@ export async function openKubernetes(login: KubernetesLogin, setting: string) {
   loadConfig(config, login, setting);
   /** For the client's API classes: their calls end with the signal, or after ten seconds. */
   const until = (signal: AbortSignal): Configuration => {
-    const bounded = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
+    const bounded = AbortSignal.any([signal, timeoutSignal(CALL_MS)]);
     return client.createConfiguration({
       baseServer: new client.ServerConfiguration(config.getCurrentCluster()?.server ?? "", {}),
       authMethods: { default: config },

@@ -1,6 +1,7 @@
 import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../lib/cluster-id.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { claimsLeadership, routesToLeader, type LeaderResponses } from "../lib/leadership.ts";
+import { setLimit } from "../lib/running-time.ts";
 import type { ActiveNodeOptions, VaultCluster } from "./cluster.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { VaultNode } from "./node.ts";
@@ -73,16 +74,16 @@ async function queryAllNodes(
 ): Promise<readonly NodeReport[]> {
   const enough = new AbortController();
   const signal = options.signal === undefined ? enough.signal : AbortSignal.any([options.signal, enough.signal]);
-  let grace: NodeJS.Timeout | undefined;
+  let cancelGrace: (() => void) | undefined;
   const reports = await Promise.all(
     nodes.map(async (node) => {
       const report = await queryNode(node, { ...options, signal });
       if (claimsLeadership(report) && !isForeign(report.health?.clusterId))
-        grace ??= setTimeout(() => enough.abort(), GRACE_MS);
+        cancelGrace ??= setLimit(GRACE_MS, () => enough.abort());
       return report;
     }),
   );
-  clearTimeout(grace);
+  cancelGrace?.();
   return reports;
 }
 

@@ -1,4 +1,4 @@
-import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { cacheAge, stopwatch, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type FailureReason } from "../lib/failure.ts";
 import { withinCall, type CallOptions, type ListenerProbe, type VaultRequest, type VaultTransport } from "./call.ts";
 
@@ -99,7 +99,7 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const { timeoutMs } = vaultRequest;
   // A read without a token is quick and cheap, so a delay is suspect and a second one does no harm.
   const isStatus = vaultRequest.token === "none";
-  const startedAt = clock.now();
+  const elapsed = stopwatch(clock);
   const first = send(old, {});
   const firstOutcome = outcomeOf(first);
   const patience = isStatus ? { timeoutMs: Math.min(HEDGE_AFTER_MS, (timeoutMs ?? Infinity) / 2) } : {};
@@ -107,8 +107,7 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;
   retire();
-  const left =
-    timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, Math.round(startedAt + timeoutMs - clock.now())) };
+  const left = timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, Math.round(timeoutMs - elapsed())) };
   const second = send(brief, left);
   return await Promise.race([second, first.catch(async () => await second)]);
 }

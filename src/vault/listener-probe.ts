@@ -1,5 +1,6 @@
 import { connect, isIP, type LookupFunction, type Socket, type TcpNetConnectOpts } from "node:net";
 import { connect as connectTls, TLSSocket, type DetailedPeerCertificate, type SecureContext } from "node:tls";
+import { runningTime, setLimit } from "../lib/running-time.ts";
 import type { CallOptions, ListenerCertificate, ListenerProbe } from "./call.ts";
 import { checkNodeName } from "./server-name.ts";
 
@@ -57,13 +58,13 @@ function openTls(target: TcpNetConnectOpts, { secureContext }: NodeTls, expected
 
 /** Notes when each phase ends. The socket emits these events only once, so call this right after connecting. */
 function timePhases(socket: Socket, host: string): () => Omit<ListenerProbe, "certificate"> {
-  const start = performance.now();
+  const start = runningTime();
   let resolved = isIP(host) === 0 ? undefined : start;
   let connected: number | undefined;
   let secured: number | undefined;
-  socket.once("lookup", (error: Error | null) => (resolved = error === null ? performance.now() : undefined));
-  socket.once("connect", () => (connected = performance.now()));
-  socket.once("secureConnect", () => (secured = performance.now()));
+  socket.once("lookup", (error: Error | null) => (resolved = error === null ? runningTime() : undefined));
+  socket.once("connect", () => (connected = runningTime()));
+  socket.once("secureConnect", () => (secured = runningTime()));
   return () => ({
     resolveMs: between(start, resolved),
     connectMs: between(resolved, connected),
@@ -86,13 +87,13 @@ async function readyOrClosed(
     timedOut = true;
     socket.destroy();
   };
-  const timer = setTimeout(giveUp, timeoutMs);
+  const cancelLimit = setLimit(timeoutMs, giveUp);
   signal?.addEventListener("abort", giveUp, { once: true });
   if (signal?.aborted === true) giveUp();
   socket.on("error", () => {});
   socket.once(socket instanceof TLSSocket ? "secureConnect" : "connect", resolve);
   socket.once("close", () => {
-    clearTimeout(timer);
+    cancelLimit();
     signal?.removeEventListener("abort", giveUp);
     resolve();
   });

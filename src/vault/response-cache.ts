@@ -1,4 +1,4 @@
-import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
+import { cacheAge, stopwatch, type Clock, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type FailureReason } from "../lib/failure.ts";
 import { withinCall, type CallOptions } from "./call.ts";
 import type { Endpoint } from "./endpoint.ts";
@@ -68,8 +68,8 @@ export function createResponseCache(intervalMs: () => number): ResponseCache {
     { key, path, intervals, intervalsIfAbsent, invalidationKey, read }: CacheQuery<T>,
     by: CacheRequester,
   ): Promise<CachedResponse<T>> => {
-    const startedAt = by.clock.now();
-    const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - startedAt }));
+    const elapsed = stopwatch(by.clock);
+    const response = read().then((value) => ({ value, by, tookMs: elapsed() }));
     const scrapedAt = by.reader === "scrape" ? by.at : entries.get(key)?.scrapedAt;
     const entry: CacheEntry = { response, at: by.at, scrapedAt, intervals, invalidationKey, path, checkedBy: by };
     entries.set(key, entry);

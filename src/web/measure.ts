@@ -6,6 +6,7 @@ import { collect } from "../exporter/scrape.ts";
 import { VITAL_COLLECTORS, type Vitals } from "../exporter/vitals.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
@@ -31,7 +32,7 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
   const latest = new Map<string, { readonly nodes: string; readonly at: Timestamp }>();
   const renew = async (cluster: VaultCluster): Promise<void> => {
     const wanted = collectors().filter(({ name }) => VITAL_COLLECTORS.includes(name));
-    const deadline = { signal: AbortSignal.timeout(COLLECT_MS), timeoutMs: COLLECT_MS };
+    const deadline = { signal: timeoutSignal(COLLECT_MS), timeoutMs: COLLECT_MS };
     vitals.note(await collect({ ...deadline, clusters: [cluster], collectors: wanted, clock }));
   };
   const isDue = ({ cluster, nodes: views }: ClusterStatusView, now: Timestamp): boolean => {

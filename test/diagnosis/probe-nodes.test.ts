@@ -129,12 +129,14 @@ describe("probeNodes", () => {
   });
 
   it("does not count a second that passed during the request as clock skew", async () => {
-    const times = [NOW, NOW + 1500];
+    let now = NOW;
     const cluster = fakeCluster({
       nodes: [{ name: "vault-0", state: "active", health: { serverTimeSeconds: NOW / 1000 + 1 } }],
     });
 
-    const [probe] = await probeNodes({ ...deadline, cluster, clock: { now: () => times.shift() ?? NOW } });
+    const probing = probeNodes({ ...deadline, cluster, clock: { now: () => now } });
+    now += 1500;
+    const [probe] = await probing;
 
     expect(probe?.clockSkewSeconds).toBe(0);
     expect(probe?.healthMs).toBe(1500);

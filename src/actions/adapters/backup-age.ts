@@ -6,6 +6,7 @@ import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { BackupAge, NewestBackup } from "../services.ts";
 
 type MonitoredDestination = {
@@ -96,9 +97,9 @@ function cachedListing({ destination, refreshMs, verifier }: MonitoredDestinatio
   const list = async (): Promise<BackupListing> => {
     const at = clock.now();
     try {
-      const listing = await destination.list(AbortSignal.any([stop, AbortSignal.timeout(LISTING_TIMEOUT_MS)]));
+      const listing = await destination.list(AbortSignal.any([stop, timeoutSignal(LISTING_TIMEOUT_MS)]));
       const verifying = verifier?.();
-      if (verifying !== undefined) await verifyUntil(verifying, listing, AbortSignal.timeout(VERIFICATION_WAIT_MS));
+      if (verifying !== undefined) await verifyUntil(verifying, listing, timeoutSignal(VERIFICATION_WAIT_MS));
       known = { listing, at };
       return listing;
     } finally {

@@ -1,5 +1,6 @@
 import { classifyAuditError, updateDeviceCounters, idleDevices } from "../../diagnosis/facts/audit.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
+import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
@@ -50,12 +51,12 @@ const OUTCOMES: Partial<Record<FailureReason, ReadOutcome>> = {
  */
 export async function measureResponseTimes(context: ActionContext, node: VaultNode, reads: number): Promise<TimedNode> {
   const { clock } = context;
-  const healthAt = clock.now();
+  const elapsed = stopwatch(clock);
   const { state, health } = await readNodeState(context, node);
   const seen = { node: node.name, active: health?.standby === false && state === "unsealed" };
   if (health === undefined) return { ...seen, health_ms: 0, outcome: "silent", answer_ms: 0 };
   const forwards = health.hasVaultOnlyKeys && health.standby && health.performanceStandby !== true;
-  const timed = { ...seen, forwards, health_ms: clock.now() - healthAt };
+  const timed = { ...seen, forwards, health_ms: elapsed() };
   if (state !== "unsealed") return { ...timed, outcome: "sealed", answer_ms: 0 };
   let slowest = 0;
   for (let read = 0; read < reads; read++) {
@@ -70,14 +71,13 @@ export async function measureResponseTimes(context: ActionContext, node: VaultNo
 type TimedRead = { readonly outcome: ReadOutcome; readonly tookMs: number; readonly rejected?: FailureError };
 
 async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedRead> {
-  const { clock } = context;
-  const requestedAt = clock.now();
+  const elapsed = stopwatch(context.clock);
   try {
     await node.read(tokenLookupSelf, nodeRead(context));
-    return { outcome: "answered", tookMs: clock.now() - requestedAt };
+    return { outcome: "answered", tookMs: elapsed() };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    const [sign, tookMs] = [classifyAuditError(error), clock.now() - requestedAt];
+    const [sign, tookMs] = [classifyAuditError(error), elapsed()];
     if (sign !== undefined) return { outcome: sign === "never" ? "hung" : "failed", tookMs };
     const outcome = OUTCOMES[error.reason];
     return outcome === undefined ? { outcome: "silent", tookMs, rejected: error } : { outcome, tookMs };

@@ -1,4 +1,5 @@
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { ActionContext, Probe } from "../action.ts";
 
@@ -87,7 +88,7 @@ export async function pause(
   if (services.pause !== undefined) return await services.pause(milliseconds, { signal });
   // Lint forbids `setTimeout` in this folder, so the wait is a signal with a timeout.
   const { promise, resolve } = Promise.withResolvers<void>();
-  AbortSignal.any([signal, AbortSignal.timeout(milliseconds)]).addEventListener("abort", () => resolve(), {
+  AbortSignal.any([signal, timeoutSignal(milliseconds)]).addEventListener("abort", () => resolve(), {
     once: true,
   });
   await promise;

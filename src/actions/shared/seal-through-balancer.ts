@@ -1,4 +1,5 @@
 import { canElect, votersInState } from "../../diagnosis/topology.ts";
+import { stopwatch } from "../../lib/clock.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { refusedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
@@ -38,10 +39,10 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
   const anew = { ...nodeRead(context), closesConnection: true };
   const clusterId = (await context.cluster.identity(nodeRead(context)))?.clusterId;
   const calls: NodeSeal[] = [];
-  const latest = clock.now() + LONGEST_MS;
-  let end = clock.now() + HANDOVER_MS;
+  const elapsed = stopwatch(clock);
+  let end = HANDOVER_MS;
   // Also limited by count, because the clock may be set back.
-  for (let attempt = 0; attempt * PAUSE_MS < LONGEST_MS && clock.now() < end; attempt++) {
+  for (let attempt = 0; attempt * PAUSE_MS < LONGEST_MS && elapsed() < end; attempt++) {
     const health = await unlessFailed(context, async () => await balancer.health(anew));
     if (health?.sealed === false && isIdentified(health.clusterId, clusterId)) {
       // A load balancer may fail over to another cluster, and a replica may accept the same token.
@@ -49,7 +50,7 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
       const call = await sealNow(context, balancer);
       calls.push(call);
       if (call.failure?.reason === "denied") break;
-      if (call.result === "sealed") end = Math.min(latest, clock.now() + HANDOVER_MS);
+      if (call.result === "sealed") end = Math.min(LONGEST_MS, elapsed() + HANDOVER_MS);
       else if (await cannotElect(context)) break;
     } else if (health === undefined && (await cannotElect(context))) break;
     await pause(context, PAUSE_MS);

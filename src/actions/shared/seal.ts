@@ -1,6 +1,7 @@
 import type { NodeState } from "../../diagnosis/node-state.ts";
 import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
 import { canElect, votersInState } from "../../diagnosis/topology.ts";
+import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -121,9 +122,9 @@ const PAUSE_MS = 500;
 
 /** Undefined if no node leads in time. Throws on abort. */
 async function waitForLeader(context: ActionContext, withinMs: number): Promise<VaultNode | undefined> {
-  const end = context.clock.now() + withinMs;
+  const elapsed = stopwatch(context.clock);
   // Limited by time, because a request to a frozen node takes 2 s, and by count, because the clock may be set back.
-  for (let attempt = 0; attempt * PAUSE_MS < withinMs && context.clock.now() < end; attempt++) {
+  for (let attempt = 0; attempt * PAUSE_MS < withinMs && elapsed() < withinMs; attempt++) {
     try {
       return await context.cluster.activeNode(nodeRead(context));
     } catch (error) {

@@ -1,5 +1,6 @@
 import { findCause, ExplainedError, HttpStatusError, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { RESUME_INCOMPLETE, type CloudResponse, type Send } from "../../cloud/cloud-transport.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Part } from "./pages-and-parts.ts";
 
 /** A resumable upload that has begun. The SDK's own stream for it retries on timers that outlive an abort. */
@@ -56,5 +57,5 @@ const CANCEL_MS = 1000;
 
 /** Never throws. */
 export async function cancelUpload({ url, send }: Upload): Promise<void> {
-  await send({ method: "DELETE", url, headers: {}, signal: AbortSignal.timeout(CANCEL_MS) }).catch(() => {});
+  await send({ method: "DELETE", url, headers: {}, signal: timeoutSignal(CANCEL_MS) }).catch(() => {});
 }

@@ -1,5 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import type { CompletedPart, HeadObjectCommandOutput } from "@aws-sdk/client-s3";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { S3Options, S3Session } from "./s3-client.ts";
 import { isMissing, isUnsupported, statusOf, UnusableResponseError } from "./s3-failure.ts";
 
@@ -186,7 +187,7 @@ async function abortOnFailure({ sdk, client, limits }: S3Session, upload: Upload
     await run();
   } catch (error) {
     // With a signal of its own, because the caller's may be the cause. If this fails too, `removeUnfinished` remains.
-    const abortSignal = AbortSignal.timeout(limits.idleTimeoutMs);
+    const abortSignal = timeoutSignal(limits.idleTimeoutMs);
     await client.send(new sdk.AbortMultipartUploadCommand(upload), { abortSignal }).catch(() => undefined);
     throw error;
   }

@@ -15,9 +15,10 @@ import { probeNodes, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Collector } from "../../exporter/collector.ts";
 import { nativeSamples } from "../../exporter/native/samples.ts";
-import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
+import { afterLimit, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts";
 import { isDrSecondary } from "../../vault/endpoints/health.ts";
@@ -141,7 +142,7 @@ const SLOW_MS = 1500;
  */
 export async function examineCluster(options: ExaminationOptions): Promise<Omit<ClusterExam, "backups">> {
   const { config, cluster, collectors, wantsStandbyMetrics, clock } = options;
-  const limits = { timeoutMs: CALL_MS, signal: AbortSignal.timeout(TOTAL_MS) };
+  const limits = { timeoutMs: CALL_MS, signal: timeoutSignal(TOTAL_MS) };
   const [observations, first, product] = await Promise.all([
     Promise.all(cluster.nodes.map(async (node) => await observeNode(node, options, limits))),
     outcome(cluster.activeNode(limits)),
@@ -152,7 +153,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     observations.map(({ probe }) => probe),
   );
   // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
-  const evaluation = await diagnoseAfter(probes, options);
+  const evaluation = await options.diagnose(cluster, { signal: new AbortController().signal });
   const claimed =
     "failure" in first && hasConfirmedLeader(evaluation.leaderStatus)
       ? await outcome(cluster.activeNode(limits))
@@ -203,7 +204,7 @@ async function observeNode(
   { cluster, clock, timers, onSlow }: ExaminationOptions,
   limits: Limits,
 ): Promise<Omit<NodeExam, "tokenMetrics">> {
-  const cancelNotice = timers.after(SLOW_MS, () => onSlow(node.name));
+  const cancelNotice = afterLimit(timers, SLOW_MS, () => onSlow(node.name));
   const alone = { ...cluster, nodes: [node] };
   const [probe] = await probeNodes({ cluster: alone, clock, timeoutMs: PROBE_MS, signal: limits.signal });
   cancelNotice();
@@ -211,19 +212,6 @@ async function observeNode(
   const responds = probe.failure === undefined;
   const openMetrics = responds ? await outcome(nativeSamples(withoutToken(node), METRIC_NAMES, limits)) : undefined;
   return { probe, openMetrics };
-}
-
-/** If every node has just responded and now none does, it may be this process that stalled. */
-async function diagnoseAfter(
-  probes: readonly NodeProbe[],
-  { cluster, diagnose }: ExaminationOptions,
-): Promise<Evaluation> {
-  const { signal } = new AbortController();
-  const evaluation = await diagnose(cluster, { signal });
-  const isSudden =
-    probes.every(({ refusals }) => refusals.length === 0) &&
-    evaluation.nodes.every(({ contact }) => contact === "silent");
-  return isSudden ? await diagnose(cluster, { signal }) : evaluation;
 }
 
 /** Compares names, because behind a load balancer the active node is a new object at every search. */
@@ -280,7 +268,7 @@ export async function examineBackups(
   store: StoreConfig,
   env: Env,
 ): Promise<readonly BackupExam[]> {
-  const signal = AbortSignal.timeout(BACKUPS_MS);
+  const signal = timeoutSignal(BACKUPS_MS);
   const list = async (config: Backup): Promise<VerifiedListing> => {
     const client = openDestinationClient(config, { env, cluster: () => cluster });
     const listing = await untilAborted(client.list(signal), signal, `cannot list backups at ${config.name}`);

@@ -3,6 +3,7 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { z } from "zod";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { OpenBaoResponse } from "./openbao.ts";
 
 /** `path` is below `/v1/`. An empty token sends none. */
@@ -40,7 +41,7 @@ async function send(request: ApiRequest, secureContext: SecureContext | undefine
       ...(text === undefined ? {} : { "content-length": Buffer.byteLength(text) }),
     },
     agent: false as const,
-    signal: AbortSignal.timeout(request.timeoutMs ?? TIMEOUT_MS),
+    signal: timeoutSignal(request.timeoutMs ?? TIMEOUT_MS),
     ...(secureContext === undefined ? {} : { secureContext }),
   };
   return new Promise((resolve, reject) => {

@@ -2,6 +2,7 @@ import { digestOf } from "../../audit-log/activity/digest.ts";
 import type { ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import { auditHash } from "../../vault/endpoints/audit.ts";
 import { callBudget } from "../call-budget.ts";
 import type { Reads } from "../reads.ts";
@@ -50,7 +51,7 @@ export function createEvidenceReader(): EvidenceReader {
 /** One at a time, so that a missing right costs one denied request. */
 async function hashErrors(reads: Reads, device: string, errors: readonly string[], hashes: Hashes): Promise<void> {
   const { timeoutMs } = callBudget(reads, 0.2);
-  const call = { timeoutMs, signal: AbortSignal.any([reads.signal, AbortSignal.timeout(timeoutMs)]) };
+  const call = { timeoutMs, signal: AbortSignal.any([reads.signal, timeoutSignal(timeoutMs)]) };
   try {
     const node = await reads.active();
     for (const error of errors) {

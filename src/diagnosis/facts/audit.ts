@@ -1,4 +1,4 @@
-import type { Clock, Timestamp } from "../../lib/clock.ts";
+import { stopwatch, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { FailureError, isTimeout, statusCodeOf, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
@@ -77,12 +77,12 @@ export function classifyAuditError(error: unknown): "refused" | "never" | undefi
 }
 
 export async function readAudited(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
-  const startedAt = clock.now();
+  const elapsed = stopwatch(clock);
   const result = await node.read(tokenLookupSelf, call).then(
     () => ({}),
     (error: unknown) => ({ failure: toFailure(error), sign: classifyAuditError(error) }),
   );
-  return { ...result, ms: clock.now() - startedAt };
+  return { ...result, ms: elapsed() };
 }
 
 function classifyAuditedRead({ failure, sign, ms }: AuditedRead): AuditingStatus["answer"] {

@@ -1,5 +1,6 @@
-import { cacheAge, type Timestamp } from "../../lib/clock.ts";
+import { cacheAge, stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { refusal, toFailure } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { ClientCanary } from "../../vault/cluster.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
@@ -45,12 +46,12 @@ async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResu
     throw refusal(`cannot try the canary ${canary.name}: this command does not log in; add --login`);
   }
   const { signal, timeoutMs } = callBudget(reads, DEADLINE_SHARE);
-  const startedAt = clock.now();
+  const elapsed = stopwatch(clock);
   const { path, error } = await canary.request({
     timeoutMs,
-    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+    signal: AbortSignal.any([signal, timeoutSignal(timeoutMs)]),
   });
-  const tried = { name: canary.name, path, at: observation.at, tookMs: clock.now() - startedAt };
+  const tried = { name: canary.name, path, at: observation.at, tookMs: elapsed() };
   return error === undefined
     ? { ...tried, failures: 0 }
     : { ...tried, failure: toFailure(error).message, failures: failures + 1 };

@@ -1,5 +1,5 @@
 import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
-import type { Timestamp } from "../../lib/clock.ts";
+import { stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { cachedMountTables } from "../../vault/endpoints/mounts.ts";
@@ -65,12 +65,13 @@ export const dependencies = defineFact<Dependencies>({
   read: async (reads, before) => {
     const node = await reads.active();
     const call = callBudget(reads, DEADLINE_SHARE);
-    const deadlineAt = reads.clock.now() + call.timeoutMs;
+    const elapsed = stopwatch(reads.clock);
+    const leftMs = (): number => call.timeoutMs - elapsed();
     // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next poll.
     const pendingSignal = signalOf(reads, node.name, before?.value.signal);
     const last = before?.value ?? (await listFirst(reads, node, call, pendingSignal));
     const known = { ...last, all: withTokens(reads, last.all) };
-    return { ...(await runDueReads(reads, known, { node, call }, deadlineAt)), signal: await pendingSignal };
+    return { ...(await runDueReads(reads, known, { node, call }, leftMs)), signal: await pendingSignal };
   },
   isOptional: () => true,
 });
@@ -124,13 +125,12 @@ async function runDueReads(
   reads: FactReads,
   known: Dependencies,
   context: ReadContext,
-  deadlineAt: Timestamp,
+  leftMs: () => number,
 ): Promise<Dependencies> {
-  const { clock, observation, isFresh = false } = reads;
+  const { observation, isFresh = false } = reads;
   const hasChanged = known.signal !== known.listed.signal;
   const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
   const candidates = [listing, ...known.all.map((of) => ({ ...toScheduledRead(reads, of), of }))];
-  const lastStart = deadlineAt - (context.call.timeoutMs ?? 0) / 2;
   let now = known;
   for (const due of selectDueReads<ScheduledRead & { readonly of?: Dependency }>(
     candidates,
@@ -138,8 +138,8 @@ async function runDueReads(
     observation.at,
     isFresh,
   )) {
-    if (clock.now() > lastStart) break;
-    const { node, requests } = metered(context.node, () => deadlineAt - clock.now());
+    if (leftMs() < (context.call.timeoutMs ?? 0) / 2) break;
+    const { node, requests } = metered(context.node, leftMs);
     const read = due.of && (await readOne(reads, due.of, { ...context, node }));
     if (read === undefined) now = await listAgain(reads, now, { ...context, node });
     else now = { ...now, all: now.all.map((each) => (each === due.of ? read : each)) };

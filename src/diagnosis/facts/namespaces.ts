@@ -1,4 +1,4 @@
-import { cacheAge, type Timestamp } from "../../lib/clock.ts";
+import { cacheAge, stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import {
   isUnsealedNamespace,
@@ -84,8 +84,9 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
   const known = new Map(before.map((each) => [each.path, each]));
   const toList = nextToList(before, observation.at);
   const due = [...new Set([...toList, ...selectDue(before)])];
-  const deadlineAt = clock.now() + callBudget(reads, DEADLINE_SHARE).timeoutMs;
-  for (let requests = 0; requests < MAX_PER_POLL.new && clock.now() <= deadlineAt; requests++) {
+  const { timeoutMs } = callBudget(reads, DEADLINE_SHARE);
+  const elapsed = stopwatch(clock);
+  for (let requests = 0; requests < MAX_PER_POLL.new && elapsed() <= timeoutMs; requests++) {
     const path = due.shift();
     if (path === undefined) break;
     const last = known.get(path);

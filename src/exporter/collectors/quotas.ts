@@ -1,6 +1,7 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
 import { LEASE_NATIVE, leaseQuotasIn } from "../../diagnosis/facts/enterprise.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
+import { stopwatch } from "../../lib/clock.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import {
@@ -109,11 +110,11 @@ async function readQuotas(
   names: readonly string[],
   context: CollectContext,
 ): Promise<readonly NamedQuota[]> {
-  const deadlineAt = context.clock.now() + context.timeoutMs * DEADLINE_SHARE;
+  const elapsed = stopwatch(context.clock);
   const readInterval = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
   const read: NamedQuota[] = [];
   for (const name of names) {
-    if (context.clock.now() >= deadlineAt) break;
+    if (elapsed() >= context.timeoutMs * DEADLINE_SHARE) break;
     const quota = await awaitOrNoteFailure(
       context,
       active.read({ ...rateLimitQuota(name), interval: readInterval }, callBudget(context, DEADLINE_SHARE)),

@@ -3,8 +3,9 @@ import { pathOf } from "../../diagnosis/leases/lease-tree.ts";
 import { searchLeases, type LeaseSearch, type SearchLimit } from "../../diagnosis/leases/search.ts";
 import { maskForeignNodes } from "../../diagnosis/observation.ts";
 import { createSharedReads, probeNodes } from "../../diagnosis/probe-nodes.ts";
-import { cacheAge, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
+import { cacheAge, stopwatch, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { activeNode } from "../cluster-reads.ts";
@@ -27,7 +28,7 @@ function notStarted(error: unknown): Walk {
 }
 
 async function findActiveNode({ cluster, clock, signal }: ClusterWalkOptions): Promise<VaultNode> {
-  const deadline = { timeoutMs: CALL_MS, signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]) };
+  const deadline = { timeoutMs: CALL_MS, signal: AbortSignal.any([signal, timeoutSignal(CALL_MS)]) };
   const reads = createSharedReads(deadline);
   const probes = async () => maskForeignNodes(cluster, await probeNodes({ cluster, clock, ...reads, ...deadline }));
   return await activeNode({ cluster, probes, ...reads, ...deadline });
@@ -138,9 +139,9 @@ type WatchOptions = {
 async function watchNode(options: WatchOptions): Promise<Watch> {
   const { clock, maxLatency, node, signal } = options;
   const checkHealth = async () => {
-    const sentAt = clock.now();
+    const elapsed = stopwatch(clock);
     const { sealed, standby } = await node.health({ timeoutMs: HEALTH_MS, signal });
-    return { tookMs: clock.now() - sentAt, leads: !sealed && !standby };
+    return { tookMs: elapsed(), leads: !sealed && !standby };
   };
   const baseline: number[] = [];
   while (baseline.length < BASELINE_RESPONSES) baseline.push((await checkHealth()).tookMs);

@@ -2,10 +2,10 @@ import type { Deadline } from "../../diagnosis/call-budget.ts";
 import { isUnsealed } from "../../diagnosis/node-state.ts";
 import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
-import type { Clock } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";
+import { setLimit } from "../../lib/running-time.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { ClusterReads } from "../cluster-reads.ts";
 import { addressProbes, gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
@@ -19,9 +19,8 @@ import { statePages } from "./state-pages.ts";
 type PassthroughOptions = Deadline & {
   readonly clusters: readonly ClusterReads[];
   readonly config: PassthroughConfig;
-  readonly clock: Clock;
-  /** When the scrape began. */
-  readonly startedAt: number;
+  /** The running time since the scrape began. */
+  readonly elapsed: () => number;
   readonly rules: RulesCache;
   /** Names, without the prefix, that collectors want from the active nodes' pages. */
   readonly wanted: readonly string[];
@@ -198,21 +197,21 @@ type OpenBodyOptions = PassthroughOptions & { readonly isAlone: boolean };
  * for us.
  */
 async function openBody({ node }: NodeProbe, options: OpenBodyOptions): Promise<AsyncIterable<Uint8Array>> {
-  const { timeoutMs, clock, startedAt: scrapeStartedAt, isAlone } = options;
-  const longUntil = scrapeStartedAt + timeoutMs * (isAlone ? WAIT_UNTIL_SHARE : 0.5);
+  const { timeoutMs, elapsed, isAlone } = options;
+  const longUntil = timeoutMs * (isAlone ? WAIT_UNTIL_SHARE : 0.5);
   const lost = new AbortController();
   const signal = AbortSignal.any([options.signal, lost.signal]);
   let left = timeoutMs * WAIT_SHARE;
 
   const wait = async <T>(part: Promise<T>): Promise<T> => {
-    const startedAt = clock.now();
-    const milliseconds = Math.max(0, Math.min(left, scrapeStartedAt + timeoutMs * WAIT_UNTIL_SHARE - startedAt));
-    const timer = setTimeout(() => lost.abort(new DOMException("out of patience", "TimeoutError")), milliseconds);
+    const startedAt = elapsed();
+    const milliseconds = Math.max(0, Math.min(left, timeoutMs * WAIT_UNTIL_SHARE - startedAt));
+    const cancelLimit = setLimit(milliseconds, () => lost.abort(new DOMException("out of patience", "TimeoutError")));
     try {
       return await untilAborted(part, signal, `cannot read sys/metrics on ${node.name}`);
     } finally {
-      clearTimeout(timer);
-      left -= clock.now() - startedAt;
+      cancelLimit();
+      left -= elapsed() - startedAt;
     }
   };
 
@@ -223,7 +222,7 @@ async function openBody({ node }: NodeProbe, options: OpenBodyOptions): Promise<
     try {
       for (let next = await wait(pieces.next()); next.done !== true; next = await wait(pieces.next())) {
         bytes += next.value.length;
-        if (bytes > LONG_BYTES && clock.now() > longUntil) throw tooLong(node.name);
+        if (bytes > LONG_BYTES && elapsed() > longUntil) throw tooLong(node.name);
         yield next.value;
       }
     } finally {

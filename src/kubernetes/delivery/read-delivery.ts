@@ -8,6 +8,7 @@ import {
 } from "../../lib/delivery-grants.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { KubernetesLogin } from "../../lib/kubernetes.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import { createRequests } from "../request.ts";
 import { readExternalSecrets } from "./external-secrets.ts";
 import type { ReadContext } from "./list.ts";
@@ -27,7 +28,7 @@ export async function readDelivery(
 ): Promise<DeliveryReport> {
   const shared = {
     requests: createRequests(login, "secretDelivery.kubeconfigFile"),
-    signal: AbortSignal.timeout(READ_MS),
+    signal: timeoutSignal(READ_MS),
     at,
   };
   const readInjector = async ({ injector }: DeliverySettings): Promise<InjectorReport | undefined> => {

@@ -5,6 +5,7 @@ import { checkServerIdentity, connect } from "node:tls";
 import type { V1MutatingWebhook } from "@kubernetes/client-node";
 import { webhookGrant, type InjectorSettings } from "../../lib/delivery-grants.ts";
 import { nestedErrorCode } from "../../lib/failure.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import { unreadable, type ReadContext } from "./list.ts";
 import type { Webhook } from "./report.ts";
 
@@ -91,7 +92,7 @@ async function verify(
     allowPartialTrustChain: true,
   });
   try {
-    await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
+    await once(socket, "secureConnect", { signal: timeoutSignal(HANDSHAKE_MS) });
     return undefined;
   } catch (error) {
     if (socket.authorizationError) return String(socket.authorizationError);

@@ -3,9 +3,10 @@ import type { LookupFunction, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { checkServerIdentity, SecureContext } from "node:tls";
 import { callbackify } from "node:util";
-import { Agent, buildConnector, fetch, type Dispatcher, type RequestInit, type Response } from "undici";
+import { Agent, buildConnector, errors, fetch, type Dispatcher, type RequestInit, type Response } from "undici";
 import { FailureError } from "../failure.ts";
 import { defaultTls, type CurrentTls } from "../files/tls-files.ts";
+import { setLimit } from "../running-time.ts";
 import { openTunnel, proxyFor, type ProxyVariables, type Target } from "./proxy.ts";
 
 export type { Dispatcher };
@@ -104,7 +105,8 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
   const { connectMs, tls = defaultTls, serverName, checkName, proxies = {}, lookup, onSocket } = options;
   const build = (secureContext?: SecureContext): buildConnector.connector =>
     buildConnector({
-      timeout: connectMs,
+      // `open` has the limit, in running time.
+      timeout: 0,
       allowH2: false,
       // Set explicitly. Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 would send the token to any server that responds.
       rejectUnauthorized: true,
@@ -125,7 +127,7 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
     const connector = target.isTls ? secureConnector() : plain;
     const proxy = options.proxy?.url ?? proxyFor(target, proxies);
     const tunnel = proxy === undefined ? undefined : await openTunnel(proxy, target, connectMs, options.proxy?.key);
-    const socket = tunnel !== undefined && !target.isTls ? tunnel : await open(connector, target, tunnel);
+    const socket = tunnel !== undefined && !target.isTls ? tunnel : await open(connector, target, connectMs, tunnel);
     onSocket?.(socket);
     return socket;
   };
@@ -134,6 +136,7 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
 async function open(
   connector: buildConnector.connector,
   { isTls, hostname, port }: Target,
+  connectMs: number,
   tunnel?: Socket,
 ): Promise<Socket> {
   const endpoint = {
@@ -143,7 +146,14 @@ async function open(
     port: String(port),
     ...(tunnel === undefined ? {} : { httpSocket: tunnel }),
   };
-  return await new Promise((resolve, reject) => {
-    connector(endpoint, (error, socket) => (error === null ? resolve(socket) : reject(error)));
-  });
+  const { promise, resolve, reject } = Promise.withResolvers<Socket>();
+  // The connector returns its socket, although its type does not say so.
+  const connecting = connector(endpoint, (error, socket) =>
+    error === null ? resolve(socket) : reject(error),
+  ) as unknown as Socket;
+  const giveUp = (): void =>
+    void connecting.destroy(
+      new errors.ConnectTimeoutError(`no connection to ${endpoint.host}:${port} within ${connectMs} ms`),
+    );
+  return await promise.finally(setLimit(connectMs, giveUp, { keepsAlive: false }));
 }

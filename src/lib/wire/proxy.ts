@@ -3,6 +3,7 @@ import { unescape } from "node:querystring";
 import { explainConnection } from "../connection-error.ts";
 import { FailureError } from "../failure.ts";
 import { defaultTls } from "../files/tls-files.ts";
+import { setLimit } from "../running-time.ts";
 
 // A static import of node:http would also load Node's own copy of undici, which slows the start.
 const { request: requestHttp } = process.getBuiltinModule("node:http");
@@ -81,10 +82,10 @@ export async function openTunnel(proxy: URL, target: Target, timeoutMs: number, 
     proxy.protocol === "https:"
       ? requestHttps(proxy.origin, { ...options, ...tls() })
       : requestHttp(proxy.origin, options);
-  const timer = setTimeout(() => {
+  const cancelLimit = setLimit(timeoutMs, () => {
     fail(`no answer within ${timeoutMs} ms`);
     request.destroy();
-  }, timeoutMs);
+  });
   request.on("error", (error) => fail(explainConnection(error).why));
   request.once("connect", ({ statusCode }, socket) => {
     if (statusCode === 200) return resolve(socket);
@@ -92,7 +93,7 @@ export async function openTunnel(proxy: URL, target: Target, timeoutMs: number, 
     fail(statusCode === 407 ? "it wants a user and a password that it knows (407)" : `it answers ${statusCode}`);
   });
   request.end();
-  return await promise.finally(() => clearTimeout(timer));
+  return await promise.finally(cancelLimit);
 }
 
 function credentialsOf({ username, password }: URL): Record<string, string> {

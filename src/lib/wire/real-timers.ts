@@ -1,12 +1,12 @@
 import type { Timers } from "../clock.ts";
-
-/** Node fires a longer timer (over 24.8 days) at once. It is capped, so callers wake early and must wait again. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
+import { MAX_DELAY_MS, setLimit } from "../running-time.ts";
 
 /** These keep the process alive: the caller must cancel its timers when it stops. */
 export const realTimers: Timers = {
   after: (milliseconds, callback) => {
+    // The caller of a longer timer wakes early, and must wait again.
     const timer = setTimeout(callback, Math.min(milliseconds, MAX_DELAY_MS));
     return () => clearTimeout(timer);
   },
+  limit: setLimit,
 };

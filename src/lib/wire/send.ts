@@ -1,11 +1,12 @@
 import type { Dispatcher } from "undici";
+import { setLimit } from "../running-time.ts";
 
 export type WireRequest = {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** From the call to the last byte, in milliseconds. */
+  /** From the call to the last byte, in milliseconds of running time. */
   readonly timeoutMs: number;
   readonly maxBytes: number;
   readonly signal?: AbortSignal;
@@ -140,7 +141,7 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, handler: Respons
   const finish = (): boolean => {
     if (over) return false;
     over = true;
-    clearTimeout(timer);
+    cancelLimit();
     signal?.removeEventListener("abort", giveUp);
     return true;
   };
@@ -159,7 +160,7 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, handler: Respons
     if (finish()) handler.fail(error);
   };
 
-  const timer = setTimeout(cut, request.timeoutMs, "timeout");
+  const cancelLimit = setLimit(request.timeoutMs, () => cut("timeout"));
   signal?.addEventListener("abort", giveUp, { once: true });
   if (signal?.aborted === true) giveUp();
   else {

@@ -1,5 +1,5 @@
 import type { ActionServices } from "../../actions/services.ts";
-import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
+import { afterLimit, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -258,7 +258,10 @@ class DriverState {
   ): Promise<RunCommand | undefined> {
     const { checks, actions, clock, timers, services } = this.#deps;
     // A timeout is a result and is recorded.
-    const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
+    const limitMs = timeLimit(effect, checks, actions);
+    const cut = (): void => cutShort.abort();
+    // Only a read gets the time of a stall back. A change MUST end on time: another replica may then take it over.
+    const cancel = effect.type === "read" ? afterLimit(timers, limitMs, cut) : timers.after(limitMs, cut);
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
     const progress = createCallProgress(timers, (text) => void this.#recordProgress(run.id, effect, text));
     const authorizeCall = async (): Promise<void> => await checkBeforeCall(effect, run.id, this.#deps);

@@ -2,6 +2,7 @@ import type { webApi } from "@slack/bolt";
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
 import type { Block, Content } from "../render/content.ts";
@@ -175,7 +176,7 @@ async function respond(fetch: SlackFetch, responseUrl: string, content: Content)
     headers: { "content-type": "application/json; charset=utf-8" },
     body: JSON.stringify({ response_type: "ephemeral", replace_original: false, ...fitted(content) }),
     redirect: "error",
-    signal: AbortSignal.timeout(RESPOND_TIMEOUT_MS),
+    signal: timeoutSignal(RESPOND_TIMEOUT_MS),
   });
   if (response.ok) return;
   const message = `cannot answer at the response URL: HTTP ${response.status}; the person can ask again`;
@@ -266,7 +267,7 @@ async function send(fetch: SlackFetch, address: string, { name, bytes }: Upload)
     headers: { "content-type": "application/octet-stream" },
     body: new Uint8Array(bytes),
     redirect: "error",
-    signal: AbortSignal.timeout(UPLOAD_TIMEOUT_MS),
+    signal: timeoutSignal(UPLOAD_TIMEOUT_MS),
   });
   if (response.ok) return;
   const message = `cannot upload ${clean(name)} to Slack: HTTP ${response.status}; the message is sent without it`;

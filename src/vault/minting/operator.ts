@@ -2,6 +2,7 @@ import type { Operator as OperatorConfig } from "../../config/sections/cluster.t
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../lib/logger.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { mintedPolicyName } from "../../lib/vault-policy.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
@@ -132,7 +133,7 @@ class MintedCredential {
   }
 
   async open({ timeoutMs = timeToOpen(this.#call), signal }: CallOptions): Promise<OperatorSession> {
-    const late = AbortSignal.timeout(timeoutMs);
+    const late = timeoutSignal(timeoutMs);
     // The login must leave time for minting.
     const limits = {
       signal: signal === undefined ? late : AbortSignal.any([signal, late]),

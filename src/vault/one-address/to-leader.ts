@@ -1,5 +1,6 @@
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 import { dropStaleConnections } from "./stale-connections.ts";
@@ -70,7 +71,7 @@ export function repeatUntilLeader({ transport, rotation }: EntryTransport): Vaul
 /** All attempts share the call's time limit. */
 function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
   if (timeoutMs === undefined) return {};
-  const deadline = AbortSignal.timeout(Math.ceil(timeoutMs));
+  const deadline = timeoutSignal(Math.ceil(timeoutMs));
   return { signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
 }
 

@@ -1,12 +1,13 @@
 import { connect, isIP } from "node:net";
 import type { ConnectPort, HttpProbeResult, HttpProbes } from "../../actions/services.ts";
-import type { Clock } from "../../lib/clock.ts";
+import { stopwatch, type Clock } from "../../lib/clock.ts";
 import { explainConnection } from "../../lib/connection-error.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
 import type { HttpSettings } from "../../lib/http-settings.ts";
 import { suggestion } from "../../lib/nearest.ts";
+import { timeoutSignal } from "../../lib/running-time.ts";
 import { createServiceClient, type RequestFailure, type ServiceClient } from "../../lib/wire/service-client.ts";
 
 export type ProbeTarget = HttpSettings & {
@@ -35,10 +36,10 @@ export function createHttpProbes(
     probe: async (name, { signal }) => {
       const target = followed.find((each) => each.name === name);
       if (target === undefined) throw unknownTarget(name, names);
-      const beganAt = clock.now();
+      const elapsed = stopwatch(clock);
       const outcome = await sendProbe(target, signal);
       if (signal.aborted) throw aborted(`probe "${name}"`);
-      return { ...outcome, milliseconds: Math.max(0, clock.now() - beganAt) };
+      return { ...outcome, milliseconds: Math.max(0, elapsed()) };
     },
   };
 }
@@ -65,10 +66,10 @@ async function sendProbe({ client, url, timeout }: TargetWithClient, signal: Abo
  */
 export function createConnectPort(clock: Clock): ConnectPort {
   return async (address, { signal, timeoutMs }) => {
-    const beganAt = clock.now();
-    const failure = await tryOnce(address, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]));
+    const elapsed = stopwatch(clock);
+    const failure = await tryOnce(address, AbortSignal.any([signal, timeoutSignal(timeoutMs)]));
     if (signal.aborted) throw aborted(`connect to ${address}`);
-    return { reached: failure === "", milliseconds: Math.max(0, clock.now() - beganAt), failure };
+    return { reached: failure === "", milliseconds: Math.max(0, elapsed()), failure };
   };
 }
 

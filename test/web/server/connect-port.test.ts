@@ -53,13 +53,13 @@ describe("connectPort", () => {
 
   it("gives up at its time", async () => {
     using server = await listen();
-    // A connection on loopback may be quicker than any timer, so the time is over from the start.
-    using timeout = jest.spyOn(AbortSignal, "timeout").mockReturnValueOnce(AbortSignal.abort());
+    // A connection on loopback may be quicker than any timer, so the time passes before the socket is looked at.
+    jest.useFakeTimers({ doNotFake: ["nextTick"] });
+    const result = connectPort(`127.0.0.1:${server.port}`, options);
+    jest.advanceTimersByTime(options.timeoutMs + 10);
+    jest.useRealTimers();
 
-    const result = await connectPort(`127.0.0.1:${server.port}`, options);
-
-    expect(result).toMatchObject({ reached: false, failure: "no answer in time" });
-    expect(timeout).toHaveBeenCalledWith(options.timeoutMs);
+    expect(await result).toMatchObject({ reached: false, failure: "no answer in time" });
   });
 
   it("throws when the caller gives up", async () => {

@@ -1,3 +1,4 @@
+import { stopwatch } from "../../../lib/clock.ts";
 import { FailureError } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
 import { sysMounts } from "../../../vault/endpoints/mounts.ts";
@@ -42,7 +43,7 @@ export async function measureLatency(context: ActionContext): Promise<LatencyMea
   const begun = clock.now();
   const [first, rounds, mounts, raftIdOf] = await Promise.all([
     takeReading(context, leader, others),
-    probeInRounds(context, { leader, others, begun }),
+    probeInRounds(context, { leader, others }),
     tryRead(context, async () => await leader.read(sysMounts, nodeRead(context))),
     readRaftIds(context, leader),
   ]);
@@ -119,7 +120,7 @@ function bothOf(before: Totals | MetricsFailure, after: Totals | MetricsFailure,
   return after.has("vault_core_handle_request_count") ? { before, after, seconds } : "refused";
 }
 
-type ProbeTargets = { readonly leader: VaultNode; readonly others: readonly VaultNode[]; readonly begun: number };
+type ProbeTargets = { readonly leader: VaultNode; readonly others: readonly VaultNode[] };
 type Rounds = {
   readonly health: RequestTimings;
   readonly read: RequestTimings;
@@ -134,13 +135,14 @@ const MAX_TIMEOUTS = 2;
  * Makes small requests in consecutive rounds, so that a hanging leader gets few of them and a hanging follower only
  * one.
  */
-async function probeInRounds(context: ActionContext, { leader, others, begun }: ProbeTargets): Promise<Rounds> {
-  const [health, read] = [new Stopwatch(), new Stopwatch()];
-  const theirs = others.map((node) => ({ node, watch: new Stopwatch() }));
+async function probeInRounds(context: ActionContext, { leader, others }: ProbeTargets): Promise<Rounds> {
+  const [health, read] = [new RequestTimer(), new RequestTimer()];
+  const theirs = others.map((node) => ({ node, watch: new RequestTimer() }));
   const observations: InFlightSample[] = [];
-  for (let round = 0; round * ROUND_MS < ROUNDS_MS && context.clock.now() - begun < ROUNDS_MS; round++) {
+  const elapsed = stopwatch(context.clock);
+  for (let round = 0; round * ROUND_MS < ROUNDS_MS && elapsed() < ROUNDS_MS; round++) {
     if (read.timed().unanswered >= MAX_TIMEOUTS) break;
-    await pause(context, begun + round * ROUND_MS - context.clock.now());
+    await pause(context, round * ROUND_MS - elapsed());
     const [requests] = await Promise.all([
       tryRead(context, async () => await leader.read(sysInFlightReq, nodeRead(context))),
       health.time(context, async () => await leader.health(nodeRead(context))),
@@ -172,13 +174,13 @@ const NOT_SERVING: readonly FailureError["reason"][] = [
 ];
 
 /** Times requests to one node. Errors that say nothing about its speed (abort, denied, a bug) are thrown. */
-class Stopwatch {
+class RequestTimer {
   readonly #ms: number[] = [];
   #unanswered = 0;
   serves = true;
 
   async time(context: ActionContext, request: () => Promise<unknown>): Promise<void> {
-    const begun = context.clock.now();
+    const elapsed = stopwatch(context.clock);
     try {
       await request();
     } catch (error) {
@@ -189,7 +191,7 @@ class Stopwatch {
         return;
       }
     }
-    this.#ms.push(context.clock.now() - begun);
+    this.#ms.push(elapsed());
   }
 
   timed(): RequestTimings {

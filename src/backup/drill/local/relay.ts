@@ -4,6 +4,7 @@ import { connect, createServer, isIPv4, type Server, type Socket } from "node:ne
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { readListen } from "../../../lib/address.ts";
+import { timeoutSignal } from "../../../lib/running-time.ts";
 import { openTunnel, proxyFor, type ProxyVariables } from "../../../lib/wire/proxy.ts";
 
 /**
@@ -114,7 +115,7 @@ async function dial({ host, port }: Address, isTls: boolean, proxies: ProxyVaria
   if (proxy !== undefined) return await openTunnel(proxy, target, CONNECT_MS);
   const socket = connect({ host, port });
   try {
-    await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
+    await once(socket, "connect", { signal: timeoutSignal(CONNECT_MS) });
     return socket;
   } catch (error) {
     socket.destroy();

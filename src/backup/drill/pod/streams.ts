@@ -8,6 +8,7 @@ import { WebSocket } from "ws";
 import { z } from "zod";
 import type { FailureError } from "../../../lib/failure.ts";
 import { kubernetesFailure } from "../../../lib/kubernetes.ts";
+import { timeoutSignal } from "../../../lib/running-time.ts";
 import { CONTAINER } from "./manifests.ts";
 
 /** `code` is undefined if the command could not be run. */
@@ -52,7 +53,7 @@ export function createPodStreams(config: KubeConfig, namespace: string): PodStre
       try {
         const streams = Object.entries({ container: CONTAINER, stdout: "true", stderr: "true" });
         const socket = connect(await prepare(pod, "exec", [...streams, ...commandParams]));
-        return await collect(socket, AbortSignal.any([signal, AbortSignal.timeout(EXEC_MS)]));
+        return await collect(socket, AbortSignal.any([signal, timeoutSignal(EXEC_MS)]));
       } catch (error) {
         throw failure("exec", error);
       }

@@ -4,6 +4,7 @@ import type { Timestamp } from "../../../lib/clock.ts";
 import { abortable } from "../../../lib/deadline.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 import { formatMinute } from "../../../lib/iso-time.ts";
+import { timeoutSignal } from "../../../lib/running-time.ts";
 import { tokenExpiry } from "../../../people/identity/personal-tokens.ts";
 import type { Env } from "../../settings.ts";
 import { checkSlackApp } from "../../subcommands/slack-check.ts";
@@ -18,7 +19,7 @@ export async function checkSlack({ slack, ...config }: Config, env: Env): Promis
   if (slack === undefined) return [];
   try {
     const checking = checkSlackApp({ ...config, slack }, { env, timeoutMs: TIMEOUT_MS });
-    const rows = await abortable(checking, AbortSignal.timeout(SLACK_MS), () =>
+    const rows = await abortable(checking, timeoutSignal(SLACK_MS), () =>
       refusal("Slack has not answered everything in time; run `sealwatch slack check`"),
     );
     const bot = rows.find(({ check, about }) => check === "token" && about === "bot");

@@ -73,6 +73,7 @@ function write({ kind, payload }: Envelope): string {
 }
 
 async function send({ url, headers, body }: SentRequest, ackMs: number): Promise<Attempt> {
+  // oxlint-disable-next-line no-restricted-properties -- Slack's three seconds pass during a stall too.
   const signal = AbortSignal.timeout(ackMs);
   try {
     const response = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });

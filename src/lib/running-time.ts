@@ -1,0 +1,75 @@
+/*
+ * Running time is the time in which this process could react. It stands still while the process is stopped, throttled
+ * or busy, so a limit or a duration in running time does not blame a server for a stall of sealwatch.
+ */
+
+/** While a limit is pending, the time is read this often. */
+const TICK_MS = 20;
+
+/** A longer gap between two readings is a stall. It counts as one tick, so limits end under constant throttling too. */
+const STALL_MS = 50;
+
+/** Node fires a longer timer (over 24.8 days) at once. */
+export const MAX_DELAY_MS = 2 ** 31 - 1;
+
+let running = 0;
+let readAt = performance.now();
+let pendingLimits = 0;
+let heartbeat: NodeJS.Timeout | undefined;
+
+/** In milliseconds, for differences only. A stall is noticed only while a limit is pending, as it is during any call. */
+export function runningTime(): number {
+  const now = performance.now();
+  const gap = Math.max(0, now - readAt);
+  readAt = now;
+  running += pendingLimits > 0 && gap > STALL_MS ? TICK_MS : gap;
+  return running;
+}
+
+function tick(): void {
+  runningTime();
+  clearTimeout(heartbeat);
+  heartbeat = pendingLimits > 0 ? setTimeout(tick, TICK_MS).unref() : undefined;
+}
+
+/** Calls back after this much running time, and returns the function that cancels it. */
+export function setLimit(milliseconds: number, callback: () => void, { keepsAlive = true } = {}): () => void {
+  const dueAt = runningTime() + milliseconds;
+  let timer: NodeJS.Timeout;
+  let isPending = true;
+  const cancel = (): void => {
+    if (!isPending) return;
+    isPending = false;
+    clearTimeout(timer);
+    runningTime();
+    pendingLimits--;
+  };
+  const expire = (): void => {
+    if (!isPending) return;
+    cancel();
+    callback();
+  };
+  const sleep = (left: number): void => {
+    timer = setTimeout(wake, Math.min(Math.ceil(left), MAX_DELAY_MS));
+    if (!keepsAlive) timer.unref();
+  };
+  const wake = (): void => {
+    const left = dueAt - runningTime();
+    if (left > 0) sleep(left);
+    // Node runs timers before it reads its sockets, and an answer that has arrived must win.
+    else setImmediate(expire);
+  };
+  pendingLimits++;
+  tick();
+  sleep(milliseconds);
+  return cancel;
+}
+
+/** `AbortSignal.timeout` in running time. Like that, it does not keep the process alive. */
+export function timeoutSignal(milliseconds: number): AbortSignal {
+  const controller = new AbortController();
+  const abort = (): void =>
+    controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+  setLimit(milliseconds, abort, { keepsAlive: false });
+  return controller.signal;
+}
