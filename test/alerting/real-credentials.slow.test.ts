@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { startReadyApp } from "../../src/app/app.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { settingsOf } from "../system/acceptance/night-fixture.ts";
+import { settingsOf } from "../support/program/settings.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
 import { writeSettings } from "../app/settings-files.ts";
 import { HASH, makeCertificate, PASSWORD, writeWebConfig } from "../config/web-files.ts";

@@ -8,7 +8,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
-import { startNode, type Child } from "./child.ts";
+import { startNode, type Child } from "../support/program/child.ts";
 import { writeSettings, type SettingsFiles } from "./settings-files.ts";
 
 const MAIN = join(packageRoot, "src", "main.ts");

@@ -8,7 +8,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { wholeSnapshot } from "../backup/make-snapshot.ts";
 import { errorBody, serveHttp } from "../backup/fault-server.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { startNode } from "./child.ts";
+import { startNode } from "../support/program/child.ts";
 
 /** Lists once. */
 async function poll(watch: BackupWatch | undefined): Promise<BackupState> {

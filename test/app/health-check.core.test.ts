@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { serveProcess } from "../system/acceptance/served-process.ts";
+import { serveProcess } from "../support/program/serve-process.ts";
 import { HASH, makeCertificate, writeWebConfig } from "../config/web-files.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

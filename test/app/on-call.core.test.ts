@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { readOnCall } from "../../src/people/identity/schedules.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
-import { holds } from "../system/acceptance/night-fixture.ts";
+import { holds } from "../support/slack-actions.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { LISTED, pageAt, startSignInFixture, startToGate, type SignInFixture } from "../web/sign-in-fixture.ts";
 

@@ -2,8 +2,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { startNode } from "./child.ts";
-import { MAIN, startServe } from "./start-serve.ts";
+import { startNode } from "../support/program/child.ts";
+import { MAIN, serveProcess } from "../support/program/serve-process.ts";
 import { writeSettings } from "./settings-files.ts";
 
 describe("sealwatch serve", () => {
@@ -11,12 +11,12 @@ describe("sealwatch serve", () => {
     await using directory = await temporaryDirectory();
     const files = await writeSettings(directory.path);
     await writeFile(files.runbook, "id: sealed-node\ntitle: Half\n");
-    await using serve = await startServe(files.file);
+    await using serve = await serveProcess(files.file, {}, { whole: false });
     const metrics = await serve.until("/metrics", 'sealwatch_misconfigured{part="runbook sealed-node"} 1');
     expect(metrics).toContain('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0');
     expect(metrics).toContain("sealwatch_runbooks_last_reload_successful 0");
     const finding = `${files.runbook}:1:1: "meaning" is missing`;
-    expect(serve.child.output()).toContain(JSON.stringify(finding).slice(1, -1));
+    expect(serve.output()).toContain(JSON.stringify(finding).slice(1, -1));
     expect(await serve.get("/")).toContain("/runbooks/lost-peer");
     expect(await serve.get("/-/reload", { method: "POST" })).toContain(finding);
   });
@@ -24,7 +24,7 @@ describe("sealwatch serve", () => {
   it("does everything else without the folder of runbooks", async () => {
     await using directory = await temporaryDirectory();
     const files = await writeSettings(directory.path, { runbooks: { directory: "no-such-folder" } });
-    await using serve = await startServe(files.file);
+    await using serve = await serveProcess(files.file, {}, { whole: false });
     await serve.until("/metrics", 'sealwatch_misconfigured{part="runbooks"} 1');
     expect(await serve.get("/")).toContain(`${join(directory.path, "no-such-folder")}:1:1: cannot be read`);
   });
@@ -45,7 +45,7 @@ describe("sealwatch serve", () => {
       probes: [{ name: "console", url: "nonsense" }],
       access: { people: [{ name: "bob", role: "aprover", slack: "U0BOB" }] },
     });
-    await using serve = await startServe(files.file);
+    await using serve = await serveProcess(files.file, {}, { whole: false });
     const metrics = await serve.get("/metrics");
     const parts = [...metrics.matchAll(/^sealwatch_misconfigured\{part="(?<part>[^"]+)"\} 1$/gmu)];
     expect(parts.map(({ groups }) => groups?.["part"] ?? "").toSorted()).toEqual([
@@ -71,7 +71,7 @@ describe("sealwatch serve", () => {
       error:
         "cannot take the alerts until the configuration is corrected; sealwatch's log and `sealwatch config check` say what is wrong",
     });
-    expect(serve.child.output()).toContain("a part of the configuration is wrong and left out");
+    expect(serve.output()).toContain("a part of the configuration is wrong and left out");
   });
 
   it.each([

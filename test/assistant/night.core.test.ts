@@ -136,5 +136,5 @@ it("the engine refuses an assistant's approval, should a tool ever pass one on",
 
 it("has revealed no secret to the assistants", () => {
   expect(heard.length).toBeGreaterThan(20);
-  expect(fixture.secrets.filter((secret) => heard.join("\n").includes(secret)).length).toBe(0);
+  expect(fixture.secrets().filter((secret) => heard.join("\n").includes(secret)).length).toBe(0);
 });

@@ -7,7 +7,7 @@ import type { CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { ProxyVariables } from "../../src/lib/wire/proxy.ts";
-import { startNode } from "../app/child.ts";
+import { startNode } from "../support/program/child.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
 import { keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-destinations.ts";
 import { serveHttp } from "./fault-server.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "@jest/globals";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
-import { startNode } from "../app/child.ts";
+import { startNode } from "../support/program/child.ts";
 import { AZURITE_ACCOUNT, startAzurite } from "../support/azurite.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

@@ -13,7 +13,7 @@ import { readBackup } from "../../src/backup/read-backup.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { serveProcess } from "../system/acceptance/served-process.ts";
+import { serveProcess } from "../support/program/serve-process.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { head, inPieces, makeSnapshot, realSnapshot, withFlippedBit } from "./make-snapshot.ts";

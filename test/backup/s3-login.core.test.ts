@@ -10,7 +10,7 @@ import { describe, expect, it } from "@jest/globals";
 import { openDestinationClient } from "../../src/app/backups.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
-import { startNode } from "../app/child.ts";
+import { startNode } from "../support/program/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { serveHttp } from "./fault-server.ts";

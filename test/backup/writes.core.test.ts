@@ -12,7 +12,7 @@ import { createDirectoryDestination } from "../../src/backup/destinations/direct
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { startNode } from "../app/child.ts";
+import { startNode } from "../support/program/child.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startMoto, type RunningMoto } from "../support/moto.ts";
 import { describeWith } from "../support/real.ts";

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
-import { MAIN } from "../app/start-serve.ts";
+import { MAIN } from "../support/program/serve-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 async function alerts(redirection: string) {

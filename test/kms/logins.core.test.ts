@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
-import { startNode } from "../app/child.ts";
+import { startNode } from "../support/program/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";

@@ -234,3 +234,21 @@ function questionOf(run: LoadedRun["run"]): string {
 function stepOf(run: LoadedRun["run"]): string {
   return run.status === "open" && "step" in run.phase ? run.phase.step : "";
 }
+
+/** Waits until a run is as wanted. */
+export async function seeRun(
+  app: ReadyApp,
+  runId: string,
+  what: string,
+  fits: (loaded: LoadedRun) => boolean,
+  timeoutMs = 40_000,
+): Promise<LoadedRun> {
+  return await waitFor(
+    `the run ${what}`,
+    async () => {
+      const loaded = await app.core.runs.get(runId);
+      return loaded !== undefined && fits(loaded) ? loaded : undefined;
+    },
+    { timeoutMs },
+  );
+}

@@ -2,7 +2,7 @@ import { get } from "node:http";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
-import { holds, seeRun } from "../system/acceptance/night-fixture.ts";
+import { holds, seeRun } from "../support/slack-actions.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { abortOpenRuns, assistantTokenOf, fieldOf, gateOf, pageAt, post } from "./sign-in-fixture.ts";
 import { startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";
@@ -227,5 +227,5 @@ describe("10,000 listeners", () => {
 });
 
 it("leaves no secret in the log", () => {
-  expect(fixture.secrets.filter((secret) => fixture.log().includes(secret)).length).toBe(0);
+  expect(fixture.secrets().filter((secret) => fixture.log().includes(secret)).length).toBe(0);
 });

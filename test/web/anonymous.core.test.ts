@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import { startServe } from "../app/start-serve.ts";
+import { serveProcess } from "../support/program/serve-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { BEHIND_PROXY, LISTED, post, startSignInFixture } from "./sign-in-fixture.ts";
 
@@ -55,7 +55,7 @@ describe("a visitor without a role", () => {
     await writeFile(file, stringify(config));
     await writeFile(path, "no database ".repeat(100));
     const secret = "x".repeat(40);
-    await using served = await startServe(file, { SESSION_KEY: secret, PROXY: secret });
+    await using served = await serveProcess(file, { SESSION_KEY: secret, PROXY: secret }, { whole: false });
     await served.until("/-/ready", "store: failed");
     expect(await allResponses(served)).not.toContain(directory.path);
     const headers = { "X-Person": "alice", "X-Sealwatch-Proxy-Secret": secret };

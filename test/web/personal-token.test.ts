@@ -2,7 +2,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
 import { newPersonalToken } from "../../src/people/identity/personal-tokens.ts";
-import { seeRun } from "../system/acceptance/night-fixture.ts";
+import { seeRun } from "../support/slack-actions.ts";
 import { call } from "../cli/captured-io.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { abortOpenRuns, pageAt, post, startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";

@@ -1,19 +1,14 @@
-import { copyFile, mkdir, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { startReadyApp } from "../../src/app/app.ts";
-import { createLogger } from "../../src/app/logger.ts";
 import { systemClock } from "../../src/app/system.ts";
-import { startSlackStandIn } from "../../src/demo/slack/stand-in.ts";
 import type { StandInUserGroup } from "../../src/demo/slack/workspace.ts";
-import { waitFor } from "../../src/demo/wait-for.ts";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { seeRun, settingsOf } from "../system/acceptance/night-fixture.ts";
-import { ACCESS, USERS } from "../support/slack-people.ts";
+import { seeRun } from "../support/slack-actions.ts";
+import { ACCESS } from "../support/slack-people.ts";
 import { sendAlert } from "../support/send-alert.ts";
-import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { startProgram } from "../support/program/start-program.ts";
 
 /** One call behind a gate. */
 export const HAND_OVER = {
@@ -35,9 +30,6 @@ export const HAND_OVER = {
 export const CLIENT_SECRET = "canary~client_secret-1.+/=";
 
 const SECRETS = {
-  BOT: "xoxb-canary-bot-token-0001",
-  APP: "xapp-canary-app-token-0001",
-  WEBHOOK: "canary-webhook-token-0001",
   SESSION_KEY: "canary-session-key-of-more-than-32-characters",
   PROXY: "canary-secret-of-the-proxy",
   ON_CALL: "canary-key-of-the-schedule",
@@ -59,62 +51,23 @@ export async function startSignInFixture(
   userGroups: readonly StandInUserGroup[] = [],
   moreEnv: Readonly<Record<string, string>> = {},
 ) {
-  await using stack = new AsyncDisposableStack();
-  const { path: directory } = stack.use(await temporaryDirectory());
-  const cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod" });
-  stack.defer(cluster.close);
-  const channel = { id: "C0VAULT", name: "vault" };
-  const tokens = { botToken: SECRETS.BOT, appToken: SECRETS.APP };
-  const slack = stack.use(
-    await startSlackStandIn({ users: USERS, userGroups, channel, ...tokens, clock: systemClock }),
-  );
-  const nodes = cluster.nodes.map(({ name, address }) => ({ name, address }));
-  const configFile = await writeConfig(directory, {
-    clusters: [{ name: "prod", nodes, token: { env: "VAULT" } }],
-    slack: { appToken: { env: "APP" }, botToken: { env: "BOT" }, channel: channel.id, apiUrl: slack.apiUrl },
-    ...more,
+  const program = await startProgram(await startSimulatedCluster({ clock: systemClock, clusterName: "prod" }), {
+    runbooks: ["first-look", "sealed-node"],
+    env: { ...SECRETS, ...moreEnv },
+    userGroups,
+    entry: () => ({ backups: undefined }),
+    config: async ({ directory }) => {
+      await writeFile(join(directory, "runbooks", "hand-over.yaml"), stringify(HAND_OVER));
+      return { access: { people: LISTED }, signIn: BEHIND_PROXY, ...more };
+    },
   });
-  const env = { ...SECRETS, ...moreEnv, VAULT: cluster.rootToken };
-  const lines: string[] = [];
-  const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
-  const app = await startReadyApp({ settings: await settingsOf(configFile, env), env, logger });
-  stack.defer(app.stop);
-  await waitFor("readiness", async () => (await fetch(`${app.address}/-/ready`)).ok || undefined);
-  const owned = stack.move();
   return {
-    app,
-    cluster,
-    slack,
-    directory,
-    configFile,
-    env,
-    secrets: [...Object.values(env), ...cluster.unsealKeys],
-    log: () => lines.join(""),
+    ...program,
     alert: async (labels: Record<string, string>) =>
-      await sendAlert({ address: app.address, token: SECRETS.WEBHOOK }, "firing", { vault_cluster: "prod", ...labels }),
+      await sendAlert(program.webhook, "firing", { vault_cluster: "prod", ...labels }),
     /** The headers that the proxy adds for a person. */
     as: (person: string) => ({ "X-Person": person, "X-Sealwatch-Proxy-Secret": SECRETS.PROXY }),
-    [Symbol.asyncDispose]: async () => await owned.disposeAsync(),
   };
-}
-
-async function writeConfig(directory: string, parts: object): Promise<string> {
-  const runbooks = join(directory, "runbooks");
-  await mkdir(runbooks);
-  await writeFile(join(runbooks, "hand-over.yaml"), stringify(HAND_OVER));
-  for (const name of ["first-look.yaml", "sealed-node.yaml"])
-    await copyFile(join(builtinRunbooks, name), join(runbooks, name));
-  const config = {
-    listen: "127.0.0.1:0",
-    store: { path: join(directory, "sealwatch.db") },
-    runbooks: { directory: runbooks },
-    alertmanager: { token: { env: "WEBHOOK" } },
-    access: { people: LISTED },
-    signIn: BEHIND_PROXY,
-    ...parts,
-  };
-  await writeFile(join(directory, "sealwatch.yaml"), stringify(config));
-  return join(directory, "sealwatch.yaml");
 }
 
 type Headers = Readonly<Record<string, string>>;

@@ -6,7 +6,7 @@ import { parse, stringify } from "yaml";
 import { parseRouting, routesOf } from "../../../src/alerting/routing.ts";
 import { shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { holds } from "../../system/acceptance/night-fixture.ts";
+import { holds } from "../../support/slack-actions.ts";
 import { postAlerts, startAlertmanagerWith } from "../../support/alertmanager.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { parseAllDocuments, stringify } from "yaml";
 import { checkKubernetes } from "../../../src/cli/doctor/kubernetes.ts";
-import { settingsOf } from "../../system/acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { createFakeKubernetes, type FakeKubernetes } from "../../actions/fake-kubernetes.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";

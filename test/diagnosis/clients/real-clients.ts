@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { settingsOf } from "../../system/acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { write } from "../../system/outages/operator.ts";
 
 export const CANARY_VALUE = "the-value-of-the-canary";

@@ -6,7 +6,7 @@ import { createCertificateAuthority } from "../../../src/demo/openbao/certificat
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { prepareSeal } from "../../../src/demo/openbao/seals.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { serveProcess } from "../../system/acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { typeShare } from "../../backup/drill/drill-source.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startKubernetesApi, type KubernetesApi } from "../../support/kubernetes-api.ts";

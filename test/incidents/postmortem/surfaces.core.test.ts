@@ -88,10 +88,15 @@ describe("an incident without a run", () => {
   });
 
   it("has no log text in Slack if slack.quoteLogs is off", async () => {
-    const tokens = { appToken: fixture.env.APP, botToken: fixture.env.BOT };
+    const tokens = { appToken: fixture.env.SLACK_APP, botToken: fixture.env.SLACK_BOT };
     const channel = { id: "C0VAULT", name: "vault" };
     await using slack = await startSlackStandIn({ users: USERS, channel, ...tokens, clock: systemClock });
-    const settings = { appToken: { env: "APP" }, botToken: { env: "BOT" }, channel: channel.id, apiUrl: slack.apiUrl };
+    const settings = {
+      appToken: { env: "SLACK_APP" },
+      botToken: { env: "SLACK_BOT" },
+      channel: channel.id,
+      apiUrl: slack.apiUrl,
+    };
     await using quiet = await startSignInFixture({ slack: { ...settings, quoteLogs: false } });
     await storeOutage(quiet);
 

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { createCleanup } from "../../../src/app/app.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { startScenarioFixture, WEBHOOK_TOKEN } from "../../system/acceptance/slack-scenarios-fixture.ts";
+import { startScenarioFixture } from "../../system/acceptance/slack-scenarios-fixture.ts";
+import { SECRETS } from "../../support/program/install.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
@@ -24,7 +25,7 @@ export async function startSilenceFixture() {
   const alertmanager = await startAlertmanager({
     directory: directory.path,
     webhookUrl: `${NOT_YET_KNOWN}/alertmanager`,
-    bearerToken: WEBHOOK_TOKEN,
+    bearerToken: SECRETS.WEBHOOK,
     groupBy: ["alertname", "vault_cluster"],
     groupWait: "0s",
     groupInterval: "500ms",

@@ -8,7 +8,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
-import { serveProcess } from "./served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 
 /*
  * What people write wrongly: file, line, column, what was expected, the nearest known name, exit code 2; and a running instance goes on with

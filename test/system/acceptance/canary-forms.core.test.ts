@@ -15,7 +15,7 @@ import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { PEOPLE } from "../../support/slack-people.ts";
 import { assistantTokenOf, fieldOf, pageAt, post, startSignInFixture, startToGate } from "../../web/sign-in-fixture.ts";
 import type { SignInFixture } from "../../web/sign-in-fixture.ts";
-import { holds } from "./night-fixture.ts";
+import { holds } from "../../support/slack-actions.ts";
 
 /*
  * P3 for every form of secret that sealwatch recognises: each goes through each input, and then all responses, the log,

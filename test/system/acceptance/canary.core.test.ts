@@ -8,8 +8,9 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { holds, PEOPLE } from "./night-fixture.ts";
-import { serveProcess } from "./served-process.ts";
+import { holds } from "../../support/slack-actions.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 
 /*
  * Canaries: a token and a key share are put into everything that takes input, the program's own secrets are canaries too, and then

@@ -8,8 +8,10 @@ import { openSqliteStore } from "../../../src/runs/store/sqlite/open.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
 import { startHoldingProxy, type HeldAt, type HoldingProxy } from "./holding-proxy.ts";
-import { holds, PEOPLE, startSurroundings, type Surroundings } from "./night-fixture.ts";
-import { serveProcess } from "./served-process.ts";
+import { startSurroundings, type Surroundings } from "./night-fixture.ts";
+import { holds } from "../../support/slack-actions.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 
 /*
  * kill -9 between "attempted" and the response to remove-peer, on a real cluster: a proxy before each node holds the
@@ -33,7 +35,9 @@ describeWith(["openbao"], "killed in the middle of remove-peer", () => {
     );
     const held = (): number => proxies.reduce((sum, proxy) => sum + proxy.held(), 0);
     try {
-      const config = await around.configure(proxies.map(({ address }) => address));
+      const config = await around.configure(
+        Object.fromEntries(proxies.map(({ address }, index) => [`clusters.0.nodes.${index}.address`, address])),
+      );
       const runId = await killInTheMiddle(around, { config, lost, held });
       for (const proxy of proxies) proxy.release();
       expect(held()).toBe(1);

@@ -15,9 +15,9 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { withFailingAudit } from "./failing-audit.ts";
 import { comparable, isUpdating, readGolden, settled, writeGolden } from "./golden.ts";
 import { makeLeases } from "./make-leases.ts";
-import { settingsOf } from "./night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { renewCertificate } from "./renew-certificate.ts";
-import { serveProcess, type ServedProcess } from "./served-process.ts";
+import { serveProcess, type ServedProcess } from "../../support/program/serve-process.ts";
 
 /*
  * One real cluster is taken through the states that an exporter must distinguish, with `sealwatch serve` as a process

@@ -4,8 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
-import { startNode } from "../../app/child.ts";
-import { MAIN, startServe } from "../../app/start-serve.ts";
+import { startNode } from "../../support/program/child.ts";
+import { MAIN, serveProcess } from "../../support/program/serve-process.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 const MIB = 1024 * 1024;
@@ -61,7 +61,7 @@ describe("the webhook, with a heap of 256 MB", () => {
 
   it("refuses costly bodies, takes the largest real ones, and goes on serving", async () => {
     await using config = await configured({ alertmanager: { token: TOKEN } });
-    await using served = await startServe(config.file, ENV);
+    await using served = await serveProcess(config.file, ENV, { whole: false });
     await served.until("/-/ready", "store: ready");
     const headers = { Authorization: `Bearer ${ENV.TOKEN}` };
     const send = async (body: string) =>

@@ -10,7 +10,7 @@ import { recordingLogger } from "../../app/recording-logger.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { startOperatorFixture, type OperatorFixture } from "../../vault/minting/operator-fixture.ts";
-import { settingsOf } from "./night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 
 const ALICE = { id: "alice", name: "alice", role: "responder", groups: [] } as const;
 const BOB = { id: "bob", name: "bob", role: "approver", groups: [] } as const;

@@ -4,7 +4,9 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
-import { holds, PEOPLE, seeRun, startNight, type NightFixture } from "./night-fixture.ts";
+import { startNight, type NightFixture } from "./night-fixture.ts";
+import { holds, seeRun } from "../../support/slack-actions.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
 
 /*
  * Two nights on real servers: three OpenBao nodes with TLS, Prometheus with our rules, Alertmanager, the stand-in for Slack.
@@ -111,7 +113,7 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
       ["/metrics", "/", "/runbooks/lost-peer"].map(async (path) => await (await fetch(app.address + path)).text()),
     );
     const outputs = {
-      log: log.text(),
+      log: log(),
       slack: JSON.stringify(slack.payloads()),
       store: JSON.stringify([events, await app.core.store.alerts.list()]),
       pages: pages.join("\n"),

@@ -21,7 +21,8 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
 import { describeWith } from "../../support/real.ts";
-import { settingsOf, startSurroundings, type Surroundings } from "./night-fixture.ts";
+import { startSurroundings, type Surroundings } from "./night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 
 /*
  * Least privilege on a real server: what `sealwatch policy` prints is enough (both nights run with nothing more), and whatever line of it is
@@ -60,7 +61,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
     // A list of quotas leads to a read of each: without one, the line for that is never needed.
     const leader = await around.cluster.activeNode();
     await around.cluster.call(leader, "POST", "sys/quotas/rate-limit/global", { rate: 100_000 });
-    const settings = await settingsOf(await around.configure(), around.env);
+    const settings = await settingsOf(around.configFile, around.env);
     const all = policyText(settings, "all")
       .split("\n")
       .filter((line) => line.startsWith("path "))
@@ -98,7 +99,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
   it("is not needed to start: without any token the sealed-node runbook and the token-free metrics work", async () => {
     await using around = await startSurroundings({ nodes: 1, seal: { type: "shamir", shares: 1, threshold: 1 } });
     await around.cluster.node("vault-0").seal();
-    const settings = await settingsOf(await around.configure(), around.env);
+    const settings = await settingsOf(around.configFile, around.env);
     const config = {
       ...settings.config,
       store: { path: join(around.directory, "no-token.db") },

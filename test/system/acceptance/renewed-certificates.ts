@@ -13,7 +13,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { createDatedAuthority, type DatedAuthority } from "../../vault/dated-authority.ts";
-import { serveProcess } from "./served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 
 const LIFE_MS = 60_000;
 const RENEW_MS = 30_000;

@@ -300,7 +300,7 @@ function expectNothingRefused({ slack }: ScenarioFixture): void {
 
 function expectNoSecret({ slack, secrets, log }: ScenarioFixture): void {
   const sent = JSON.stringify(slack.payloads());
-  for (const [index, secret] of secrets.entries())
+  for (const [index, secret] of secrets().entries())
     expect({ index, slack: sent.includes(secret), log: log().includes(secret) }).toEqual({
       index,
       slack: false,

@@ -11,7 +11,7 @@ import { describeWith } from "../../support/real.ts";
 import { sendAlert } from "../../support/send-alert.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
-import { serveProcess, type ServedProcess } from "./served-process.ts";
+import { serveProcess, type ServedProcess } from "../../support/program/serve-process.ts";
 
 /*
  * `sealwatch serve` as a process, with one part after the other down for real: metrics go on, the state says why, nothing is lost, and the part works

@@ -14,8 +14,10 @@ import { portsOfWorker } from "../../support/ports.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { holds, PEOPLE, reconfigure, startSurroundings, type Surroundings } from "./night-fixture.ts";
-import { serveProcess } from "./served-process.ts";
+import { startSurroundings, type Surroundings } from "./night-fixture.ts";
+import { holds } from "../../support/slack-actions.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 
 const PATIENCE_MS = 90_000;
 
@@ -40,7 +42,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "two replicas on PostgreSQL, 
     const login = { user: ROLE.user, password: { file }, tls: { mode: "disable" } };
     const store = { postgres: { host, port, database: await server.createDatabase(), ...login } };
     const { cluster, slack, env } = around;
-    const config = await reconfigure(around, { alertmanager: undefined, exporter: undefined, store });
+    const config = await around.configure({ alertmanager: undefined, exporter: undefined, store });
     await using first = await serveProcess(config, env);
     await using _second = await serveProcess(config, env);
     const node = await cluster.activeNode();
@@ -63,7 +65,7 @@ describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing s
     await using kms = await openBaoForTest({ product, nodes: 1 });
     await using around = await startSurroundings({ product, nodes: 3, seal: { type: "transit", from: kms } });
     const { cluster, env } = around;
-    await using _served = await serveProcess(await reconfigure(around, { alertmanager: undefined }), env);
+    await using _served = await serveProcess(await around.configure({ alertmanager: undefined }), env);
 
     await cluster.stop();
     await waitFor("a look at the stopped cluster", async () => await hasSeen(around, "majority-lost"));
@@ -82,7 +84,7 @@ describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing s
     const hook = { webhookUrl: `http://${listen}/alertmanager`, bearerToken: env["WEBHOOK"] ?? "" };
     await using alertmanager = await startAlertmanager({ ...hook, directory, groupBy: ["vault_cluster"] });
     const api = { urls: [alertmanager.address] };
-    const file = await reconfigure(around, { listen, "alertmanager.api": api, "slack.postProblems": true });
+    const file = await around.configure({ listen, "alertmanager.api": api, "slack.postProblems": true });
     await using _served = await serveProcess(file, env);
     const client = openAlertmanager(AlertmanagerApi.parse(api), { env });
     const matchers = [{ name: "alertname", operator: "=", value: "VaultNodeSealed" }] as const;

@@ -12,7 +12,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { gateOf, HAND_OVER, LISTED } from "../../web/sign-in-fixture.ts";
-import { holds, seeRun } from "./night-fixture.ts";
+import { holds, seeRun } from "../../support/slack-actions.ts";
 import { startOidcProvider, type OidcProvider } from "./oidc-provider.ts";
 
 /* A real cluster of three nodes, people who sign in at a real server's OIDC provider, and no Slack. */

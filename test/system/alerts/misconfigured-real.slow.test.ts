@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { writeSettings } from "../../app/settings-files.ts";
-import { startServe } from "../../app/start-serve.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { impatient, writeRules } from "../../support/rules.ts";
@@ -13,7 +13,7 @@ describeWith(["prometheus"], "SealwatchMisconfigured", () => {
     const files = await writeSettings(directory.path);
     const whole = await readFile(files.runbook, "utf8");
     await writeFile(files.runbook, whole.slice(0, 200));
-    await using serve = await startServe(files.file);
+    await using serve = await serveProcess(files.file, {}, { whole: false });
     const rules = await writeRules(directory.path, await impatient(["SealwatchMisconfigured"]));
     const scrape = [{ job: "sealwatch", targets: [new URL(serve.address).host] }];
     await using prometheus = await startPrometheus({ directory: directory.path, scrape, rules });
@@ -30,7 +30,7 @@ describeWith(["prometheus"], "SealwatchMisconfigured", () => {
   it("fires for a runbook, and for a configuration, of which a reload has kept the last good version", async () => {
     await using directory = await temporaryDirectory();
     const files = await writeSettings(directory.path);
-    await using serve = await startServe(files.file);
+    await using serve = await serveProcess(files.file, {}, { whole: false });
     const rules = await writeRules(directory.path, await impatient(["SealwatchMisconfigured"]));
     const scrape = [{ job: "sealwatch", targets: [new URL(serve.address).host] }];
     await using prometheus = await startPrometheus({ directory: directory.path, scrape, rules });

@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Agent, fetch } from "undici";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { call } from "../../cli/captured-io.ts";
 import { startRelay } from "../../support/relay.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -8,7 +8,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import { serveProcess, type ServedProcess } from "../acceptance/served-process.ts";
+import { serveProcess, type ServedProcess } from "../../support/program/serve-process.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { buildProgram } from "./built.ts";
 import { POD_SETTINGS } from "./pod-settings.ts";

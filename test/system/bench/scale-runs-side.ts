@@ -9,7 +9,7 @@ import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
-import { settingsOf } from "../acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { peakRssMb } from "./peak-memory.ts";
 import { timed } from "./processes.ts";

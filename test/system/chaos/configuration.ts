@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { PEOPLE } from "../acceptance/night-fixture.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
 import { ROLE } from "../../support/postgresql.ts";
 import { releasedFiles } from "../releases/released-files.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
-import { PEOPLE } from "../acceptance/night-fixture.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
 import { buttonsOf } from "../acceptance/rolling/scripted-people.ts";
 import type { Dice } from "../../support/dice.ts";
 import type { ChaosFixture } from "./fixture.ts";

@@ -1,14 +1,14 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { systemClock, systemTimers } from "../../../src/app/system.ts";
+import { systemTimers } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { PEOPLE, settingsOf } from "../acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { startAlertmanager, type RunningAlertmanager } from "../../support/alertmanager.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
@@ -16,8 +16,9 @@ import { ROLE, startPostgresql, type RunningPostgresql } from "../../support/pos
 import { startPrometheus, type RunningPrometheus } from "../../support/prometheus.ts";
 import { impatient, writeRules } from "../../support/rules.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { SECRETS, startSlack } from "../../support/program/install.ts";
 import { newSecretId, rootTools, type RootTools } from "../../vault/minting/operator-fixture.ts";
-import { CHANNEL, writeRunbooks } from "./configuration.ts";
+import { writeRunbooks } from "./configuration.ts";
 import { startRelay } from "./relay.ts";
 import { createReplica, type Replica } from "./replica.ts";
 
@@ -36,13 +37,6 @@ export type ChaosFixture = AsyncDisposable & {
   readonly env: Readonly<Record<string, string>>;
 };
 
-const SECRETS = {
-  SLACK_BOT: "xoxb-canary-of-the-chaos",
-  SLACK_APP: "xapp-canary-of-the-chaos",
-  WEBHOOK: "webhook-canary-of-the-chaos",
-  POSTGRES: ROLE.password,
-};
-
 export async function startChaosFixture(product: ServerProduct): Promise<ChaosFixture> {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());
@@ -52,7 +46,7 @@ export async function startChaosFixture(product: ServerProduct): Promise<ChaosFi
   const slack = stack.use(await startSlack());
   await writeRunbooks(directory);
 
-  const env = { ...SECRETS, VAULT: "not made yet", SECRET_ID: "not made yet" };
+  const env = { ...SECRETS, POSTGRES: ROLE.password, VAULT: "not made yet", SECRET_ID: "not made yet" };
   const ports = await findFreePorts(2, portsOfWorker());
   const replicaAt = async (port = 0) =>
     stack.use(await createReplica({ directory, cluster, env, port, product, database, slackUrl: slack.apiUrl }));
@@ -77,16 +71,6 @@ export async function startChaosFixture(product: ServerProduct): Promise<ChaosFi
     env,
     [Symbol.asyncDispose]: dispose,
   };
-}
-
-async function startSlack(): Promise<SlackStandIn> {
-  return await startSlackStandIn({
-    users: Object.entries(PEOPLE).map(([name, id]) => ({ id, name })),
-    channel: { id: CHANNEL, name: "vault" },
-    botToken: SECRETS.SLACK_BOT,
-    appToken: SECRETS.SLACK_APP,
-    clock: systemClock,
-  });
 }
 
 /** sealwatch gets what `sealwatch policy` prints, and nothing more. The mount `auth/lent` has leases to revoke. */

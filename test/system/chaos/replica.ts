@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { serveProcess, type ServedProcess } from "../acceptance/served-process.ts";
+import { serveProcess, type ServedProcess } from "../../support/program/serve-process.ts";
 import { CHANGES, configurationText, type Wiring } from "./configuration.ts";
 import { startRelay, type Relay, type Tap } from "./relay.ts";
 

@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { startPrometheus, type Sample, type ScrapeJob } from "../../support/prometheus.ts";
 
 export const MANUAL = await readFile(new URL("../../../docs/direct-scrape.md", import.meta.url), "utf8");

@@ -1,61 +1,52 @@
 import { execFile } from "node:child_process";
-import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { parse, stringify } from "yaml";
-import { startReadyApp } from "../../../src/app/app.ts";
-import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { COLLECTORS } from "../../../src/config/sections/exporter.ts";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { silentLogger } from "../../../src/lib/logger.ts";
 import { createDrillRecords } from "../../../src/runs/store/drill-records.ts";
-import { seeRun, settingsOf, startSurroundings } from "../acceptance/night-fixture.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { seeRun } from "../../support/slack-actions.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { PASSED_DRILL } from "../../backup/fake-watch.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { impatient, PROBLEM_ALERTS, writeRules } from "../../support/rules.ts";
+import { startDrill, type DrillOptions } from "../runbooks/drills/drill-fixture.ts";
 import type { View } from "./grafana.ts";
 
 const BOB = { id: "bob", name: "bob", role: "approver", groups: [] } as const;
+
+const EVERY_COLLECTOR: DrillOptions = {
+  entry: ({ directory, cluster }) => ({
+    backups: [
+      { name: "local", directory: join(directory, "backups"), refresh: "1s" },
+      { name: "offsite", directory: join(directory, "offsite"), refresh: "1s" },
+    ],
+    nodes: cluster.nodes.map((node) => ({
+      name: node.name,
+      address: node.address,
+      auditLog: { file: join(node.directory, "audit-file-a.log") },
+    })),
+  }),
+  config: async ({ directory }) => {
+    await mkdir(join(directory, "offsite"));
+    return {
+      auditLog: { callerLabels: true },
+      exporter: { collectors: COLLECTORS, leaseWalk: { interval: "10s", requestsPerSecond: 20, maxLatency: 1000 } },
+      schedule: [{ name: "yearly-look", runbook: "first-look", inputs: { cluster: "prod" }, when: "0 9 1 7 *" }],
+    };
+  },
+};
 
 export type WatchedCluster = Awaited<ReturnType<typeof watchCluster>>;
 
 /** A real cluster of three, two replicas of sealwatch with every collector, and a Prometheus that scrapes both. */
 export async function watchCluster(product: ServerProduct, scrapeSeconds: number, resources: AsyncDisposableStack) {
-  const around = resources.use(await startSurroundings({ product, nodes: 3, usageGaugePeriod: "3s" }));
-  const { cluster, directory } = around;
+  const options = { product, nodes: 3, usageGaugePeriod: "3s" } as const;
+  const { app, cluster, directory, configFile, env } = resources.use(await startDrill(options, EVERY_COLLECTOR));
   const local = join(directory, "backups");
   const offsite = join(directory, "offsite");
-  const file = await around.configure();
-  const config = parse(await readFile(file, "utf8")) as {
-    readonly clusters: readonly { readonly nodes: readonly { readonly name: string }[] }[];
-  };
-  const backups = Object.entries({ local, offsite }).map(([name, path]) => ({ name, directory: path, refresh: "1s" }));
-  await writeFile(
-    file,
-    stringify({
-      ...config,
-      clusters: config.clusters.map((each) => ({
-        ...each,
-        backups,
-        nodes: each.nodes.map((node) => ({
-          ...node,
-          auditLog: { file: join(cluster.node(node.name).directory, "audit-file-a.log") },
-        })),
-      })),
-      auditLog: { callerLabels: true },
-      exporter: {
-        readInterval: "0s",
-        collectors: COLLECTORS,
-        leaseWalk: { interval: "10s", requestsPerSecond: 20, maxLatency: 1000 },
-      },
-      schedule: [{ name: "yearly-look", runbook: "first-look", inputs: { cluster: "prod" }, when: "0 9 1 7 *" }],
-    }),
-  );
-  const settings = await settingsOf(file, around.env);
-  const env = { ...around.env, VAULT: await cluster.createToken(policyText(settings, "all")) };
 
   const call = async (method: string, path: string, body?: unknown) =>
     await cluster.call(await cluster.activeNode(), method, path, body);
@@ -74,8 +65,6 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   await call("POST", "sys/mounts/kv", { type: "kv" });
   await call("POST", "sys/quotas/rate-limit/kv", { path: "kv/", rate: 1, interval: "2s" });
 
-  const app = await startReadyApp({ settings, env, logger: silentLogger });
-  resources.defer(app.stop);
   const startRun = async (runbook: string, inputs: Readonly<Record<string, string>> = {}, drill = false) => {
     const origin = { surface: "cli" } as const;
     const result = await app.core.runs.start({
@@ -93,7 +82,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   // Before the first scrape, because the drills are looked up only every five minutes.
   await waitForEnd(await startRun("no-leader", {}, true));
   await createDrillRecords(app.core.store.records).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
-  const second = resources.use(await serveProcess(file, env));
+  const second = resources.use(await serveProcess(configFile, env));
   const home = join(directory, "prometheus");
   await mkdir(home);
   const targets = [app, second].map(({ address }) => new URL(address).host);

@@ -1,16 +1,10 @@
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { stringify } from "yaml";
-import { startReadyApp } from "../../../src/app/app.ts";
 import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { fill } from "../../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { silentLogger as logger } from "../../../src/lib/logger.ts";
-import { loadSettings } from "../../app/load-settings.ts";
 import { call } from "../../cli/captured-io.ts";
 import type { Balancing } from "../../support/haproxy.ts";
-import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { startProgram } from "../../support/program/start-program.ts";
 
 export type Address = { readonly name: string; readonly address: string };
 
@@ -44,29 +38,27 @@ export const eventually = async (what: string, holds: () => Promise<unknown>): P
 
 /** Starts sealwatch beside a deployment, with the policy that it prints. `entry` replaces keys of the cluster's entry. */
 export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "tokenFor">, entry: object = {}) {
-  const directory = await temporaryDirectory();
-  const file = join(directory.path, "sealwatch.yaml");
-  const nodes = deployment.nodes.map(({ name, address }) => ({ name, address }));
-  const cluster = { name: "prod", nodes, tls: { caFile: deployment.caFile }, token: { env: "VAULT" }, ...entry };
-  await writeFile(
-    file,
-    stringify({
-      listen: "127.0.0.1:0",
-      store: { path: "sealwatch.db" },
-      exporter: { readInterval: "0s" },
-      clusters: [cluster],
-    }),
-  );
-  const env = { VAULT: "none yet" };
-  const terminal = async (...args: string[]) => await call([...args, "--config", file], env);
-  env.VAULT = await deployment.tokenFor((await terminal("policy", "exporter")).out);
-  const loading = await loadSettings(file, env);
-  if (!loading.ok) throw new Error(`cannot load ${file}: ${JSON.stringify(loading)}`);
-  const app = await startReadyApp({ settings: loading.settings, env, logger });
-  const scrape = async () => await (await fetch(`${app.address}/metrics`)).text();
+  const { nodes, caFile, tokenFor } = deployment;
+  // The deployment outlives the program, and sealwatch never sees its root token.
+  const cluster = {
+    nodes,
+    caFile,
+    createToken: tokenFor,
+    rootToken: "none",
+    unsealKeys: [],
+    [Symbol.asyncDispose]: async () => {},
+  };
+  const program = await startProgram(cluster, {
+    readInterval: "0s",
+    policy: "exporter",
+    entry: () => ({ backups: undefined, ...entry }),
+    config: () => ({ slack: undefined, alertmanager: undefined, access: undefined }),
+  });
+  const { app, directory, scrape } = program;
+  const terminal = async (...args: string[]) => await call([...args, "--config", program.configFile], program.env);
   return {
     app,
-    directory: directory.path,
+    directory,
     terminal,
     scrape,
     /** The problems according to the server and to `status`, each as `name` or `name node`. */
@@ -81,10 +73,7 @@ export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "t
       const failing = page.match(/^sealwatch_(?:collector|passthrough)_success.* 0$/gmu) ?? [];
       return { code, report, page, failing, server: listed(series), status: listed(report.problems.map(withName)) };
     },
-    [Symbol.asyncDispose]: async () => {
-      await app.stop();
-      await directory[Symbol.asyncDispose]();
-    },
+    [Symbol.asyncDispose]: program[Symbol.asyncDispose],
   };
 }
 

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { Agent, request } from "undici";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import type { KubernetesApi } from "../../support/kubernetes-api.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

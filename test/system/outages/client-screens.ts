@@ -6,7 +6,7 @@ import { createTerminalDiagnosis } from "../../../src/app/diagnose.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
-import { settingsOf } from "../acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { visibleText } from "../acceptance/threads/count-words.ts";
 import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { ACCESS, PEOPLE } from "../../support/slack-people.ts";

@@ -15,7 +15,7 @@ import { createCertificateAuthority } from "../../../src/demo/openbao/certificat
 import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { copyCheckout } from "../acceptance/reader-shell.ts";
 import { makeSnapshot } from "../../backup/make-snapshot.ts";
 import { handleAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "../../kms/key-vault.ts";

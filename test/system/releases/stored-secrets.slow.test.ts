@@ -10,7 +10,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { DatabaseSync } from "../../../src/runs/store/sqlite/database.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
+import { serveProcess } from "../../support/program/serve-process.ts";
 import { call } from "../../cli/captured-io.ts";
 import { allow, auditLogOf } from "../outages/client-environment.ts";
 import { requireBinary } from "../../support/binaries.ts";

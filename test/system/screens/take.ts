@@ -7,7 +7,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { demoPage } from "../acceptance/demo-clicks.ts";
-import { holds } from "../acceptance/night-fixture.ts";
+import { holds } from "../../support/slack-actions.ts";
 import { PHONE, startChromium } from "../../web/browser.ts";
 import { savePicture } from "./save-picture.ts";
 

@@ -3,7 +3,7 @@ import { openClusters, type Clusters } from "../../../src/app/clusters.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../../../src/vault/cluster.ts";
-import { settingsOf } from "../../system/acceptance/night-fixture.ts";
+import { settingsOf } from "../../support/program/settings.ts";
 import { startKubernetesDrill, type KubernetesDrillFixture } from "../../system/runbooks/drills/on-kubernetes.ts";
 import { pathOf } from "../../support/kubernetes/objects.ts";
 import { describeWith } from "../../support/real.ts";

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
-import { seeRun } from "../../system/acceptance/night-fixture.ts";
+import { seeRun } from "../../support/slack-actions.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startLoopbackServer } from "../../support/loopback-server.ts";
 import { portsOfWorker } from "../../support/ports.ts";

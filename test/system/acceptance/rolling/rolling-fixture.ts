@@ -1,17 +1,15 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { stringify } from "yaml";
-import { createCleanup, type Cleanup } from "../../../../src/app/app.ts";
 import { systemClock, systemTimers } from "../../../../src/app/system.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { Secret } from "../../../../src/lib/secret.ts";
 import { openPostgresStore } from "../../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../../../src/sandbox/vault/simulated-cluster.ts";
 import { ROLE, startPostgresql } from "../../../support/postgresql.ts";
-import { temporaryDirectory } from "../../../support/temporary-directory.ts";
-import { serveProcess, type ServedProcess } from "../served-process.ts";
+import { serveProcess, type ServedProcess } from "../../../support/program/serve-process.ts";
+import { install, slackConfig } from "../../../support/program/install.ts";
 import { RUNBOOK_TEXT } from "./rolling-runbook.ts";
 
 /** The people of a rolling restart: alice starts, bob and carol approve. */
@@ -23,7 +21,6 @@ export type Who = keyof typeof MEMBERS;
 /** The clusters, each with one run at a time. */
 export const CLUSTERS = ["left", "right"] as const;
 
-const CHANNEL = "C0VAULT";
 const CONNECTIONS = 2;
 
 /** Two replicas of sealwatch as processes of their own on one PostgreSQL, with a Slack and two clusters around them. */
@@ -44,47 +41,41 @@ export type RollingFixture = AsyncDisposable & {
 
 /** Starts everything; ready when both replicas are connected to Slack. */
 export async function startRollingFixture(): Promise<RollingFixture> {
-  const cleanup = createCleanup();
-  try {
-    return await buildFixture(cleanup);
-  } catch (error) {
-    await cleanup.run();
-    throw error;
-  }
-}
-
-async function buildFixture(cleanup: Cleanup): Promise<RollingFixture> {
-  const owned = <T extends AsyncDisposable>(thing: T): T => {
-    cleanup.add(async () => await thing[Symbol.asyncDispose]());
-    return thing;
-  };
-  const { path: directory } = owned(await temporaryDirectory());
-  const server = owned(await startPostgresql());
-  const slot = { host: server.host, port: server.port, database: await server.createDatabase(), user: ROLE.user };
-  const clusters = new Map<string, SimulatedCluster>();
-  for (const name of CLUSTERS) clusters.set(name, owned(await startSimulatedCluster({ clock: systemClock })));
-  const env = { SLACK_BOT: "xoxb-bot-token-of-tests", SLACK_APP: "xapp-app-token-of-tests", POSTGRES: ROLE.password };
-  const tokens = Object.fromEntries([...clusters].map(([name, { rootToken }]) => [name.toUpperCase(), rootToken]));
-  const slack = owned(await startSlack(env));
-  const file = await writeConfig({ directory, slack, clusters, place: slot });
-  const replicas = createReplicas(async () => await serveProcess(file, { ...env, ...tokens }), slack);
-  cleanup.add(replicas.end);
+  await using stack = new AsyncDisposableStack();
+  const server = stack.use(await startPostgresql());
+  const database = { host: server.host, port: server.port, database: await server.createDatabase(), user: ROLE.user };
+  const right = stack.use(await startSimulatedCluster({ clock: systemClock }));
+  const left = await startSimulatedCluster({ clock: systemClock });
+  const clusters = new Map(Object.entries({ left, right }));
+  const { slack, configFile, env } = stack.use(
+    await install(left, {
+      runbooks: [],
+      env: { POSTGRES: ROLE.password, LEFT: left.rootToken, RIGHT: right.rootToken },
+      config: async (resources) => {
+        await writeFile(join(resources.directory, "runbooks", "rolling.yaml"), RUNBOOK_TEXT);
+        return {
+          externalUrl: "http://sealwatch.example",
+          store: { postgres: { ...database, password: { env: "POSTGRES" }, tls: { mode: "disable" } } },
+          clusters: [...clusters].map(([name, { nodes }]) => ({
+            name,
+            nodes: nodes.map(({ name: node, address }) => ({ name: node, address })),
+            token: { env: name.toUpperCase() },
+          })),
+          slack: { ...slackConfig(resources.slack), connections: CONNECTIONS },
+        };
+      },
+    }),
+  );
+  const replicas = createReplicas(async () => await serveProcess(configFile, env), slack);
+  stack.defer(replicas.end);
   await replicas.begin();
   const readPassword = async () => new Secret(ROLE.password);
-  const store = await openPostgresStore({ ...slot, readPassword, tls: { mode: "disable" }, timers: systemTimers });
-  cleanup.add(store.close);
+  const store = await openPostgresStore({ ...database, readPassword, tls: { mode: "disable" }, timers: systemTimers });
+  stack.defer(store.close);
   const { replace, took, isEnding, output } = replicas;
-  return { slack, store, clusters, replace, took, isEnding, output, [Symbol.asyncDispose]: cleanup.run };
-}
-
-async function startSlack(env: { readonly SLACK_BOT: string; readonly SLACK_APP: string }): Promise<SlackStandIn> {
-  return await startSlackStandIn({
-    users: Object.entries(MEMBERS).map(([name, id]) => ({ id, name })),
-    channel: { id: CHANNEL, name: "vault" },
-    botToken: env.SLACK_BOT,
-    appToken: env.SLACK_APP,
-    clock: systemClock,
-  });
+  const owned = stack.move();
+  const dispose = async (): Promise<void> => await owned.disposeAsync();
+  return { slack, store, clusters, replace, took, isEnding, output, [Symbol.asyncDispose]: dispose };
 }
 
 function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn) {
@@ -120,45 +111,4 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
     output: () => [...exited, ...living].map((replica) => replica.output()).join("\n"),
     end: async () => void (await Promise.all(living.map(async ({ kill }) => await kill("SIGKILL")))),
   };
-}
-
-type Written = {
-  readonly directory: string;
-  readonly slack: SlackStandIn;
-  readonly clusters: ReadonlyMap<string, SimulatedCluster>;
-  readonly place: { readonly host: string; readonly port: number; readonly database: string; readonly user: string };
-};
-
-async function writeConfig({ directory, slack, clusters, place: slot }: Written): Promise<string> {
-  const runbooks = join(directory, "runbooks");
-  await mkdir(runbooks);
-  await writeFile(join(runbooks, "rolling.yaml"), RUNBOOK_TEXT);
-  const config = {
-    listen: "127.0.0.1:0",
-    externalUrl: "http://sealwatch.example",
-    store: { postgres: { ...slot, password: { env: "POSTGRES" }, tls: { mode: "disable" } } },
-    runbooks: { directory: runbooks },
-    clusters: [...clusters].map(([name, { nodes }]) => ({
-      name,
-      nodes: nodes.map(({ name: node, address }) => ({ name: node, address })),
-      token: { env: name.toUpperCase() },
-    })),
-    slack: {
-      appToken: { env: "SLACK_APP" },
-      botToken: { env: "SLACK_BOT" },
-      channel: CHANNEL,
-      connections: CONNECTIONS,
-      apiUrl: slack.apiUrl,
-    },
-    access: {
-      people: [
-        { name: "alice", role: "responder", slack: MEMBERS.alice },
-        { name: "bob", role: "approver", slack: MEMBERS.bob },
-        { name: "carol", role: "approver", slack: MEMBERS.carol },
-      ],
-    },
-  };
-  const file = join(directory, "sealwatch.yaml");
-  await writeFile(file, stringify(config));
-  return file;
 }

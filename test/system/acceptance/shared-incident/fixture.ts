@@ -11,8 +11,9 @@ import { portsOfWorker } from "../../../support/ports.ts";
 import { ROLE, startPostgresql } from "../../../support/postgresql.ts";
 import { startPrometheus } from "../../../support/prometheus.ts";
 import { impatient, PROBLEM_ALERTS, TEST_CASE_SPEED, writeRules } from "../../../support/rules.ts";
-import { PEOPLE, reconfigure, startSurroundings, type Surroundings } from "../night-fixture.ts";
-import { serveProcess } from "../served-process.ts";
+import { startSurroundings, type Surroundings } from "../night-fixture.ts";
+import { PEOPLE } from "../../../support/slack-people.ts";
+import { serveProcess } from "../../../support/program/serve-process.ts";
 
 const TEAM = ["alice", "bob", "carol"] as const;
 export type Person = (typeof TEAM)[number];
@@ -70,7 +71,7 @@ async function startReplica(around: Surroundings, postgres: object) {
       return { name: node.name, address: node.address, log: { file: logFile }, auditLog: { file: auditFile } };
     }),
   };
-  await rename(await reconfigure(around, changes), file);
+  await rename(await around.configure(changes), file);
   const start = async () => await serveProcess(file, { ...around.env, SIGN_IN, DATABASE: ROLE.password });
   let served = await start();
   return {

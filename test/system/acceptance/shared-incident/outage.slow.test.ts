@@ -7,7 +7,7 @@ import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../../web/browser.ts";
-import { PEOPLE } from "../night-fixture.ts";
+import { PEOPLE } from "../../../support/slack-people.ts";
 import { createScreenshots } from "../screenshots.ts";
 import { headersOf, startTeamSetup, type Person } from "./fixture.ts";
 

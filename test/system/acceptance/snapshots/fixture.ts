@@ -22,7 +22,7 @@ import { MOTO_KEYS } from "../../../support/moto.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../../support/openbao.ts";
 import { ROLE } from "../../../support/postgresql.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
-import { serveProcess, type ServedProcess } from "../served-process.ts";
+import { serveProcess, type ServedProcess } from "../../../support/program/serve-process.ts";
 
 /** A period that does not end during a test. */
 export const ONCE = "36500d";

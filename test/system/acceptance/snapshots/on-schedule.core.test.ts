@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { main } from "../../../../src/cli/main.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
-import { serveProcess } from "../served-process.ts";
+import { serveProcess } from "../../../support/program/serve-process.ts";
 import {
   holdAfter,
   keysIn,

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { ACTIONS, KEYS } from "../../../../src/slack/ids.ts";
-import { holds, seeRun } from "../../acceptance/night-fixture.ts";
+import { holds, seeRun } from "../../../support/slack-actions.ts";
 import { actor } from "../../../runs/engine/run-specification.ts";
 import { byKey } from "../../../slack/fixture.ts";
 import { describeOnBoth } from "../../../support/real.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { serveProcess } from "../../acceptance/served-process.ts";
+import { serveProcess } from "../../../support/program/serve-process.ts";
 import { ROLE, startPostgresql } from "../../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../../support/real.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";

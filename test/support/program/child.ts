@@ -1,12 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { packageRoot } from "../../src/lib/package/files.ts";
+import { packageRoot } from "../../../src/lib/package/files.ts";
 
 /** Child is a Node process that a test started. */
 export type Child = AsyncDisposable & {
+  readonly pid: number | undefined;
   readonly output: () => string;
   readonly hasEnded: () => boolean;
-  readonly signal: (name: "SIGTERM" | "SIGINT") => void;
+  readonly signal: (name: NodeJS.Signals) => void;
   /** Resolves with the exit code once the process has exited, by itself or by a signal. */
   readonly ended: Promise<number | null>;
 };
@@ -23,6 +24,7 @@ export function startNode(args: readonly string[], env: Readonly<Record<string, 
     stream.setEncoding("utf8").on("data", (chunk: string) => void chunks.push(chunk));
   const ended = once(child, "close").then(([code]) => code as number | null);
   return {
+    pid: child.pid,
     output: () => chunks.join(""),
     hasEnded: () => child.exitCode !== null || child.signalCode !== null,
     signal: (name) => void child.kill(name),

@@ -1,0 +1,62 @@
+import { join, resolve } from "node:path";
+import { waitFor } from "../../../src/demo/wait-for.ts";
+import { packageRoot } from "../../../src/lib/package/files.ts";
+import { startNode } from "./child.ts";
+
+/** The program as it is started in the repository. */
+export const MAIN = join(packageRoot, "src", "main.ts");
+
+/** `sealwatch serve` as a process of its own. */
+export type ServedProcess = AsyncDisposable & {
+  readonly address: string;
+  readonly pid: number | undefined;
+  /** Everything that it wrote. */
+  readonly output: () => string;
+  /** Sends the signal and waits for the process to exit. */
+  readonly kill: (signal: "SIGTERM" | "SIGKILL") => Promise<void>;
+  /** Makes it reload the configuration and the runbooks. */
+  readonly hangUp: () => void;
+  readonly get: (path: string, init?: RequestInit) => Promise<string>;
+  /** Waits until a page holds a text, and returns the page. */
+  readonly until: (path: string, text: string) => Promise<string>;
+};
+
+/** Starts `sealwatch serve`, and waits for every subsystem; with `whole: false`, only until it listens. */
+export async function serveProcess(
+  configFile: string,
+  env: Readonly<Record<string, string>>,
+  { whole = true, program = MAIN }: { readonly whole?: boolean; readonly program?: string } = {},
+): Promise<ServedProcess> {
+  await using stack = new AsyncDisposableStack();
+  const child = stack.use(startNode([resolve(packageRoot, program), "serve", "--config", configFile], env));
+  const { pid, output } = child;
+  const exited = new AbortController();
+  void child.ended.then((code) => exited.abort(new Error(`sealwatch serve exited with ${code}: ${output()}`)));
+  const readAddress = async () => /sealwatch listens on (?<address>\S+)/u.exec(output())?.groups?.["address"];
+  const address = await waitFor("sealwatch serve", readAddress, { signal: exited.signal });
+  const get = async (path: string, init?: RequestInit) => await (await fetch(address + path, init)).text();
+  const isWhole = async (): Promise<true> => {
+    const parts = await get("/-/ready");
+    if (/: (?:starting|waiting|failed) since/u.test(parts)) throw new Error(parts);
+    return true;
+  };
+  if (whole) await waitFor("every part of it", isWhole, { timeoutMs: 150_000, signal: exited.signal });
+  stack.move();
+  return {
+    address,
+    pid,
+    output,
+    kill: async (signal) => {
+      child.signal(signal);
+      await child.ended;
+    },
+    hangUp: () => child.signal("SIGHUP"),
+    get,
+    until: async (path, text) =>
+      await waitFor(`${text} on ${path}`, async () => {
+        const page = await get(path);
+        return page.includes(text) ? page : undefined;
+      }),
+    [Symbol.asyncDispose]: child[Symbol.asyncDispose],
+  };
+}
