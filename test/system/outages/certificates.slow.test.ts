@@ -14,8 +14,8 @@ const INCIDENTS: readonly Incident[] = [
     problem: "certificate-ends-soon",
     finding: "(active): expires in 1d 23h",
     advice: ADVICE,
-    alertCases: { "certificate-ends-soon": "vault" },
-    make: async ({ cluster }) => {
+    make: async ({ cluster, watch }) => {
+      await watch();
       const leader = await cluster.activeNode();
       await showOldCertificate(cluster, leader, 2);
       return { node: leader.name, heal: async () => reload(leader) };
@@ -28,7 +28,7 @@ const INCIDENTS: readonly Incident[] = [
     finding: "(active): expired 1d ago",
     advice: ADVICE,
     harmful: ["remove", "peers.json"],
-    alertCases: { "certificate-ended": "openbao" },
+    unwatched: true,
     make: async ({ cluster }) => {
       const leader = await cluster.activeNode();
       const [standby] = await standbysOf(cluster);

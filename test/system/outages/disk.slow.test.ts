@@ -50,7 +50,6 @@ const INCIDENTS: readonly Incident[] = [
     problem: "leader-writes-nothing",
     harmful: ["step-down", "peers.json"],
     extraConfig: NO_CACHE,
-    alertCases: { "leader-writes-nothing": "vault" },
     make: async (environment) => {
       await environment.watch();
       return await hangLeader(environment);
@@ -62,7 +61,6 @@ const INCIDENTS: readonly Incident[] = [
     problem: "hanging-leader",
     harmful: ["step-down", "remove", "peers.json"],
     extraConfig: NO_CACHE,
-    alertCases: { "hanging-leader": "openbao" },
     make: async (environment) => {
       const { cluster, watch } = environment;
       const prometheus = await watch();
@@ -91,7 +89,7 @@ const INCIDENTS: readonly Incident[] = [
   },
   // Vault gives up on a device after 10 s; OpenBao waits for ever.
   { ...UNDER_AUDIT, only: "vault", problem: "no-audit-device-writes", rules: "shipped" },
-  { ...UNDER_AUDIT, only: "openbao", problem: "audit-device-blocks", alertCases: { "audit-device-blocks": "openbao" } },
+  { ...UNDER_AUDIT, only: "openbao", problem: "audit-device-blocks" },
 ];
 
 describeWith(

@@ -1,5 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Tuning } from "../../../src/alerting/tune-rules.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startDrill, type DrillOptions, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
@@ -20,6 +21,8 @@ export type IncidentFixture = DrillFixture & {
   readonly beginScrapes: () => Promise<void>;
   /** Loads the shipped rules with other changes than before. */
   readonly tune: (tuning: Tuning) => Promise<void>;
+  /** When the rules last changed. */
+  readonly rulesLoadedAt: () => number;
   /** Disposes of this before the cluster: a process with a hanging disk cannot exit. */
   readonly hold: <T extends AsyncDisposable | Disposable>(resource: T) => T;
 };
@@ -82,10 +85,14 @@ export async function startIncidentFixture(
 function scrapesAndRules(
   prometheus: RunningPrometheus,
   { job, home, tuning }: { readonly job: ScrapeJob; readonly home: string; readonly tuning: Tuning },
-): Pick<IncidentFixture, "beginScrapes" | "tune"> {
+): Pick<IncidentFixture, "beginScrapes" | "tune" | "rulesLoadedAt"> {
   let wanted = tuning;
   let scraping: Promise<void> | undefined;
-  const load = async (): Promise<void> => await writeRules(home, wanted).then(prometheus.reload);
+  let loadedAt = Number.POSITIVE_INFINITY;
+  const load = async (): Promise<void> => {
+    await writeRules(home, wanted).then(prometheus.reload);
+    loadedAt = Date.now();
+  };
   const begin = async (): Promise<void> => {
     await prometheus.scrape([job]);
     await waitFor("the first scrape", async () => (await prometheus.query("up == 1"))[0], { everyMs: 200 });
@@ -93,7 +100,10 @@ function scrapesAndRules(
   };
   return {
     beginScrapes: async () => await (scraping ??= begin()),
+    rulesLoadedAt: () => loadedAt,
     tune: async (other) => {
+      const defaults = { thresholds: {}, alerts: {} };
+      if (isDeepStrictEqual({ ...defaults, ...other }, { ...defaults, ...wanted })) return;
       wanted = other;
       await scraping?.then(load);
     },

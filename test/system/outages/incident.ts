@@ -3,7 +3,7 @@ import type { Remedy } from "../../../src/diagnosis/problem.ts";
 import type { RunningPrometheus } from "../../support/prometheus.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
 
-/** An incident that happened to real users, reproduced on a real cluster. */
+/** An incident that happened to real users, reproduced on a real cluster. It is also the test of its alert. */
 export type Incident = {
   /** Its number in docs/development/incidents.md, which links the public reports. Absent if there is none. */
   readonly report?: `V${number}`;
@@ -23,21 +23,20 @@ export type Incident = {
   readonly advice?: string;
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
-  /** Default `impatient`. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
-  readonly rules?: "shipped" | "impatient";
-  /** The problems for whose alerts it is also the test case (`test/system/alerts/cases`), each with the product to run it on. */
-  readonly alertCases?: Readonly<Record<string, ServerProduct>>;
-  /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
+  /** Default: sped up. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
+  readonly rules?: "shipped";
+  /** A problem of `beside` whose alert has no other test. It names the test, and must fire and resolve too. */
+  readonly alsoAlerts?: string;
+  /** Set if sealwatch meets the incident at its first poll: `make` does not call `watch`. The alert must be quiet afterwards. */
   readonly unwatched?: true;
+  /** Set if the next incident may have this cluster, with its `extraConfig` and `rules`. */
+  readonly leavesNoTrace?: true;
   readonly make: (environment: IncidentEnvironment) => Promise<ActiveIncident>;
 };
 
-/** A healthy cluster that sealwatch has not polled yet. */
-export type IncidentEnvironment = Pick<IncidentFixture, "cluster" | "backups" | "hold"> & {
-  /**
-   * Begins to scrape, and waits until sealwatch finds the cluster healthy. Without it, sealwatch meets the incident at
-   * its first poll.
-   */
+/** A healthy cluster. sealwatch has not polled it yet, unless an incident before this one left no trace. */
+export type IncidentEnvironment = IncidentFixture & {
+  /** Begins to scrape, and waits until sealwatch finds the cluster healthy and the alert is quiet. */
   readonly watch: () => Promise<RunningPrometheus>;
 };
 
@@ -45,6 +44,6 @@ export type IncidentEnvironment = Pick<IncidentFixture, "cluster" | "backups" | 
 export type ActiveIncident = {
   /** The node at which the problem must be reported; absent: it is the whole cluster's. */
   readonly node?: string;
-  /** Does what sealwatch advises, after which the problem must end. Absent where only time helps. */
-  readonly heal?: () => Promise<unknown>;
+  /** Does what sealwatch advises, after which the problem must end. */
+  readonly heal: () => Promise<unknown>;
 };

@@ -46,7 +46,6 @@ const INCIDENTS: readonly Incident[] = [
     beside: ["too-few-voters", "quorum-at-risk"],
     harmful: ["unseal"],
     advice: "Do not unseal it. It can rejoin only with empty raft data.",
-    alertCases: { "removed-node": "vault" },
     make: async ({ cluster, watch }) => {
       const leader = await cluster.activeNode();
       const [node] = await standbysOf(cluster);
@@ -69,7 +68,6 @@ const INCIDENTS: readonly Incident[] = [
     report: "V7",
     title: "An empty node is initialised instead of joined: a second cluster behind the same load balancer",
     problem: "foreign-node",
-    alertCases: { "foreign-node": "openbao" },
     make: async ({ cluster, watch }) => {
       await watch();
       const [node] = await standbysOf(cluster);
@@ -82,7 +80,6 @@ const INCIDENTS: readonly Incident[] = [
     title: "Each node was initialised by itself: three clusters of one",
     problem: "several-clusters",
     harmful: ["step-down", "remove", "peers.json"],
-    alertCases: { "several-clusters": "openbao" },
     unwatched: true,
     make: async ({ cluster }) => {
       const others = await standbysOf(cluster);

@@ -11,6 +11,7 @@ import type { AlertTestCase, AlertTestEnvironment } from "../alerts/cases/test-c
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { startApplication } from "./application.ts";
+import { fastForward } from "./fast-forward.ts";
 import { repeat, restart } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
 import { expectReported } from "./expect-reported.ts";
@@ -85,9 +86,7 @@ const TEST_CASES: readonly AlertTestCase[] = [
 
 const RESTARTS: AlertTestCase = {
   alert: "VaultLeaderRestarts",
-  how: "Each active node of is killed, as at a memory limit, and started again",
-  // The problem lasts for ten minutes after the last restart.
-  patienceMs: 900_000,
+  how: "Each active node is killed, as at a memory limit, and started again",
   provoke: async (environment) => {
     const { cluster, prometheus } = environment;
     for (let kills = 0; ; kills++) {
@@ -102,7 +101,8 @@ const RESTARTS: AlertTestCase = {
     }
     const [reported] = await expectReported(environment, ["leader-restarts"]);
     expect(reported.detail).toMatch(/^3 restarts of vault-.*; last seen with \d+, \d+, \d+ MB$/u);
-    return () => undefined;
+    // The problem lasts for ten minutes after the last restart.
+    return async () => await fastForward(environment, 10);
   },
 };
 

@@ -51,6 +51,7 @@ const INCIDENTS: readonly Incident[] = [
     title: "Raft has the leader at an address where nothing listens; all is green until the first step-down",
     problem: "misplaced-member",
     harmful: ["step-down"],
+    unwatched: true,
     make: async ({ cluster }) => {
       const first = await cluster.activeNode();
       const others = await standbysOf(cluster);
@@ -75,7 +76,6 @@ const INCIDENTS: readonly Incident[] = [
     problem: "misplaced-member",
     beside: ["quorum-at-risk"],
     harmful: ["step-down"],
-    alertCases: { "misplaced-member": "openbao" },
     make: async (environment) => {
       await environment.watch();
       const [node] = await standbysOf(environment.cluster);
@@ -96,7 +96,7 @@ const INCIDENTS: readonly Incident[] = [
     harmful: ["restart"],
     finding: "vault-old is unreachable.",
     advice: "Confirm only if its machine is destroyed",
-    alertCases: { "vote-without-node": "vault" },
+    alsoAlerts: "vote-without-node",
     make: async (environment) => {
       const { cluster, watch } = environment;
       const [model] = await standbysOf(cluster);

@@ -39,7 +39,7 @@ const INCIDENTS = [
     harmful: ["start"],
     finding: "are not running, and outside raft",
     advice: "can only join with an empty data directory",
-    alertCases: { "non-member": "vault" },
+    unwatched: true,
     make: async ({ cluster }) => {
       const { old } = await recoverLeader(cluster);
       return { node: old[0].name, heal: async () => await rejoin(cluster, old) };
@@ -50,7 +50,7 @@ const INCIDENTS = [
     problem: "data-rolled-back",
     beside: ["quorum-at-risk"],
     harmful: ["remove"],
-    alertCases: { "data-rolled-back": "openbao" },
+    unwatched: true,
     make: async ({ cluster }) => {
       const { survivor, old } = await recoverLeader(cluster);
       await repeat(300, async (turn) => await write(cluster, `recovered/${turn}`, { kept: "yes" }));

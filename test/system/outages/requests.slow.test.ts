@@ -42,7 +42,6 @@ const INCIDENTS: readonly Incident[] = [
     // OpenBao does not count its responses by status code.
     only: "vault",
     problem: "requests-fail",
-    alertCases: { "requests-fail": "vault" },
     make: async ({ cluster, watch, hold }) => {
       const edit = async (from: string, to: string) =>
         await rollOut(cluster, async (node) => await editConfig(node, (config) => config.replace(from, to)));
@@ -59,7 +58,6 @@ const INCIDENTS: readonly Incident[] = [
     report: "V12",
     title: "A request limit refuses every client behind the load balancer, and the monitoring too",
     problem: "request-limit",
-    alertCases: { "request-limit": "openbao" },
     make: async ({ cluster, watch, hold }) => {
       await watch();
       const leader = await cluster.activeNode();

@@ -1,84 +1,103 @@
-import { expect, it } from "@jest/globals";
+import { expect } from "@jest/globals";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { fill, type Problem } from "../../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { oneLine } from "../../../src/runbook-test/evaluate.ts";
-import { runTestCases } from "../alerts/cases/run-test-cases.ts";
-import type { AlertTestCase } from "../alerts/cases/test-case.ts";
-import { impatient } from "../../support/rules.ts";
+import { line } from "../../../src/slack/render/mrkdwn.ts";
+import { seeCard, seeFiring, seeQuiet, seeResolved, type WatchedAlert } from "../alerts/cases/alert-steps.ts";
+import { runOnOneCluster, type AlertTest } from "../alerts/cases/run-test-cases.ts";
 import { startApplication } from "./application.ts";
-import {
-  forbiddenNow,
-  harmfulOffers,
-  openFromCard,
-  waitForAlertAt,
-  waitForOnly,
-  waitForSeries,
-  type ExpectedProblem,
-} from "./surfaces.ts";
+import { forbiddenNow, harmfulOffers, waitForOnly, waitForSeries } from "./surfaces.ts";
 import type { ActiveIncident, Incident } from "./incident.ts";
-import { HANGING_SCRAPE_MS, startIncidentFixture, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
+import { HANGING_SCRAPE_MS, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
 
-/** One incident lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
-const LONGEST_MS = 900_000;
+const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
+const MEMBERS_KNOWN = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
 
-/** Reproduces each incident in its own cluster, as a test; and again as an alert's test case, if it is one. */
+/** Reproduces each incident once, as the test of its diagnosis and of its alert. */
 export function runIncidents(product: ServerProduct, incidents: readonly Incident[], { tls = false } = {}): void {
-  const played = incidents.filter(({ only = product }) => only === product);
-  const register = (incident: Incident): void =>
-    it(
-      [incident.report ?? [], incident.title].flat().join(": "),
-      async () => {
-        const { extraConfig = "", rules = "impatient" } = incident;
-        const isShipped = rules === "shipped";
-        const scrapeMs = isShipped ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
-        await using fixture = await startIncidentFixture(
-          { product, nodes: 3, tls, extraConfig },
-          isShipped ? {} : await impatient(),
-          { scrapeMs, readInterval: `${scrapeMs}ms` },
-        );
-        fixture.hold(await startApplication(fixture.cluster));
-        await play(fixture, incident, product);
-      },
-      LONGEST_MS + problemOf(incident.problem).settlesMs,
-    );
-  for (const incident of played) {
-    register(incident);
-    const { alertCases = {}, extraConfig = "" } = incident;
-    const setup = { cluster: { tls, extraConfig }, scrapeMs: HANGING_SCRAPE_MS };
-    for (const [problem, on] of Object.entries(alertCases))
-      if (on === product) runTestCases(product, [testCaseOf(incident, problemOf(problem))], setup);
+  for (const group of groupByCluster(incidents.filter(({ only = product }) => only === product))) {
+    const [{ extraConfig = "", rules }] = group;
+    const scrapeMs = rules === "shipped" ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
+    const setup = { cluster: { tls, extraConfig }, scrapeMs, readInterval: `${scrapeMs}ms` };
+    runOnOneCluster(product, group.map(testOf), setup);
   }
 }
 
-function testCaseOf(incident: Incident, { name, alert = name }: Problem): AlertTestCase {
+function groupByCluster(incidents: readonly Incident[]): readonly (readonly [Incident, ...Incident[]])[] {
+  const groups: [Incident, ...Incident[]][] = [];
+  for (const incident of incidents) {
+    const group = groups.at(-1);
+    if (group?.at(-1)?.leavesNoTrace === true) group.push(incident);
+    else groups.push([incident]);
+  }
+  return groups;
+}
+
+function testOf(incident: Incident): AlertTest {
   return {
-    alert,
-    how: incident.title,
-    watchesItself: incident.unwatched ?? false,
-    patienceMs: LONGEST_MS,
-    provoke: async (environment) => {
-      environment.hold(await startApplication(environment.cluster));
-      const { heal = () => undefined } = await incident.make(environment);
-      return heal;
-    },
+    ...alertOf(incident.alsoAlerts ?? incident.problem),
+    how: [incident.report ?? [], incident.title].flat().join(": "),
+    play: async (fixture) => await play(fixture, incident),
   };
 }
 
-async function play(fixture: IncidentFixture, incident: Incident, product: ServerProduct): Promise<void> {
-  const { harmful = [], beside = [] } = incident;
-  const problem = problemOf(incident.problem);
-  const { node, heal } = await make(fixture, incident);
-  const setup = { seal: "shamir", platform: "hosts", product } as const;
-  const sentence = fill(problem.says, { cluster: "prod", node, setup });
-  const sought: ExpectedProblem = { problem, sentence: fill(problem.says, { cluster: "prod", node }) };
-  const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
+async function play(fixture: IncidentFixture, incident: Incident): Promise<void> {
+  const { alsoAlerts, unwatched = false } = incident;
+  const alerts = [incident.problem, alsoAlerts ?? []].flat().map(alertOf);
+  if (incident.rules === "shipped") await fixture.tune({});
+  using _ = await startApplication(fixture.cluster);
+  const { node, heal } = await make(fixture, incident, alerts);
+  const series = `sealwatch_problem{problem="${incident.problem}",vault_node="${node ?? ""}"}`;
 
   await waitForSeries(fixture.prometheus, series);
-  await waitForAlertAt(fixture, sought);
+  const raised = [await seeDiagnosis(fixture, incident, node)];
+  for (const alert of alerts.slice(1)) {
+    const fired = await seeFiring(fixture, alert);
+    raised.push({ alert, fired, ...(await seeCard(fixture, fired, {})) });
+  }
+
+  await heal();
+  const isJudged = `sealwatch_problem_judged{problem="${incident.problem}"} == 1`;
+  await waitForSeries(fixture.prometheus, `${isJudged} unless on () ${series} and on () ${ONE_LEADER}`);
+  for (const each of raised) await seeResolved(fixture, each.alert, each);
+  if (unwatched) for (const alert of alerts) await seeQuiet(fixture, alert);
+}
+
+async function make(
+  fixture: IncidentFixture,
+  incident: Incident,
+  alerts: readonly WatchedAlert[],
+): Promise<ActiveIncident> {
+  let isWatched = false;
+  const watch = async (): Promise<IncidentFixture["prometheus"]> => {
+    await fixture.beginScrapes();
+    await waitForSeries(fixture.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
+    await waitForOnly(fixture, []);
+    for (const alert of alerts) await seeQuiet(fixture, alert);
+    isWatched = true;
+    return fixture.prometheus;
+  };
+  const made = await incident.make({ ...fixture, watch });
+  expect({ isWatched }).toEqual({ isWatched: incident.unwatched !== true });
+  await fixture.beginScrapes();
+  return made;
+}
+
+/** The alert, its card, its runbook, `status` and `doctor` must all say the problem's sentence, and offer nothing harmful. */
+async function seeDiagnosis(fixture: IncidentFixture, incident: Incident, node: string | undefined) {
+  const { harmful = [], beside = [] } = incident;
+  const problem = problemOf(incident.problem);
+  const alert = alertOf(problem.name);
+  const setup = { seal: "shamir", platform: "hosts", product: fixture.cluster.product } as const;
+  const sentence = fill(problem.says, { cluster: "prod", node, setup });
+  const summary = fill(problem.says, { cluster: "prod", node });
+
+  const fired = await seeFiring(fixture, alert, summary);
   await waitForOnly(fixture, [problem], beside.map(problemOf));
 
-  const opened = await openFromCard(fixture, sought, node);
+  const texts = [JSON.stringify(line(summary)).slice(1, -1)];
+  const { opened, seeEnd } = await seeCard(fixture, fired, { texts, inputs: node === undefined ? {} : { node } });
   expect(oneLine(opened.said)).toContain(incident.finding ?? sentence);
   expect(oneLine(opened.said)).toContain(incident.advice ?? fill(problem.helps, { cluster: "prod", node, setup }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);
@@ -86,29 +105,14 @@ async function play(fixture: IncidentFixture, incident: Incident, product: Serve
   for (const command of ["status", "doctor"])
     expect(`${command}: ${oneLine(await fixture.terminal(command))}`).toContain(sentence);
   expect(await forbiddenNow(fixture)).toEqual(expect.arrayContaining([...harmful]));
-
-  if (heal !== undefined) {
-    await heal();
-    const evaluatedQuery = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
-    await waitForSeries(fixture.prometheus, `${evaluatedQuery} unless on () ${series} and on () ${ONE_LEADER}`);
-  }
+  return { alert, fired, seeEnd };
 }
 
-const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
-
-async function make(fixture: IncidentFixture, incident: Incident): Promise<ActiveIncident> {
-  const watch = async (): Promise<IncidentFixture["prometheus"]> => {
-    await fixture.beginScrapes();
-    await waitForSeries(fixture.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
-    await waitForOnly(fixture, []);
-    return fixture.prometheus;
-  };
-  const made = await incident.make({ ...fixture, watch });
-  await fixture.beginScrapes();
-  return made;
+function alertOf(problem: string): WatchedAlert {
+  const { alert } = problemOf(problem);
+  if (alert === undefined) throw new Error(`the problem "${problem}" has no alert`);
+  return { alert };
 }
-
-const MEMBERS_KNOWN = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
 
 function problemOf(name: string): Problem {
   const found = PROBLEMS.find((problem) => problem.name === name);

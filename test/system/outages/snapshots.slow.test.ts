@@ -1,4 +1,4 @@
-import { utimes, writeFile } from "node:fs/promises";
+import { readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "../../../src/app/system.ts";
 import { runTestCases } from "../alerts/cases/run-test-cases.ts";
@@ -21,11 +21,8 @@ async function saveResponse(
   const headers = { "x-vault-token": token };
   const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
   await writeFile(join(backups, "nightly.snap"), Buffer.from(await response.arrayBuffer()));
-  for (const [name, minutes] of [
-    [FIRST_BACKUP, 24 * 60],
-    ["nightly.snap", 10],
-  ] as const) {
-    const seconds = systemClock.now() / 1000 - minutes * 60;
+  for (const name of await readdir(backups)) {
+    const seconds = systemClock.now() / 1000 - (name === "nightly.snap" ? 10 : 24 * 60) * 60;
     await utimes(join(backups, name), seconds, seconds);
   }
   return { heal: async () => await saveSnapshot(cluster, join(backups, "by-hand.snap")) };
@@ -33,12 +30,34 @@ async function saveResponse(
 
 const INCIDENTS: readonly Incident[] = [
   {
+    report: "V9",
+    title: "The nightly job asked a standby for the snapshot ten minutes ago",
+    // A standby of OpenBao 2.7 sends a whole snapshot.
+    only: "vault",
+    problem: "broken-backup",
+    leavesNoTrace: true,
+    make: async (environment) => {
+      await environment.watch();
+      const [standby] = await standbysOf(environment.cluster);
+      return await saveResponse(environment, standby.address, environment.cluster.rootToken);
+    },
+  },
+  {
+    report: "V9",
+    title: "The nightly job was refused ten minutes ago, and saved the error as a snapshot",
+    problem: "broken-backup",
+    leavesNoTrace: true,
+    make: async (environment) => {
+      await environment.watch();
+      return await saveResponse(environment, (await environment.cluster.activeNode()).address, "expired");
+    },
+  },
+  {
     report: "V2",
     title: "Another cluster's snapshot is restored by force, and no key share opens a node",
     problem: "rejected-shares",
     beside: ["sealed-node", "majority-sealed", "unlike-shares"],
     advice: "which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
-    alertCases: { "rejected-shares": "vault" },
     make: async ({ cluster, watch }) => {
       const prometheus = await watch();
       const { shares } = await restoreForeign(cluster);
@@ -56,7 +75,6 @@ const INCIDENTS: readonly Incident[] = [
     report: "V2",
     title: "Another cluster's snapshot is restored and unsealed: every application is refused",
     problem: "changed-cluster",
-    alertCases: { "changed-cluster": "openbao" },
     make: async ({ cluster, watch, backups }) => {
       await watch();
       const { shares, rootToken } = await restoreForeign(cluster);
@@ -66,28 +84,6 @@ const INCIDENTS: readonly Incident[] = [
         await restartWith(cluster, cluster.unsealKeys.slice(0, 2));
       };
       return { heal };
-    },
-  },
-  {
-    report: "V9",
-    title: "The nightly job asked a standby for the snapshot ten minutes ago",
-    // A standby of OpenBao 2.7 sends a whole snapshot.
-    only: "vault",
-    problem: "broken-backup",
-    make: async (environment) => {
-      await environment.watch();
-      const [standby] = await standbysOf(environment.cluster);
-      return await saveResponse(environment, standby.address, environment.cluster.rootToken);
-    },
-  },
-  {
-    report: "V9",
-    title: "The nightly job was refused ten minutes ago, and saved the error as a snapshot",
-    problem: "broken-backup",
-    alertCases: { "broken-backup": "openbao" },
-    make: async (environment) => {
-      await environment.watch();
-      return await saveResponse(environment, (await environment.cluster.activeNode()).address, "expired");
     },
   },
 ];

@@ -5,15 +5,11 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { isWithdrawn } from "../../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import { line } from "../../../src/slack/render/mrkdwn.ts";
 import { waitForRun } from "../runbooks/drills/run-drill.ts";
-import type { PrometheusAlert, RunningPrometheus } from "../../support/prometheus.ts";
+import type { RunningPrometheus } from "../../support/prometheus.ts";
 import { PROBLEM_ALERTS } from "../../support/rules.ts";
 import { giveUp, openRunbook } from "../../support/slack-actions.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
-
-/** A problem, and the sentence that every interface must show for it. */
-export type ExpectedProblem = { readonly problem: Problem; readonly sentence: string };
 
 /** A cluster needs so long to notice some faults, and a busy machine longer. */
 const PATIENCE_MS = 200_000;
@@ -31,22 +27,6 @@ export async function waitForSeries(prometheus: RunningPrometheus, query: string
   }
 }
 
-/** Waits until Prometheus fires the alert with that sentence. */
-export async function waitForAlertAt(
-  { prometheus }: IncidentFixture,
-  { problem, sentence }: ExpectedProblem,
-): Promise<PrometheusAlert> {
-  return await waitFor(
-    `${problem.alert} firing with "${sentence}"`,
-    async () =>
-      (await prometheus.alerts()).find(
-        ({ state, labels, annotations }) =>
-          state === "firing" && labels["alertname"] === problem.alert && annotations["summary"] === sentence,
-      ),
-    { timeoutMs: PATIENCE_MS + problem.settlesMs, everyMs: 200 },
-  );
-}
-
 /** A runbook that was opened from an alert's card, up to where it waits for people. */
 export type Opened = {
   readonly runbook: string;
@@ -55,16 +35,6 @@ export type Opened = {
   /** The calls to which they may agree now, and the commands that they are to type. */
   readonly offered: readonly string[];
 };
-
-/** Waits for the alert's card that shows the sentence, and opens its runbook there. */
-export async function openFromCard(
-  fixture: IncidentFixture,
-  { problem, sentence }: ExpectedProblem,
-  node: string | undefined,
-): Promise<Opened> {
-  const inJson = JSON.stringify(line(sentence)).slice(1, -1);
-  return await openAndRead(fixture, [problem.alert ?? "", inJson], node === undefined ? {} : { node });
-}
 
 /** Opens the runbook on the card that holds these texts, lets it go on until it needs people, and aborts it there. */
 export async function openAndRead(

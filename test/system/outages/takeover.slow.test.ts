@@ -25,7 +25,6 @@ const INCIDENTS: readonly Incident[] = [
     problem: "failing-takeovers",
     beside: ["stopped-node"],
     harmful: ["remove", "peers.json"],
-    alertCases: { "failing-takeovers": "vault" },
     make: async ({ cluster, watch }) => {
       const prometheus = await watch();
       const heal = await obstruct(cluster, ["audit-file-a.log", "audit-file-b.log"]);
@@ -39,7 +38,6 @@ const INCIDENTS: readonly Incident[] = [
     report: "V4",
     title: "The next leader cannot open one of two audit logs, and serves without it",
     problem: "audit-device-left-out",
-    alertCases: { "audit-device-left-out": "vault" },
     make: async ({ cluster, watch }) => {
       await watch();
       const clear = await obstruct(cluster, ["audit-file-b.log"]);

@@ -1,4 +1,6 @@
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeWith } from "../../support/real.ts";
+import { fastForward } from "./fast-forward.ts";
 import { repeat, write } from "./operator.ts";
 import { runIncidents } from "./run-incidents.ts";
 import type { Incident } from "./incident.ts";
@@ -10,7 +12,7 @@ const INCIDENTS: readonly Incident[] = [
     report: "V6",
     title: "The emergency root token cannot be made: another attempt is open",
     problem: "open-ceremony",
-    alertCases: { "open-ceremony": "openbao" },
+    leavesNoTrace: true,
     make: async ({ cluster, watch }) => {
       await watch();
       const path = ATTEMPT[cluster.product];
@@ -22,15 +24,24 @@ const INCIDENTS: readonly Incident[] = [
     report: "V14",
     title: "One token is revoked, and 1 200 go with it",
     problem: "many-tokens-ended",
-    alertCases: { "many-tokens-ended": "vault" },
-    make: async ({ cluster, watch }) => {
+    make: async (environment) => {
+      const { cluster, watch } = environment;
       const leader = await cluster.activeNode();
       const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
       await repeat(1200, async () => await cluster.call(leader, "POST", "auth/token/create", {}, token));
       await watch();
       // The work outlasts the request.
       void cluster.call(await cluster.activeNode(), "POST", "auth/token/revoke", { token }).catch(() => undefined);
-      return {};
+      const isOver = async (): Promise<true | undefined> => {
+        const { body } = await cluster.call(await cluster.activeNode(), "GET", "auth/token/accessors?list=true");
+        return (body as { readonly data: { readonly keys: readonly string[] } }).data.keys.length < 10 || undefined;
+      };
+      // The problem lasts for ten minutes after the last revocation.
+      const heal = async (): Promise<void> => {
+        await waitFor("the end of the revocations", isOver, { timeoutMs: 200_000, everyMs: 1000 });
+        await fastForward(environment, 10);
+      };
+      return { heal };
     },
   },
 ];

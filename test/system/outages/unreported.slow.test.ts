@@ -28,14 +28,24 @@ const INCIDENTS: readonly Incident[] = [
     },
   },
   {
+    title: "A namespace with its own key shares is sealed",
+    only: "openbao",
+    problem: "sealed-namespace",
+    leavesNoTrace: true,
+    make: async ({ cluster, watch }) => {
+      const unseal = await createSealable(cluster, "team");
+      await watch();
+      await write(cluster, "sys/namespaces/team/seal");
+      return { heal: unseal };
+    },
+  },
+  {
     title: "A dead node is removed from raft, and none takes its place",
     problem: "too-few-voters",
     beside: ["non-member"],
     finding: "outside raft",
     advice: "can only join with an empty data directory",
     harmful: ["restart"],
-    rules: "shipped",
-    alertCases: { "too-few-voters": "vault" },
     make: async ({ cluster, watch }) => {
       await watch();
       const [node] = await standbysOf(cluster);
@@ -44,21 +54,8 @@ const INCIDENTS: readonly Incident[] = [
       return { heal: async () => await joinAnew(node) };
     },
   },
-  {
-    title: "A namespace with its own key shares is sealed",
-    only: "openbao",
-    problem: "sealed-namespace",
-    alertCases: { "sealed-namespace": "openbao" },
-    make: async ({ cluster, watch }) => {
-      const unseal = await createSealable(cluster, "team");
-      await watch();
-      await write(cluster, "sys/namespaces/team/seal");
-      return { heal: unseal };
-    },
-  },
 ];
 
-// Their alerts wait for up to 15 minutes.
 describe("incidents without a public report,", () => {
   describeWith(["vault", "strace", "prometheus", "alertmanager"], "on HashiCorp Vault", () => {
     runIncidents("vault", INCIDENTS);
