@@ -28,7 +28,7 @@ type ListenerContext = Admission & {
 const FAILED =
   "Something failed here; see sealwatch's log. Check the run before you try again, or use the web UI or the command line.";
 const OUT_OF_DATE = "This is from another version of sealwatch and no longer works. `/vault runs` shows the open runs.";
-const WORKING = "Still working on it; the answer will appear here.";
+export const WORKING = "Still working on it; the answer will appear here.";
 const NOT_YOURS =
   "This form was opened for somebody else, or by another version of sealwatch; nothing was done. Open it again yourself.";
 

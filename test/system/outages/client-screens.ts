@@ -6,6 +6,7 @@ import { createTerminalDiagnosis } from "../../../src/app/diagnose.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
+import { WORKING } from "../../../src/slack/interactions.ts";
 import { settingsOf } from "../../support/program/settings.ts";
 import { visibleText } from "../acceptance/threads/count-words.ts";
 import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
@@ -22,13 +23,15 @@ export async function watchStatus({ configFile, env }: DrillFixture, resources: 
   return async () => await poll(cluster, new AbortController());
 }
 
-/** Types `/vault` with these words. */
+/** Types `/vault` with these words. An answer that takes a while follows a notice. */
 export async function readCard({ slack }: DrillFixture, words = "status"): Promise<string> {
   const replies = () => [...slack.messages(), ...slack.ephemerals(PEOPLE.alice)];
   const before = new Set(replies().map(({ ts }) => ts));
   await slack.as(PEOPLE.alice).slash(DEFAULT_COMMAND, words);
   return visibleText(
-    await waitFor("a reply", async () => replies().find(({ ts, blocks }) => !before.has(ts) && blocks.length > 0)),
+    await waitFor("a reply", async () =>
+      replies().find(({ ts, text, blocks }) => !before.has(ts) && blocks.length > 0 && text !== WORKING),
+    ),
   );
 }
 
