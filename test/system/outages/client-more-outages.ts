@@ -57,7 +57,8 @@ const issuerNearExpiry: Outage = async ({ admin, createApplication }, name, seco
 const staticRoleOfOwnUser: Outage = async ({ admin, operator, database, createApplication, connectDatabase }, name) => {
   const { instances } = await createApplication(name);
   await connectDatabase("warehouse");
-  await admin.write("database/config/warehouse", { max_connection_lifetime: "5s" });
+  // A pooled connection outlives the password. The diagnosis does not name a write after which the client succeeded.
+  await admin.write("database/config/warehouse", { max_idle_connections: -1 });
   await admin.write(`database/roles/${name}`, { ...DATABASE_ROLE, db_name: "warehouse" });
   const path = "database/static-roles/owner";
   return {
