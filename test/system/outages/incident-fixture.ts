@@ -102,8 +102,7 @@ function scrapesAndRules(
     beginScrapes: async () => await (scraping ??= begin()),
     rulesLoadedAt: () => loadedAt,
     tune: async (other) => {
-      const defaults = { thresholds: {}, alerts: {} };
-      if (isDeepStrictEqual({ ...defaults, ...other }, { ...defaults, ...wanted })) return;
+      if (isDeepStrictEqual(other, wanted)) return;
       wanted = other;
       await scraping?.then(load);
     },

@@ -69,6 +69,10 @@ export async function rollOut(cluster: OpenBaoCluster, change: (node: OpenBaoNod
   }
 }
 
+export async function removePeer(cluster: OpenBaoCluster, name: string): Promise<void> {
+  await write(cluster, "sys/storage/raft/remove-peer", { server_id: name });
+}
+
 /** Lets a node join as a new one. */
 export async function joinAnew(node: OpenBaoNode): Promise<void> {
   await node.kill();

@@ -4,8 +4,8 @@ import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
-import { TEST_CASE_SPEED } from "../../../support/rules.ts";
 import { runTestCases } from "./run-test-cases.ts";
+import { spedUp } from "./sped-up.ts";
 import type { AlertTestCase, Setup } from "./test-case.ts";
 
 const EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
@@ -77,8 +77,7 @@ function eventCase({
         await waitFor(`${caller} in "${command}"`, namesBoth, { timeoutMs: 15_000, everyMs: 1000 });
         expect(JSON.stringify(fired) + (await scrape())).not.toMatch(/deployer|visitor|payroll/u);
         // Denials count for five real minutes.
-        if (alert === "VaultDenialsBurst")
-          await tune({ speed: TEST_CASE_SPEED, thresholds: { denials: calls.length } });
+        if (alert === "VaultDenialsBurst") await tune(spedUp({ thresholds: { denials: calls.length } }));
       };
     },
   };

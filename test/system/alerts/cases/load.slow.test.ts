@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { TEST_CASE_SPEED } from "../../../support/rules.ts";
 import { DEFAULT_COLLECTORS } from "../../../../src/config/sections/exporter.ts";
 import { startWriter } from "../../runbooks/drills/slowness.ts";
 import { startPostgresql } from "../../../support/postgresql.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { slowDownDisk } from "../../../support/slow-disk.ts";
 import { runTestCases } from "./run-test-cases.ts";
+import { spedUp } from "./sped-up.ts";
 import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 
 const NOT_FILLED = "Nothing is filled: the threshold is below what the machine uses, and is raised again to heal";
@@ -142,10 +142,10 @@ function byThreshold(alert: string, thresholds: Readonly<Record<string, number>>
     thresholds,
     watchesItself: true,
     provoke: async ({ tune, watch }) => {
-      await tune({ speed: TEST_CASE_SPEED, thresholds: raised });
+      await tune(spedUp({ thresholds: raised }));
       await watch();
-      await tune({ speed: TEST_CASE_SPEED, thresholds });
-      return async () => await tune({ speed: TEST_CASE_SPEED, thresholds: raised });
+      await tune(spedUp({ thresholds }));
+      return async () => await tune(spedUp({ thresholds: raised }));
     },
   };
 }

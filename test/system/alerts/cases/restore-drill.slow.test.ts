@@ -26,6 +26,7 @@ const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultRestoreDrillOverdue",
     how: "A restore drill should pass every week, and none was ever made",
+    for: "5m",
     watchesItself: true,
     provoke: async (environment) =>
       await Promise.resolve(async () => expect(await drill(environment)).toMatch(/^Passed/u)),

@@ -1,9 +1,9 @@
 import { afterAll, describe, it } from "@jest/globals";
 import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { PRODUCTS } from "../../../support/real.ts";
-import { TEST_CASE_SPEED } from "../../../support/rules.ts";
 import { startIncidentFixture, type IncidentFixture } from "../../outages/incident-fixture.ts";
 import { PATIENCE_MS, seeCard, seeFiring, seePaged, seeQuiet, seeResolved } from "./alert-steps.ts";
+import { spedUp } from "./sped-up.ts";
 import type { MakeSetup, AlertTestCase, Setup } from "./test-case.ts";
 
 /** For all of a test but firing and resolving, on a busy machine. */
@@ -54,7 +54,7 @@ async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): P
   await using resources = new AsyncDisposableStack();
   const { cluster, ...options } = typeof setup === "function" ? await setup((held) => resources.use(held)) : setup;
   const fixture = resources.use(
-    await startIncidentFixture({ product, nodes: 3, tls: false, ...cluster }, { speed: TEST_CASE_SPEED }, options),
+    await startIncidentFixture({ product, nodes: 3, tls: false, ...cluster }, spedUp(), options),
   );
   const held = resources.move();
   return { ...fixture, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
@@ -62,11 +62,7 @@ async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): P
 
 async function play(fixture: IncidentFixture, testCase: AlertTestCase): Promise<void> {
   const { alert, thresholds = {}, for: wait, inputs } = testCase;
-  await fixture.tune({
-    speed: TEST_CASE_SPEED,
-    thresholds,
-    alerts: wait === undefined ? {} : { [alert]: { for: wait } },
-  });
+  await fixture.tune(spedUp({ thresholds, alerts: wait === undefined ? {} : { [alert]: { for: wait } } }));
   const watch = async (): Promise<IncidentFixture["prometheus"]> => {
     await seeQuiet(fixture, testCase);
     return fixture.prometheus;

@@ -6,9 +6,10 @@ import type { IncidentFixture, IncidentFixtureOptions } from "../../outages/inci
  *
  * List the test cases that can follow each other on one cluster, and give them to `runTestCases` inside `describeWith`.
  * A test case must leave the cluster healthy; one that cannot, or needs another `Setup`, gets a `runTestCases` of its
- * own. The harness makes all the assertions (see `run-test-cases.ts`). The rules run 30 times as fast (a `for` is at
- * least 1 s, a range at least 10 s), but the servers and sealwatch do not. Set a threshold rather than make a million
- * leases, and keep the incident up until `heal`.
+ * own. The harness makes all the assertions (see `alert-steps.ts`). The rules run 30 times as fast (`sped-up.ts`; a
+ * `for` is at least 1 s, a range at least 10 s), but the servers and sealwatch do not. Set a threshold rather than make
+ * a million leases, and keep the incident up until `heal`. An incident of `test/system/outages` needs no test case,
+ * because it tests its alert itself.
  *
  *     npm run test:all -- --alert VaultNodeSealed
  *
@@ -20,7 +21,7 @@ export type AlertTestCase = {
   readonly how: string;
   /** As for `sealwatch alerts --set`; they hold for this test case alone. */
   readonly thresholds?: Readonly<Record<string, number>>;
-  /** In place of a `for` of many hours, which is still too long when it is sped up. */
+  /** In place of a `for` of an hour or more, which is still too long when it is sped up. */
   readonly for?: string;
   /** What a person types into the card's form, where the alert's labels do not fill all inputs. Default: the node. */
   readonly inputs?: Readonly<Record<string, string>>;
