@@ -15,6 +15,30 @@ export function stopwatch(clock: Clock): () => number {
   return () => Math.round(read() - startedAt);
 }
 
+/** A shorter stall makes nobody give up, and spoils no reading of a clock. */
+const HARMLESS_STALL_MS = 200;
+
+const MAX_ATTEMPTS = 3;
+
+/**
+ * Does the work again, at most twice, if this process stalled during it and `mayBeSpoiled` says so of its result.
+ * ONLY FOR WORK THAT CHANGES NOTHING.
+ */
+export async function repeatIfStalled<T>(
+  clock: Clock,
+  work: () => Promise<T>,
+  mayBeSpoiled: (result: PromiseSettledResult<T>, tookMs: number) => boolean,
+): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    const [startedAt, elapsed] = [clock.now(), stopwatch(clock)];
+    const pending = work();
+    const [result] = await Promise.allSettled([pending]);
+    const tookMs = elapsed();
+    const hasStalled = clock.now() - startedAt - tookMs > HARMLESS_STALL_MS;
+    if (!hasStalled || attempt === MAX_ATTEMPTS || !mayBeSpoiled(result, tookMs)) return await pending;
+  }
+}
+
 /**
  * The age of a cached value. One from the future is from before the clock was set back, so its age is unknown; it
  * counts as too old, or it would be kept until the clock has caught up.

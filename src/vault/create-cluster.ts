@@ -19,6 +19,7 @@ import { type VaultNode } from "./node.ts";
 import { observeTransport, type ObserveCall } from "./observe-transport.ts";
 import { createOneAddress } from "./one-address/one-address.ts";
 import { respectRateLimits } from "./rate-limits.ts";
+import { withStalledReads } from "./stalled-reads.ts";
 import { createVaultTransport } from "./transport.ts";
 
 export type ClusterAddress = Pick<
@@ -150,8 +151,8 @@ function transportsOf(
   tokens: ClusterTokens,
   { login, time, readIntervalMs }: ClusterDependencies,
 ): (node: NodeAddress) => VaultTransport {
-  const open = (node: NodeAddress, idleMs?: number): VaultTransport =>
-    createVaultTransport({
+  const open = (node: NodeAddress, idleMs?: number): VaultTransport => {
+    const transport = createVaultTransport({
       node,
       tls: { ...config.tls, serverName: node.serverName ?? config.tls.serverName },
       tokens,
@@ -159,6 +160,8 @@ function transportsOf(
       namespace: config.namespace,
       idleMs,
     });
+    return time === undefined ? transport : withStalledReads(transport, time.clock);
+  };
   return (node) => {
     // A keep-alive connection would tie a load balancer's address to one node behind it.
     const mayBeBalancer = config.nodes.length === 1 && config.nodes[0]?.name === node.name;

@@ -1,6 +1,7 @@
 import { cacheAge, stopwatch, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type FailureReason } from "../lib/failure.ts";
 import { withinCall, type CallOptions, type ListenerProbe, type VaultRequest, type VaultTransport } from "./call.ts";
+import { isRead } from "./stalled-reads.ts";
 
 /** Longer than a scrape interval of a minute, and shorter than the five minutes after which Vault closes a connection. */
 const IDLE_MS = 70_000;
@@ -74,10 +75,6 @@ export function withKeepAlive(open: (idleMs?: number) => VaultTransport, time: T
       await Promise.all([brief.close(when), pool.transport.close(when)]);
     },
   };
-}
-
-function isRead({ method = "GET", token }: TransportRequest): boolean {
-  return method === "GET" && (token === "none" || token === "read");
 }
 
 /** Identifies the peer of a new connection and the verdict on its certificate; undefined if none can be made. */

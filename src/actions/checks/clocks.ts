@@ -2,7 +2,7 @@ import { z } from "zod";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
 import { labeledList } from "../sentence.ts";
-import { HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";
+import { compareClocks, HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
 
@@ -44,15 +44,15 @@ export const clocks = defineCheck({
   policy: [],
   read: async (context) => {
     const read = await Promise.all(
-      context.cluster.nodes.map(async (node) => {
-        const requestedAt = context.clock.now();
-        const { health } = await readNodeState(context, node);
-        const middle = (requestedAt + context.clock.now()) / 2;
-        return {
-          name: node.name,
-          aheadMs: (health?.serverTimeSeconds ?? Number.NaN) * 1000 + HALF_A_SECOND_MS - middle,
-        };
-      }),
+      context.cluster.nodes.map(async (node) => ({
+        name: node.name,
+        aheadMs: await compareClocks(context, async () => {
+          const requestedAt = context.clock.now();
+          const { health } = await readNodeState(context, node);
+          const middle = (requestedAt + context.clock.now()) / 2;
+          return (health?.serverTimeSeconds ?? Number.NaN) * 1000 + HALF_A_SECOND_MS - middle;
+        }),
+      })),
     );
     const nodes = read
       .filter(({ aheadMs }) => !Number.isNaN(aheadMs))

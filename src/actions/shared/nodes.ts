@@ -1,6 +1,7 @@
 import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
 import { createMembershipResolver, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
 import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/probe-nodes.ts";
+import { repeatIfStalled } from "../../lib/clock.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { findLeaderNamedBy, routesToLeader } from "../../lib/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
@@ -118,8 +119,19 @@ export const HALF_A_SECOND_MS = 500;
  * network delay.
  */
 export async function readClockAhead(context: ActionContext, node: VaultNode): Promise<number> {
-  const { serverTimeSeconds } = await node.health(nodeRead(context));
-  return serverTimeSeconds * 1000 + HALF_A_SECOND_MS - context.clock.now();
+  return await compareClocks(context, async () => {
+    const { serverTimeSeconds } = await node.health(nodeRead(context));
+    return serverTimeSeconds * 1000 + HALF_A_SECOND_MS - context.clock.now();
+  });
+}
+
+/** Compares again after a stall of this process, which would count as the difference between the clocks. */
+export async function compareClocks(context: ActionContext, readAheadMs: () => Promise<number>): Promise<number> {
+  return await repeatIfStalled(
+    context.clock,
+    readAheadMs,
+    (result) => result.status === "fulfilled" && !Number.isNaN(result.value),
+  );
 }
 
 /** Why sealwatch cannot talk to live nodes, in singular and plural, and what to do about it. */

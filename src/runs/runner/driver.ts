@@ -260,8 +260,9 @@ class DriverState {
     // A timeout is a result and is recorded.
     const limitMs = timeLimit(effect, checks, actions);
     const cut = (): void => cutShort.abort();
-    // Only a read gets the time of a stall back. A change MUST end on time: another replica may then take it over.
-    const cancel = effect.type === "read" ? afterLimit(timers, limitMs, cut) : timers.after(limitMs, cut);
+    // Only a check gets the time of a stall back. A change MUST end on time: another replica may then take it over.
+    const isCheck = effect.type === "read" || effect.type === "poll";
+    const cancel = isCheck ? afterLimit(timers, limitMs, cut) : timers.after(limitMs, cut);
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
     const progress = createCallProgress(timers, (text) => void this.#recordProgress(run.id, effect, text));
     const authorizeCall = async (): Promise<void> => await checkBeforeCall(effect, run.id, this.#deps);

@@ -42,6 +42,25 @@ describe("vault.clocks", () => {
     expect(await read(ahead)).toMatchObject({ spread_seconds: spread, odd_names: odd, refused, ours_odd: ours });
   });
 
+  it("does not count a stall of sealwatch as a node's clock skew (P20)", async () => {
+    const fake = createFakeCluster(["sealed"]);
+    let now = SERVER_SECONDS * 1000 + 500;
+    const stalls = [20_000];
+    const nodes = fake.cluster.nodes.map((node) => ({
+      ...node,
+      health: async (options: Parameters<typeof node.health>[0]) => {
+        const health = { ...(await node.health(options)), serverTimeSeconds: Math.floor(now / 1000) };
+        now += stalls.shift() ?? 0;
+        return health;
+      },
+    }));
+    const clock = { now: () => now, runningTime: () => 0 };
+
+    const result = await clocks.read({ ...contextOf(fake), cluster: { ...fake.cluster, nodes }, clock }, {});
+
+    expect(result.nodes).toEqual([{ name: "vault-0", ahead_seconds: 0 }]);
+  });
+
   it("lists all nodes that respond, sealed ones too", async () => {
     expect(await read([1, undefined, -2])).toMatchObject({
       nodes: [

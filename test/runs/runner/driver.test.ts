@@ -1,7 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
+import type { Timers } from "../../../src/lib/clock.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { RunStore } from "../../../src/runs/runner/ports.ts";
-import { settled, T0 } from "./manual-time.ts";
+import { settled, T0, type ManualTime } from "./manual-time.ts";
 import {
   ABSENT,
   alice,
@@ -95,6 +96,42 @@ describe("an instance that carries runs", () => {
     await fixture.time.advance(MINUTE);
     expect(fixture.asked.filter((what) => what === "perform")).toHaveLength(1);
     expect((await openRun(first, runId)).phase).toMatchObject({ name: "gate", gate: { id: "remove.2", votes: [] } });
+  });
+
+  /** The process stalls for a minute during every limit in running time. */
+  function stallDuringLimits({ timers }: ManualTime): void {
+    const limit: Timers["after"] = (milliseconds, callback) => timers.after(milliseconds + MINUTE, callback);
+    Object.assign(timers, { limit });
+  }
+
+  it("gives a read the time of a stall back (P20)", async () => {
+    const fixture = createRunnerFixture(runbookOf(ABSENT));
+    stallDuringLimits(fixture.time);
+    const signals: AbortSignal[] = [];
+    fixture.outside.read = async (signal) => {
+      signals.push(signal);
+      return await hanging(signal);
+    };
+    await started(await fixture.begun());
+
+    await fixture.time.advance(30 * SECOND);
+
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+  });
+
+  it("ends a call on time despite a stall, and does not make it again (P20)", async () => {
+    const fixture = createRunnerFixture();
+    stallDuringLimits(fixture.time);
+    fixture.outside.perform = hanging;
+    const first = await fixture.begun();
+    const runId = await started(first);
+    await approved(first, runId);
+
+    await fixture.time.leap(30 * SECOND);
+
+    expect((await openRun(first, runId)).phase).toMatchObject({ name: "probing", cause: "no-answer" });
+    await fixture.time.advance(2 * MINUTE);
+    expect(fixture.asked.filter((what) => what === "perform")).toHaveLength(1);
   });
 
   it("cancels what is no longer wanted, and does not record its late result", async () => {
