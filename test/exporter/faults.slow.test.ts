@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, it } from "@jest/globals";
+import { systemClock } from "../../src/app/system.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
+import { timeoutSignal } from "../../src/lib/running-time.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
@@ -33,11 +35,11 @@ const scrape = async (cluster: VaultCluster, mode: "off" | "all"): Promise<strin
     clusters: [cluster],
     collectors,
     passthrough: { mode, include: [], exclude: [] },
-    clock: { now: () => Date.now() },
+    clock: systemClock,
   });
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "4", Accept: "text/plain" };
-  // A busy machine may add to the 4 s. A scrape that does not keep to them takes 9 s, its default.
-  const response = await fetch(`${served.url}/metrics`, { headers, signal: AbortSignal.timeout(8000) });
+  // In running time, to which a busy machine adds little. A scrape that does not keep to the 4 s takes 9 s, its default.
+  const response = await fetch(`${served.url}/metrics`, { headers, signal: timeoutSignal(5000) });
   expect(response.status).toBe(200);
   return await response.text();
 };
