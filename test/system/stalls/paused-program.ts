@@ -1,21 +1,18 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "@jest/globals";
 import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { packageRoot } from "../../../src/lib/package/files.ts";
 import { call } from "../../cli/captured-io.ts";
 import { createDice } from "../../support/dice.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
+import { install, type Cluster, type Installation } from "../../support/program/install.ts";
+import { MAIN, serveProcess } from "../../support/program/serve-process.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { writeRules } from "../../support/rules.ts";
-import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { serveProcess } from "../acceptance/served-process.ts";
 import { startApplication } from "../outages/application.ts";
 import { PAUSE_MS, startPauser, type Pauser } from "./pauser.ts";
 
@@ -25,24 +22,20 @@ const SCRAPE_MS = 10_000;
 /** About as many as a poll of three nodes has. */
 const MOST_PIECES = 40;
 
-type Site = {
-  readonly pauser: Pauser;
-  readonly directory: string;
-  readonly file: string;
-  readonly env: Record<string, string>;
-};
+type Site = Installation<Cluster>;
 
 /** Pauses `serve` and `status` this often each, beside a healthy cluster in which an application writes. */
 export async function expectNoBlame(product: ServerProduct, pauses: number): Promise<void> {
-  await using home = await temporaryDirectory();
   await using cluster = await openBaoForTest({ product, nodes: 3, tls: true });
   using _application = await startApplication(cluster);
   using forServe = await startPauser(cluster);
   using forStatus = await startPauser(cluster);
+  await using server = await installBehind(forServe, cluster);
+  await using terminal = await installBehind(forStatus, cluster);
 
   const [ofServe, ofStatus] = await Promise.all([
-    pauseServe(await configure(cluster, forServe, join(home.path, "serve")), pauses),
-    pauseStatus(await configure(cluster, forStatus, join(home.path, "status")), pauses),
+    pauseServe(server, forServe, pauses),
+    pauseStatus(terminal, forStatus, pauses),
   ]);
 
   expect({ serve: ofServe, status: ofStatus.paused }).toEqual({
@@ -65,22 +58,13 @@ export async function expectNoBlame(product: ServerProduct, pauses: number): Pro
   });
 }
 
-async function configure(cluster: OpenBaoCluster, pauser: Pauser, directory: string): Promise<Site> {
-  const file = join(directory, "sealwatch.json");
-  const config = {
-    listen: "127.0.0.1:0",
-    store: { path: join(directory, "sealwatch.db") },
-    clusters: [{ name: "prod", nodes: pauser.nodes, tls: { caFile: cluster.caFile }, token: { env: "VAULT" } }],
-    // Every scrape makes every read.
-    exporter: { readInterval: "0s" },
-  };
-  await mkdir(directory);
-  await writeFile(file, JSON.stringify(config));
-  const policy = await call(["policy", "exporter", "--config", file], { VAULT: "none yet" });
-  return { pauser, directory, file, env: { VAULT: await cluster.createToken(policy.out) } };
+/** The installation does not own the cluster. Every scrape makes every read. */
+async function installBehind({ nodes }: Pauser, cluster: OpenBaoCluster): Promise<Site> {
+  const borrowed = { ...cluster, nodes, [Symbol.asyncDispose]: async () => {} };
+  return await install(borrowed, { readInterval: "0s", entry: () => ({ backups: [] }) });
 }
 
-async function pauseServe({ pauser, directory, file, env }: Site, pauses: number) {
+async function pauseServe({ directory, configFile: file, env }: Site, pauser: Pauser, pauses: number) {
   await using served = await serveProcess(file, env);
   await using prometheus = await startPrometheus({
     directory,
@@ -115,11 +99,11 @@ async function pauseServe({ pauser, directory, file, env }: Site, pauses: number
 }
 
 /** Runs `status` again and again, and pauses each run as often as it has calls left. The last run has no pause. */
-async function pauseStatus({ pauser, file, env }: Site, pauses: number) {
+async function pauseStatus({ configFile: file, env }: Site, pauser: Pauser, pauses: number) {
   const dice = createDice(2);
   let done = 0;
   const run = async () => {
-    const args = [join(packageRoot, "src/main.ts"), "status", "--json", "--config", file];
+    const args = [MAIN, "status", "--json", "--config", file];
     const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
     const ended = Promise.all([text(child.stdout), once(child, "exit")]);
     while (done < pauses && (await pauser.pauseAfter(dice.below(MOST_PIECES), child.pid ?? Number.NaN, ended))) done++;
