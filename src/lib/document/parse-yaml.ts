@@ -126,7 +126,7 @@ function syntaxFindings(file: string, { document, lines }: LocatedDocument): rea
 }
 
 /**
- * Finds unknown anchors, which the parser accepts, and duplicate keys, for which the parser's own check takes quadratic
+ * Finds unknown anchors, which the parser accepts, and duplicate keys, for which the parser's own checks take quadratic
  * time.
  */
 function nodeFindings(file: string, { document, lines }: LocatedDocument): readonly Finding[] {
@@ -134,8 +134,11 @@ function nodeFindings(file: string, { document, lines }: LocatedDocument): reado
   let aliases = 0;
   const add = (node: Node, rule: string, message: string): void =>
     void findings.push({ ...finding(file, positionAt(lines, node.range?.[0] ?? 0), message), rule });
+  const anchors = new Set<string | undefined>();
   visit(document, {
-    Map(_key, { items }) {
+    Value: (_key, { anchor }) => void anchors.add(anchor),
+    Map(_key, { anchor, items }) {
+      anchors.add(anchor);
       const seen = new Set<unknown>();
       for (const { key } of items) {
         if (!isScalar(key)) continue;
@@ -149,8 +152,7 @@ function nodeFindings(file: string, { document, lines }: LocatedDocument): reado
         add(alias, "yaml-syntax", `there are more than ${MAX_ALIASES} aliases`);
         return visit.BREAK;
       }
-      if (alias.resolve(document) === undefined)
-        add(alias, "yaml-syntax", `no anchor "&${alias.source}" stands before this`);
+      if (!anchors.has(alias.source)) add(alias, "yaml-syntax", `no anchor "&${alias.source}" stands before this`);
       return undefined;
     },
   });
