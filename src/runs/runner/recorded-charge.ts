@@ -7,7 +7,7 @@ import { childPath, firstStepOfPhase, plainPath, stepAtPath } from "../../runboo
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
 import { isWithdrawn } from "../engine/guard.ts";
-import type { OpenRun, Phase } from "../engine/run.ts";
+import type { OpenRun, Phase, Run } from "../engine/run.ts";
 import { isAtWork } from "../engine/same-work.ts";
 
 const STATUSES: Readonly<Partial<Record<Phase["name"], RecordedCharge["status"]>>> = {
@@ -19,8 +19,7 @@ const STATUSES: Readonly<Partial<Record<Phase["name"], RecordedCharge["status"]>
 };
 
 /** Undefined unless the run's runbook, or an included one that is running, has taken charge of the cluster. */
-export function recordedChargeOf(events: readonly RunEvent[]): RecordedCharge | undefined {
-  const run = replay(events);
+export function recordedChargeOf(events: readonly RunEvent[], run: Run = replay(events)): RecordedCharge | undefined {
   if (run.status !== "open" || !isAtWork(run)) return undefined;
   const charges = runningRunbooks(run).flatMap((running) => chargeTakenBy(run, running) ?? []);
   const [charge] = charges.toSorted(byReach);

@@ -4,6 +4,8 @@ import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
 import { chargeDeclarationOf, RELEASED_UPGRADE_CHECK } from "../../runbook/in-charge.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
+import { replay } from "../engine/evolve.ts";
+import type { Run } from "../engine/run.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
 import { recordedChargeOf } from "./recorded-charge.ts";
 
@@ -11,9 +13,12 @@ import { recordedChargeOf } from "./recorded-charge.ts";
 const MAX_RUNS = 200;
 
 type Runs = Pick<RunStore, "list" | "read">;
-type CachedRun = { readonly version: number; readonly run: RecordedRun | undefined };
+/** `hash` is that of the last event, and `state` what the events add up to. */
+type History = { readonly events: readonly RunEvent[]; readonly hash: string | undefined; readonly state: Run };
+/** Only an open run keeps its history. */
+type CachedRun = { readonly version: number; readonly run: RecordedRun | undefined; readonly history?: History };
 
-/** Reads the runs of a cluster that are open or have ended since then. Events are read only if the run has changed. */
+/** Reads the runs of a cluster that are open or have ended since then. Only new events are read. */
 export function createRecordedRuns(): (
   store: Runs,
   cluster: string,
@@ -29,15 +34,40 @@ export function createRecordedRuns(): (
       const { id, version, summary } = listed;
       if ((summary.finishedAt ?? Infinity) < since) continue;
       const before = byCluster.get(cluster)?.get(id);
-      known.set(id, before?.version === version ? before : { version, run: await readRun(store, listed) });
+      known.set(id, before?.version === version ? before : await readRun(store, listed, before?.history));
     }
     byCluster.set(cluster, known);
     return [...known.values()].flatMap(({ run }) => run ?? []);
   };
 }
 
-async function readRun(store: Runs, { id, summary }: ListedRun): Promise<RecordedRun | undefined> {
-  const events = (await store.read(id)).map(({ event }) => event);
+async function readRun(store: Runs, listed: ListedRun, known: History | undefined): Promise<CachedRun> {
+  const { id, version, summary } = listed;
+  if (summary.finishedAt !== undefined) {
+    const events = (await store.read(id)).map(({ event }) => event);
+    return { version, run: recordOf(listed, events, undefined) };
+  }
+  const history = await readHistory(store, id, known);
+  return { version, run: recordOf(listed, history.events, history.state), history };
+}
+
+/** Reads the last known event again: its hash proves that the new events continue the known ones. */
+async function readHistory(store: Runs, id: string, known: History | undefined): Promise<History> {
+  const stored = await store.read(id, known?.events.length);
+  if (known !== undefined && stored[0]?.hash !== known.hash) return await readHistory(store, id, undefined);
+  const added = stored.slice(known === undefined ? 0 : 1).map(({ event }) => event);
+  return {
+    events: [...(known?.events ?? []), ...added],
+    hash: stored.at(-1)?.hash,
+    state: replay(added, known?.state),
+  };
+}
+
+function recordOf(
+  { id, summary }: ListedRun,
+  events: readonly RunEvent[],
+  open: Run | undefined,
+): RecordedRun | undefined {
   const [first] = events;
   if (first?.type !== "RunStarted" || first.dryRun === true) return undefined;
   const procedures = proceduresOf(first, events);
@@ -49,7 +79,7 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
     startedAt: summary.startedAt,
     outcome: summary.finishedAt === undefined ? "" : summary.state,
     procedures,
-    charge: summary.finishedAt === undefined && procedures.length > 0 ? recordedChargeOf(events) : undefined,
+    charge: open !== undefined && procedures.length > 0 ? recordedChargeOf(events, open) : undefined,
     ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
     calls: events.flatMap((event, index) =>

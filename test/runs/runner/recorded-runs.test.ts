@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
 import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import { createRecordedRuns } from "../../../src/runs/runner/recorded-runs.ts";
+import { started } from "../../slack/timeline.ts";
 
 const STARTED = {
   type: "RunStarted",
@@ -71,4 +72,22 @@ it.each([
   expect(await recorded(STARTED, included, { ...outage, result }, outage)).toMatchObject([
     { version: "2.7.2", isVersionRequired },
   ]);
+});
+
+it("reads only the new events of an open run, and all of them if the store has been restored", async () => {
+  const [first, reads] = [{ event: started("run-1"), hash: "start" }, [] as (number | undefined)[]];
+  const attempt = (at: number) => ({ event: { ...ATTEMPT, at }, hash: `attempt at ${at}` });
+  const read = createRecordedRuns();
+  const callsIn = async (...stored: readonly object[]) => {
+    const store = {
+      list: async ({ open }: { open: boolean }) => (open ? [{ id: "run-1", version: stored.length, summary: {} }] : []),
+      read: async (_id: string, from?: number) => (reads.push(from), stored.slice((from ?? 1) - 1)),
+    };
+    return (await read(store as unknown as RunStore, "prod", 0))[0]?.calls.map(({ at }) => at);
+  };
+
+  expect(await callsIn(first, attempt(2))).toEqual([2]);
+  expect(await callsIn(first, attempt(2), attempt(3))).toEqual([2, 3]);
+  expect(reads).toEqual([undefined, 2]);
+  expect(await callsIn(first, attempt(4), attempt(5), attempt(6))).toEqual([4, 5, 6]);
 });
