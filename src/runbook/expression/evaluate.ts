@@ -1,12 +1,12 @@
 import { EvaluationError } from "@marcbachmann/cel-js";
 import { FailureError } from "../../lib/failure.ts";
-import type { Json } from "../../lib/json.ts";
+import { isRecord, type Json } from "../../lib/json.ts";
 import { redact } from "../../lib/secret.ts";
 import { CLOCK } from "./built-ins.ts";
 import type { ExpectedType, Expression } from "./compile-expression.ts";
 import { fromCel, rootPath, toCel, ValueMismatch, type Extent } from "./environment.ts";
 import { COMMANDS } from "./server-commands.ts";
-import { estimateCost, MAX_COST, MAX_TEXT, readChain, stepReferences } from "./syntax-tree.ts";
+import { estimateCost, MAX_COST, MAX_TEXT, readChain, references, stepReferences } from "./syntax-tree.ts";
 
 export type ExpressionValues = { readonly [name: string]: Json };
 
@@ -44,7 +44,9 @@ export function evaluateCondition(expression: Expression, values: ExpressionValu
   return evaluate(expression, values) === true;
 }
 
-function prepare({ scope, cel, cost }: Expression, values: ExpressionValues): Record<string, unknown> {
+function prepare(expression: Expression, given: ExpressionValues): Record<string, unknown> {
+  const { scope, cel, cost } = expression;
+  const values = withOnlyReadSteps(expression, given);
   const extent: Extent = { longestList: 0, textLength: 0 };
   const prepared: Record<string, unknown> = { [CLOCK]: values[CLOCK], [COMMANDS]: values[COMMANDS] };
   for (const [name, type] of Object.entries(scope)) {
@@ -55,6 +57,20 @@ function prepare({ scope, cel, cost }: Expression, values: ExpressionValues): Re
   if (estimateCost(cost, extent) > MAX_COST)
     throw new ValueMismatch(`the lists are too long for it (${extent.longestList} items in the longest)`);
   return prepared;
+}
+
+const referencesToSteps = new WeakMap<Expression, readonly (string | undefined)[]>();
+
+/** Converting the results of all earlier steps would cost more than the evaluation. */
+function withOnlyReadSteps(expression: Expression, values: ExpressionValues): ExpressionValues {
+  const read =
+    referencesToSteps.get(expression) ??
+    references(expression.text).flatMap(({ path: [root, step] }) => (root === "steps" ? [step] : []));
+  referencesToSteps.set(expression, read);
+  const { steps } = values;
+  // A reference without a step's name, as in `steps[name]`, may read any.
+  if (!isRecord(steps) || read.includes(undefined)) return values;
+  return { ...values, steps: Object.fromEntries(Object.entries(steps).filter(([id]) => read.includes(id))) };
 }
 
 function failure({ source }: Expression, error: unknown): FailureError {

@@ -25,6 +25,13 @@ function failureOf(text: string, held: { readonly [name: string]: Json }, expect
 }
 
 describe("evaluate", () => {
+  it.each(["steps.seal.type", "steps['seal'].type", "steps.?seal.?type.orValue('')", "[steps][0].seal.type"])(
+    "finds the step that %s reads",
+    (text) => {
+      expect(evaluate(compile(text), values)).toBe("shamir");
+    },
+  );
+
   it.each<{ name: string; text: string; gives: Json }>([
     { name: "a whole number", text: "result.progress + 1", gives: 3 },
     { name: "a double", text: "result.lag * 2.0", gives: 3 },
