@@ -1,3 +1,4 @@
+import { withoutLimits } from "../lib/running-time.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
@@ -30,6 +31,8 @@ export type TestExecution = {
   /** The events, in the batches in which they were stored. */
   readonly appends: readonly (readonly RunEvent[])[];
   readonly boundaries: Boundaries;
+  /** The step of each call that was sent, whether it arrived or not. */
+  readonly callSteps: readonly string[];
   readonly crashed: boolean;
   /** The type of the last event that was stored before the crash. */
   readonly lastEvent: string | undefined;
@@ -42,8 +45,6 @@ export type TestExecution = {
 
 /** A run without an event for this long is taken to be stuck for good. */
 const MAX_IDLE_MS = 2 * 3_600_000;
-/** The time between a crash and the start of the next instance. */
-const RESTART_MS = 1000;
 /** A test takes a few hundred iterations; this many mean an endless loop. */
 const MAX_ITERATIONS = 50_000;
 
@@ -53,15 +54,17 @@ export async function executeTest(
   crash?: CrashPoint,
   peopleOf: typeof createScriptedUsers = createScriptedUsers,
 ): Promise<TestExecution> {
-  const environment = await createTestEnvironment(prepared, crash);
-  const show = new TestExecutor(prepared, environment, peopleOf(prepared, environment));
-  try {
-    await show.start();
-    await show.run();
-    return await show.end();
-  } finally {
-    environment.store.close();
-  }
+  return await withoutLimits(async () => {
+    const environment = await createTestEnvironment(prepared, crash);
+    const show = new TestExecutor(prepared, environment, peopleOf(prepared, environment));
+    try {
+      await show.start();
+      await show.run();
+      return await show.end();
+    } finally {
+      environment.store.close();
+    }
+  });
 }
 
 class TestExecutor {
@@ -135,7 +138,8 @@ class TestExecutor {
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
       unchecked: this.#people.unchecked?.(),
       appends: this.#environment.appends(),
-      boundaries: { appends: this.#environment.appends().length, calls: this.#environment.leftCalls() },
+      boundaries: { appends: this.#environment.appends().length, calls: this.#environment.callSteps().length },
+      callSteps: this.#environment.callSteps(),
       crashed: this.#environment.crashed(),
       lastEvent: this.#environment.lastEvent(),
       leftToPeople: this.#left,
@@ -149,8 +153,9 @@ class TestExecutor {
     while (this.#environment.underWay() > 0 && this.#environment.time.jump()) await this.#settle();
   }
 
+  /** Takes no time, so that the run meets the same cluster as without the crash. */
   async #restart(): Promise<void> {
-    this.#environment.time.pass(RESTART_MS);
+    await this.#environment.store.holders.leave(this.#instance.holder);
     this.#instances++;
     this.#instance = this.#open();
     void this.#instance.service.begin();
@@ -165,33 +170,15 @@ class TestExecutor {
     return run.status === "none" ? undefined : run;
   }
 
-  /**
-   * Resolves when nothing more can happen until virtual time moves on. Work that waits on the real clock is waited for,
-   * and virtual time advances by the same amount.
-   */
+  /** Resolves when nothing more can happen until virtual time moves on. Real work takes no virtual time. */
   async #settle(): Promise<void> {
-    await this.#quiet();
-    const since = performance.now();
-    for (let waited = 0; this.#instance.busy() > 0 && this.#instance.hanging() === 0;) {
-      await new Promise((resolve) => void setTimeout(resolve, 1));
-      const passed = Math.round(performance.now() - since - LOADING_MS);
-      if (passed > waited) this.#environment.time.pass(passed - waited);
-      waited = Math.max(waited, passed);
-      await this.#quiet();
-    }
-  }
-
-  async #quiet(): Promise<void> {
     for (let quiet = 0; quiet < 2;) {
       const before = this.#environment.activity();
       await new Promise((resolve) => void setImmediate(resolve));
-      quiet = this.#environment.activity() === before ? quiet + 1 : 0;
+      quiet = this.#environment.activity() === before && !this.#instance.isWorking() ? quiet + 1 : 0;
     }
   }
 }
-
-/** Modules are loaded on first use; this much real time is not counted as the test's time. */
-const LOADING_MS = 250;
 
 function lastOf({ events }: TestEnvironment): number {
   return events.at(-1)?.at ?? 0;

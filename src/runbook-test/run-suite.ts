@@ -40,8 +40,6 @@ export type SuiteResult = {
 type SuiteOptions = {
   /** Runs each test again for every point at which the process can be killed. */
   readonly crashEverywhere: boolean;
-  /** Leaves some of those points out; default: none. */
-  readonly choosePoints?: (all: readonly CrashPoint[], result: TestExecution) => readonly CrashPoint[];
   readonly wanted: (name: string) => boolean;
   readonly played?: (result: TestResult) => void;
 };
@@ -84,7 +82,7 @@ function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonl
 async function resultOf(
   prepared: PreparedTest,
   execution: TestExecution,
-  { crashEverywhere, choosePoints = (all) => all }: SuiteOptions,
+  { crashEverywhere }: SuiteOptions,
 ): Promise<TestResult> {
   const { name } = prepared.test;
   const differences = evaluateTest(execution, prepared);
@@ -97,11 +95,12 @@ async function resultOf(
   if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
   return {
     ...passed,
-    ...(await crashAt(choosePoints(crashPoints(execution.boundaries), execution), prepared, execution)),
+    ...(await crashAt(crashPoints(execution.boundaries), prepared, execution)),
   };
 }
 
-async function crashAt(
+/** Runs a test again for each of these points. `whole` is its execution without a crash. */
+export async function crashAt(
   points: readonly CrashPoint[],
   prepared: PreparedTest,
   whole: TestExecution,
@@ -180,7 +179,7 @@ function kindOf(event: RunEvent): string {
   return event.type === "StepSucceeded" && event.unexpected === true ? "NotAsExpected" : event.type;
 }
 
-export function stepOf(event: RunEvent): string {
+function stepOf(event: RunEvent): string {
   if ("step" in event) return event.step;
   return event.type === "GateOpened" ? event.gate.id : "gate" in event ? event.gate : "";
 }

@@ -9,7 +9,7 @@ import {
   type AutopilotState,
   type RaftConfiguration,
 } from "./endpoints/raft.ts";
-import { sealNode, sysSealStatus, type SysSealStatus } from "./endpoints/seal.ts";
+import { sealNode, sysSealStatus, type SealOptions, type SysSealStatus } from "./endpoints/seal.ts";
 import { readOperateCapabilities, type Capabilities } from "./endpoints/tokens.ts";
 
 /** One server, or the only configured address. A new endpoint needs no new method here. */
@@ -37,7 +37,7 @@ export type VaultNode = {
   // THESE THREE NEED AN APPROVAL. They send the token for actions, and `guardCluster` checks each of them.
   readonly change: <T>(change: Change<T>, options?: CallOptions) => Promise<T>;
   /** Not a `Change`, because it retries. */
-  readonly seal: (options?: CallOptions) => Promise<void>;
+  readonly seal: (options?: SealOptions) => Promise<void>;
   /** Changes nothing, but reads the whole storage. */
   readonly streamRaftSnapshot: (options?: CallOptions) => Promise<VaultStream>;
 };

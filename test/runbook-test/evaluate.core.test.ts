@@ -10,22 +10,22 @@ import { handedOver } from "./hand-over.ts";
 
 const responseLost = { kind: "call", number: 1, fate: "answered" } as const;
 
-/** The action with a probe that lies as soon as half a minute has passed: what took effect is called not done. */
+/** The action with a probe that lies until a call has been answered: what took effect is called not done. */
 async function withForgetfulProbe(): Promise<PreparedTest> {
   const real = actions.get("vault.step-down");
   if (real === undefined) throw new Error("there is no vault.step-down");
+  let isAnswered = false;
   const forgetful: Action = {
     ...real,
     preconditions: async () => [],
     perform: async (context, input) => {
       const active = await context.cluster.activeNode({ signal: context.signal });
       await active.change(leaderStepDown, { signal: context.signal });
+      isAnswered = true;
       return input;
     },
     probe: async (context, input, attempt) =>
-      context.clock.now() - attempt.at > 30_000
-        ? { verdict: "not-done", evidence: "it looks as before" }
-        : await real.probe(context, input, attempt),
+      isAnswered ? await real.probe(context, input, attempt) : { verdict: "not-done", evidence: "it looks as before" },
   };
   return { ...(await handedOver()), actions: new Map([...actions, [real.name, forgetful]]) };
 }

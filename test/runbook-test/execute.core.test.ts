@@ -11,7 +11,7 @@ describe("executeTest", () => {
     const [first, second] = [await executeTest(await handedOver()), await executeTest(await handedOver())];
     expect(first.problems).toEqual([]);
     expect(first.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(second.events.map(({ type }) => type)).toEqual(first.events.map(({ type }) => type));
+    expect(second.events).toEqual(first.events);
   });
 
   const problems: readonly { name: string; people: readonly Interaction[]; problem: string }[] = [
@@ -94,7 +94,7 @@ describe("executeTest", () => {
 });
 
 describe("a play in which the program is killed", () => {
-  it("is carried on by another instance after the lease, which calls nothing again that took effect", async () => {
+  it("is carried on by another instance, which calls nothing again that took effect", async () => {
     const execution = await executeTest(await handedOver(), { kind: "call", number: 1, fate: "answered" });
     expect(execution).toMatchObject({ crashed: true, problems: [], brokenAt: undefined, lastEvent: "StepAttempted" });
     expect(execution.calls).toHaveLength(1);
@@ -125,5 +125,12 @@ describe("a play in which the program is killed", () => {
       expect(execution.crashed).toBe(true);
       expect(execution.problems).toEqual([]);
     }
+  });
+
+  it("loses no time by the restart", async () => {
+    const whole = await executeTest(await handedOver());
+    const { events, crashed } = await executeTest(await handedOver(), { kind: "append", number: 2 });
+    expect(crashed).toBe(true);
+    expect(events.at(-1)?.at).toBe(whole.events.at(-1)?.at);
   });
 });

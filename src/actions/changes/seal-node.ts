@@ -5,7 +5,7 @@ import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
-import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { nodeRead, orUnknown, pause, refusedCall } from "../shared/calls.ts";
 import { cliCommand } from "../shared/manual-command.ts";
 import { readNodeState, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
@@ -47,7 +47,7 @@ export const sealNode = defineAction({
         `cannot seal ${node}: it is a standby, and Vault seals the active node only; stop its process instead`,
       );
     }
-    await target.seal({ signal: context.signal });
+    await target.seal({ signal: context.signal, pause: async (milliseconds) => await pause(context, milliseconds) });
     return { sealed: node };
   },
   manualCommand: async (context, { node }) =>

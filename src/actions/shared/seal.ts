@@ -102,7 +102,8 @@ async function sealIfUnsealed(context: ActionContext, reading: NodeReading): Pro
 
 export async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSeal> {
   try {
-    await node.seal(await auditedCall(context, { signal: context.signal }));
+    const call = await auditedCall(context, { signal: context.signal });
+    await node.seal({ ...call, pause: async (milliseconds) => await pause(context, milliseconds) });
     return { node, called: true, result: "sealed", failure: undefined };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;

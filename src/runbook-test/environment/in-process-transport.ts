@@ -1,3 +1,6 @@
+// The transport would load it with the first request, whose turn would then depend on the disk.
+// oxlint-disable-next-line import/no-unassigned-import
+import "node-vault";
 import type { Dispatcher } from "undici";
 import { AUDITED_CALL_MS } from "../../actions/shared/calls.ts";
 import { SLOW_READ_TIMEOUT_MS } from "../../diagnosis/diagnosis.ts";
@@ -27,10 +30,7 @@ export type Reply =
   | { readonly kind: "refused" }
   | { readonly kind: "frozen"; readonly thawed: Promise<void> };
 
-/**
- * Shorter than the real transport's timeout. Code that queries all nodes gives the last one half a second of real time,
- * and real time hardly passes in a runbook test.
- */
+/** Stands for the limit of any ordinary call. The callers' own limits are in real time, and never expire in a test. */
 const TIMEOUT_MS = 2000;
 
 /** Delivers requests to simulated nodes inside the process. */

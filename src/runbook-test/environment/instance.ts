@@ -23,10 +23,9 @@ import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 /** One simulated sealwatch process. After it has died, nothing that it started has any further effect. */
 export type Instance = {
   readonly service: RunningService;
-  /** How many reads and calls are in progress. */
-  readonly busy: () => number;
-  /** How many requests are waiting for a hanging node, on virtual time. */
-  readonly hanging: () => number;
+  readonly holder: string;
+  /** Whether work is under way that ends without virtual time moving on. */
+  readonly isWorking: () => boolean;
   readonly died: Promise<void>;
   /** Ends it like a kill signal. */
   readonly end: () => void;
@@ -43,6 +42,41 @@ export function createInstance({ environment, prepared, number }: InstanceOption
   const { entry, compile, checks, actions, setting, test, own } = prepared;
   const lifetime = createLifetime();
   const timers = killableTimers(environment, lifetime);
+  const cluster = connectCluster(environment, setting, timers, lifetime);
+  let ids = 0;
+  const holder = `instance-${number}`;
+  const service = createRunService({
+    store: killableRuns(environment, lifetime),
+    locks: killable(environment.store.locks, lifetime),
+    holders: killable(environment.store.holders, lifetime),
+    holder,
+    services: {
+      ...servicesOf(environment, setting),
+      ...virtualServices(environment, { own, setting }, timers, lifetime),
+      ...simulatedDiagnosis(environment, setting, TEST_START),
+    },
+    checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, lifetime)])),
+    actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, lifetime)])),
+    clusters: new Map([[environment.name, knownAtStart(cluster, environment, setting)]]),
+    clock: environment.time.clock,
+    timers,
+    logger: silentLogger,
+    catalog: () => new Map([[entry.runbook.id, entry]]),
+    compile,
+    ids: { next: (kind) => `${kind}-${++ids}` },
+    site: () => setting,
+    breakGlass: () => test.breakGlass,
+  });
+  const isWorking = (): boolean => lifetime.isWorking() || environment.snapshots?.isVerifying() === true;
+  return { service, holder, isWorking, died: lifetime.died, end: lifetime.end };
+}
+
+function connectCluster(
+  environment: TestEnvironment,
+  setting: ClusterSetting,
+  timers: Timers,
+  lifetime: Lifetime,
+): VaultCluster {
   const { name } = environment;
   const cluster = createVaultCluster(
     {
@@ -74,30 +108,7 @@ export function createInstance({ environment, prepared, number }: InstanceOption
     },
   );
   if (setting.balancer === true) showAsBalancer(cluster, setting);
-  let ids = 0;
-  const service = createRunService({
-    store: killableRuns(environment, lifetime),
-    locks: killable(environment.store.locks, lifetime),
-    holders: killable(environment.store.holders, lifetime),
-    holder: `instance-${number}`,
-    services: {
-      ...servicesOf(environment, setting),
-      ...virtualServices(environment, { own, setting }, timers, lifetime),
-      ...simulatedDiagnosis(environment, setting, TEST_START),
-    },
-    checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, lifetime)])),
-    actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, lifetime)])),
-    clusters: new Map([[name, knownAtStart(cluster, environment, setting)]]),
-    clock: environment.time.clock,
-    timers,
-    logger: silentLogger,
-    catalog: () => new Map([[entry.runbook.id, entry]]),
-    compile,
-    ids: { next: (kind) => `${kind}-${++ids}` },
-    site: () => setting,
-    breakGlass: () => test.breakGlass,
-  });
-  return { service, busy: lifetime.busy, hanging: lifetime.hanging, died: lifetime.died, end: lifetime.end };
+  return cluster;
 }
 
 function killableTimers({ time }: TestEnvironment, lifetime: Lifetime): Timers {
@@ -140,8 +151,8 @@ type Lifetime = {
   readonly died: Promise<void>;
   /** Never settles: a dead process waits for this. */
   readonly never: () => Promise<never>;
-  readonly busy: () => number;
-  readonly hanging: () => number;
+  /** Whether a read or a call is in progress while nothing waits for virtual time. */
+  readonly isWorking: () => boolean;
   readonly hangs: () => () => void;
   readonly work: <T>(task: () => Promise<T>) => Promise<T>;
 };
@@ -159,8 +170,7 @@ function createLifetime(): Lifetime {
     },
     died,
     never: async () => await new Promise<never>(() => {}),
-    busy: () => (living ? busy : 0),
-    hanging: () => hanging,
+    isWorking: () => living && busy > 0 && hanging === 0,
     hangs: () => {
       hanging++;
       return () => void hanging--;

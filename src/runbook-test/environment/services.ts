@@ -11,27 +11,43 @@ import type { ClusterSetting } from "../cluster-setting.ts";
 /** The raft index of the snapshots that exist when a test begins. */
 const INDEX = 30;
 
+export type MemorySnapshots = SnapshotStore & {
+  /** zlib works in the thread pool, and virtual time must wait for it even while a node hangs. */
+  readonly isVerifying: () => boolean;
+};
+
 /**
  * Keeps snapshots in memory, starting with valid ones of these names. Saved snapshots are verified as in production.
  */
-export function createMemorySnapshots(names: readonly string[]): SnapshotStore {
-  const held = new Map<string, Promise<VerifiedSnapshot>>();
-  const signal = new AbortController().signal;
-  for (const name of names) held.set(name, readSnapshot(oneOf(snapshotArchive(INDEX)), { signal }));
+export function createMemorySnapshots(names: readonly string[]): MemorySnapshots {
+  let verifying = 0;
+  const verify: typeof readSnapshot = async (file, options) => {
+    // The download may wait for virtual time, so it ends first.
+    const chunks = await Array.fromAsync(file);
+    verifying++;
+    try {
+      return await readSnapshot(streamOf(chunks), options);
+    } finally {
+      verifying--;
+    }
+  };
+  const held = new Map<string, VerifiedSnapshot>();
   return {
     where: "the backups of a rehearsal",
     save: async (name, content, options) => {
-      const read = await readSnapshot(content, options);
-      if (held.has(name)) throw nameTakenError(name);
-      held.set(name, Promise.resolve(read));
+      const read = await verify(content, options);
+      if (held.has(name) || names.includes(name)) throw nameTakenError(name);
+      held.set(name, read);
       return read;
     },
-    find: async (name) => await held.get(name),
+    find: async (name, options) =>
+      names.includes(name) ? await verify(streamOf([snapshotArchive(INDEX)]), options) : held.get(name),
+    isVerifying: () => verifying > 0,
   };
 }
 
-async function* oneOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  yield bytes;
+async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
 }
 
 function nameTakenError(name: string): FailureError {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { Clock } from "../../lib/clock.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { handleRoute, handleRequest } from "../../sandbox/vault/handle-request.ts";
@@ -123,6 +124,7 @@ function createTestSimulation(setting: ClusterSetting, clock: Clock): Simulation
   const state = createState(
     {
       clock,
+      newId: createRepeatableIds(),
       names: nodeNames(setting),
       storage,
       nonVoters: setting.nonVoters,
@@ -155,6 +157,16 @@ function createTestSimulation(setting: ClusterSetting, clock: Clock): Simulation
     thawed: new Map(),
     latencyMs: 0,
   };
+}
+
+/** Gives the same UUIDs in every execution, because they show in a run's texts. */
+function createRepeatableIds(): () => string {
+  let count = 0;
+  return () =>
+    createHash("sha256")
+      .update(String(++count))
+      .digest("hex")
+      .replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/u, "$1-$2-4$3-8$4-$5");
 }
 
 function timesOf({ version, electionTakes, votesAfter }: ClusterSetting) {

@@ -1,5 +1,4 @@
 import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
-import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import { createDiagnosisMemory, type DiagnosisMemory } from "../../diagnosis/diagnosis.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
@@ -16,7 +15,7 @@ import type { ChangeAt, PreparedTest } from "../test-file.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
 import { scriptedRequest } from "./scripted-vault.ts";
-import { createMemorySnapshots } from "./services.ts";
+import { createMemorySnapshots, type MemorySnapshots } from "./services.ts";
 import { createInProcessCluster, type InProcessCluster } from "./simulated-cluster.ts";
 import { createVirtualTime, type VirtualTime } from "./virtual-time.ts";
 
@@ -51,7 +50,7 @@ export type TestEnvironment = {
   readonly script: Script;
   readonly name: string;
   /** Undefined if the test configures no destination for snapshots. */
-  readonly snapshots: SnapshotStore | undefined;
+  readonly snapshots: MemorySnapshots | undefined;
   readonly events: readonly RunEvent[];
   readonly calls: readonly RecordedCall[];
   /** The test's changes that the cluster's state did not allow, as sentences. */
@@ -62,7 +61,8 @@ export type TestEnvironment = {
   /** The step whose call may have been in progress at the crash, if nothing may be able to tell what it did. */
   readonly diedInCallOf: () => string | undefined;
   readonly appends: () => readonly (readonly RunEvent[])[];
-  readonly leftCalls: () => number;
+  /** The step of each call that was sent, whether it arrived or not. */
+  readonly callSteps: () => readonly string[];
   /** How many of a dead process's calls have not reached the cluster yet. */
   readonly underWay: () => number;
   /** How many changes to the cluster are scheduled for later. */
@@ -133,7 +133,7 @@ class InMemoryEnvironment implements TestEnvironment {
   readonly cluster: InProcessCluster;
   readonly script: Script;
   readonly name: string;
-  readonly snapshots: SnapshotStore | undefined;
+  readonly snapshots: MemorySnapshots | undefined;
   readonly events: RunEvent[] = [];
   readonly calls: RecordedCall[] = [];
   readonly failedChanges: string[] = [];
@@ -144,7 +144,7 @@ class InMemoryEnvironment implements TestEnvironment {
   #pending = 0;
   #underWay = 0;
   readonly #appends: (readonly RunEvent[])[] = [];
-  #left = 0;
+  readonly #callSteps: string[] = [];
   #activity = 0;
   #crashed = false;
   #lastEvent: string | undefined;
@@ -170,7 +170,7 @@ class InMemoryEnvironment implements TestEnvironment {
   diedInCallOf = (): string | undefined => this.#diedInCallOf;
   lastEvent = (): string | undefined => this.#lastEvent;
   appends = (): readonly (readonly RunEvent[])[] => this.#appends;
-  leftCalls = (): number => this.#left;
+  callSteps = (): readonly string[] => this.#callSteps;
   underWay = (): number => this.#underWay;
   pendingChanges = (): number => this.#pending;
   activity = (): number => this.#activity;
@@ -205,10 +205,10 @@ class InMemoryEnvironment implements TestEnvironment {
 
   send = async <T>(arrive: DeliverCall<T>): Promise<T | undefined> => {
     this.#activity++;
-    this.#left++;
     const attempt = this.#attempt;
+    const number = this.#callSteps.push(attempt?.step ?? "");
     await this.#reactToCall("called");
-    const dies = this.#diesAt("call", this.#left);
+    const dies = this.#diesAt("call", number);
     if (dies?.kind === "call" && dies.fate === "lost") return undefined;
     if (dies?.kind === "call" && dies.fate === "late") {
       const left = (attempt?.attempt.deadline ?? 0) - this.time.clock.now();

@@ -71,6 +71,7 @@ function isOfServer({ product, major, isConfigured }: Route, { state, node }: Ro
 function fits(route: Route, path: string): boolean {
   if (route.path.endsWith("*")) return path.startsWith(route.path.slice(0, -1));
   if (!route.path.includes("+")) return route.path === path;
+  if (!path.startsWith(route.path.slice(0, route.path.indexOf("+")))) return false;
   const wanted = route.path.split("/");
   const segments = path.split("/");
   const same = (part: string, at: number): boolean => part === segments[at] || (part === "+" && segments[at] !== "");

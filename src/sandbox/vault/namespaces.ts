@@ -22,6 +22,7 @@ function ancestorsOf(path: string): readonly string[] {
 type NamespacedPath = { readonly namespace: string; readonly path: string };
 
 export function splitNamespace({ system }: SimulatedClusterState, whole: string): NamespacedPath {
+  if (system.namespaces.size === 0) return { namespace: "", path: whole };
   const namespace = ancestorsOf(whole).findLast((path) => system.namespaces.has(path)) ?? "";
   return { namespace, path: whole.slice(namespace.length) };
 }

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import type { SimulatedClusterState } from "./state.ts";
 import type { TokenAccess } from "./token-access.ts";
 
@@ -21,7 +20,7 @@ export function takeRootTokenStep(
     case "with login":
       return void (system.isRootGenerationOpen = step === "without login");
     case "begun":
-      return void (system.rootGeneration = { nonce: randomUUID(), shares, threshold });
+      return void (system.rootGeneration = { nonce: settings.newId(), shares, threshold });
     case "share":
       return void (system.rootGeneration = open && { ...open, progress: (open.progress ?? 0) + 1 });
     case "made":

@@ -38,6 +38,8 @@ export function hasHa(storage: ClusterSettings["storage"]): boolean {
 
 /** Fixed for the life of a simulated cluster. */
 export type ClusterSettings = {
+  /** Makes the UUIDs of clusters, attempts and requests in flight; by default at random. */
+  readonly newId: () => string;
   /** Which product to imitate where the two differ. */
   readonly product: "openbao" | "vault";
   readonly clusterName: string;
@@ -232,6 +234,7 @@ export type SimulationOptions = {
   readonly nonVoters?: readonly string[] | undefined;
   /** Default `raft`. */
   readonly storage?: ClusterSettings["storage"];
+  readonly newId?: ClusterSettings["newId"];
   /** `shamir` (default), or any auto-unseal: `awskms`, `transit` … */
   readonly sealType?: string;
   readonly shares?: number;
@@ -269,11 +272,12 @@ export function createState(options: SimulationOptions, now: Timestamp): Simulat
 
 function createSettings(options: SimulationOptions): ClusterSettings {
   const product = options.product ?? "openbao";
-  const shares = options.shares ?? 3;
+  const { shares = 3, newId = randomUUID } = options;
   return {
     product,
     clusterName: options.clusterName ?? "vault-cluster-simulated",
-    clusterId: randomUUID(),
+    newId,
+    clusterId: newId(),
     storage: options.storage ?? "raft",
     nonVoters: options.nonVoters ?? [],
     sealType: options.sealType ?? "shamir",

@@ -82,7 +82,7 @@ function mostSpecific(rules: readonly PolicyRule[], path: string): PolicyRule | 
   const exact = rules.find((rule) => rule.path === path) ?? rules.find((rule) => `${rule.path}/` === path);
   if (exact !== undefined) return exact;
   const [longest] = rules
-    .filter((rule) => patternOf(rule.path).test(path))
+    .filter((rule) => /[+*]/u.test(rule.path) && patternOf(rule.path).test(path))
     .sort((left, right) => right.path.length - left.path.length);
   return longest;
 }

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import type { Timestamp } from "../../lib/clock.ts";
 import { isVoter, nodeOf, participatesInRaft, type SimulatedClusterState, type NodeState } from "./state.ts";
 
@@ -120,7 +119,7 @@ export function unsealWithKms(state: SimulatedClusterState, node: NodeState): vo
 /** A share given twice counts once. Wrong shares are noticed only when the threshold is reached. */
 export function giveShare(state: SimulatedClusterState, node: NodeState, share: string): ShareResult {
   if (!node.sealed) return "unsealed";
-  if (node.givenShares.size === 0) node.nonce = randomUUID();
+  if (node.givenShares.size === 0) node.nonce = state.settings.newId();
   node.givenShares.add(share);
   if (node.givenShares.size < state.settings.threshold) return "progress";
   const right = [...node.givenShares].every((given) => state.settings.unsealKeys.includes(given));
@@ -174,7 +173,7 @@ export function joinMember(state: SimulatedClusterState, node: NodeState, now: T
 /** Makes an empty node a cluster of its own, with a new identity. Throws if it has data. */
 export function initializeAnew(state: SimulatedClusterState, node: NodeState, now: Timestamp): void {
   if (node.initialized) throw new Error(`${node.name} still has data: remove it first`);
-  state.clusterId = randomUUID();
+  state.clusterId = state.settings.newId();
   state.members = [{ raftNodeId: node.raftNodeId, joinedAt: now - state.settings.stabilizationMs }];
   node.initialized = true;
   node.sealed = false;
@@ -184,6 +183,6 @@ export function initializeAnew(state: SimulatedClusterState, node: NodeState, no
 
 /** The node keeps its members, takes the snapshot's identity, and is sealed with the snapshot's keys. */
 export function restoreSnapshot(state: SimulatedClusterState, node: NodeState, from: "own" | "other"): void {
-  state.clusterId = from === "own" ? state.settings.clusterId : randomUUID();
+  state.clusterId = from === "own" ? state.settings.clusterId : state.settings.newId();
   sealNode(node);
 }

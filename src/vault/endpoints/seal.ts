@@ -67,6 +67,9 @@ const ATTEMPTS = 15;
 const DENIALS = 3;
 const PAUSE_MS = 200;
 
+/** `pause` waits between two attempts; by default on the real clock. */
+export type SealOptions = CallOptions & { readonly pause?: (milliseconds: number) => Promise<void> };
+
 /**
  * `PUT sys/seal` (`update`, `sudo`) seals this very node: it is never forwarded. Vault accepts it on the active node
  * only, OpenBao ≥ 2.5 on standbys too. A sealed node returns 204.
@@ -75,7 +78,7 @@ const PAUSE_MS = 200;
  * about 100 ms; such a token can also get a 403), and while a node is losing its leadership ("internal error", about a
  * second). Sealing twice does no harm, so this retries for up to 3 s.
  */
-export async function sealNode(transport: VaultTransport, options: CallOptions = {}): Promise<void> {
+export async function sealNode(transport: VaultTransport, { pause, ...options }: SealOptions = {}): Promise<void> {
   let denials = 0;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -92,6 +95,6 @@ export async function sealNode(transport: VaultTransport, options: CallOptions =
       const passing = error.reason === "server-error" || (error.reason === "denied" && ++denials < DENIALS);
       if (!passing || attempt === ATTEMPTS) throw error;
     }
-    await delay(PAUSE_MS, undefined, options.signal === undefined ? {} : { signal: options.signal }).catch(() => {});
+    await (pause?.(PAUSE_MS) ?? delay(PAUSE_MS, undefined, { signal: options.signal }).catch(() => {}));
   }
 }

@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import type { Timestamp } from "../../../lib/clock.ts";
 import {
   doubled,
@@ -114,7 +114,7 @@ function guardedFrom2(open: VaultOnly): readonly Route[] {
 function begin(kind: Kind, context: RouteContext): Record<string, unknown> {
   const { body, state } = context;
   state.system[kind] = {
-    nonce: randomUUID(),
+    nonce: state.settings.newId(),
     shares: Number(body["secret_shares"] ?? state.settings.shares),
     threshold: Number(body["secret_threshold"] ?? state.settings.threshold),
   };

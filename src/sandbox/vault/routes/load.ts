@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from "node:crypto";
+import { createHash } from "node:crypto";
 import { metricsPage } from "../metrics-page.ts";
 import { enveloped, raw, type Route, type RouteContext, type SimulatedResponse } from "../route.ts";
 
@@ -40,7 +40,7 @@ function handleInFlight({ state, node, token, now }: RouteContext): SimulatedRes
   return raw(
     Object.fromEntries(
       [...paths, ...hanging].map((path) => [
-        randomUUID(),
+        state.settings.newId(),
         {
           start_time: new Date(now - (hanging.includes(path) ? HANGING_MS : 100)).toISOString(),
           client_remote_address: "192.0.2.7:41000",
