@@ -1,3 +1,5 @@
-import { describeRunbookTests, partOf, SHIPPED } from "./describe-part.ts";
+import { oncePerOwnStep } from "./crash-plan.ts";
+import { describeCrashes, SHIPPED } from "./describe-part.ts";
+import { partOf } from "./part-of.ts";
 
-describeRunbookTests(partOf(SHIPPED, 0), { crashEverywhere: true, oncePerStep: true });
+describeCrashes(partOf(SHIPPED, 0), oncePerOwnStep);

@@ -1,3 +1,5 @@
-import { describeRunbookTests, partOf, SHIPPED } from "./describe-part.ts";
+import { oncePerOwnStep } from "./crash-plan.ts";
+import { describeCrashes, SHIPPED } from "./describe-part.ts";
+import { partOf } from "./part-of.ts";
 
-describeRunbookTests(partOf(SHIPPED, 2), { crashEverywhere: true, oncePerStep: true });
+describeCrashes(partOf(SHIPPED, 2), oncePerOwnStep);

@@ -1,3 +1,5 @@
-import { describeRunbookTests, partOf, SHIPPED } from "./describe-part.ts";
+import { everyDistinctPoint } from "./crash-plan.ts";
+import { describeCrashes, SHIPPED } from "./describe-part.ts";
+import { partOf } from "./part-of.ts";
 
-describeRunbookTests(partOf(SHIPPED, 2), { crashEverywhere: true });
+describeCrashes(partOf(SHIPPED, 2), () => everyDistinctPoint);

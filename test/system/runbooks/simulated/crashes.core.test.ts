@@ -1,3 +1,5 @@
-import { describeRunbookTests, FIXTURES } from "./describe-part.ts";
+import { everyDistinctPoint } from "./crash-plan.ts";
+import { describeCrashes, describeRunbookTests, FIXTURES } from "./describe-part.ts";
 
-describeRunbookTests(FIXTURES, { crashEverywhere: true });
+describeRunbookTests(FIXTURES);
+describeCrashes(FIXTURES, () => everyDistinctPoint);

@@ -2,10 +2,12 @@ import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
+import { executeTest } from "../../../../src/runbook-test/execute.ts";
 import { loadTests, type TestSuite } from "../../../../src/runbook-test/load-tests.ts";
-import { runSuite, type TestFailure } from "../../../../src/runbook-test/run-suite.ts";
+import { crashAt, runSuite, type TestFailure } from "../../../../src/runbook-test/run-suite.ts";
+import { watchRealWork } from "../../../runbook-test/real-work.ts";
 import { RUNBOOKS } from "../../../support/results/subjects.ts";
-import { createStepFilter } from "./once-per-step.ts";
+import { crashedSteps, ownSteps, planCrashes, type CrashKinds, type Scenario } from "./crash-plan.ts";
 
 /** Listed by runbook and not by test file, so that a runbook without tests fails. */
 export const SHIPPED = [
@@ -16,8 +18,8 @@ export const FIXTURES = ["every-action", "hand-over"].map((id) =>
   join(import.meta.dirname, `../../../fixtures/runbook-test/${id}.yaml`),
 );
 
-/** With crashes a runbook has thousands of plays: at every point, `upgrade` needs about 90 minutes. */
-const PATIENCE_MS = 2 * 3_600_000;
+/** The soak tests play `upgrade` a thousand times. */
+const PATIENCE_MS = 3_600_000;
 
 /** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
 const HALF = "emergency-seal";
@@ -28,67 +30,62 @@ const UNPROVABLE = "rotate-database-root";
 /** After a crash during the rotation, `reopen-after-seal` rightly adds a task that the play without a crash lacks. */
 const ADDED_TASK = /ManualBegun .* The rotation got no answer/u;
 
-/** What the half minute of a takeover rightly changes in these tests. Their calls must stay the same. */
-const TIMED: Readonly<Record<string, readonly string[]>> = {
-  // The new leader has led long enough before the old one returns.
-  "people know that the leader's machine is sick, and the old leader comes back after ten seconds": ["path", "outcome"],
-  // The election is over meanwhile.
-  "the leader is lost during the fix although every node is unsealed": ["path"],
-  // It has caught up meanwhile.
-  "a replacement with the same name joins, is unsealed, and is followed until it has caught up": ["path"],
-  // It has stood still for so long that its log is asked for at once.
-  "the question about a loss is withdrawn when the node returns": ["path"],
-  // The flapping has ended meanwhile, and the last leader has led long enough.
-  "the lead comes and goes, and the network is mended": ["path"],
-  "nobody says whether the leader shall hand over, so it does not": ["path"],
-};
-
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
 const SAMPLER = "every-action";
 
-/** A third of the runbooks: each part is a file, so that they run beside each other. */
-export function partOf(files: readonly string[], part: 0 | 1 | 2): readonly string[] {
-  return files.filter((_, index) => index % 3 === part);
-}
-
-export function describeRunbookTests(
+function describeEach(
   files: readonly string[],
-  { crashEverywhere, oncePerStep = false }: { crashEverywhere: boolean; oncePerStep?: boolean },
+  title: string,
+  test: (suite: TestSuite, id: string) => Promise<void>,
 ): void {
   describe.each(files.map((file) => ({ id: basename(file, ".yaml"), file })))("the runbook $id", ({ id, file }) => {
     it(
-      `comes out as its tests say${crashEverywhere ? ", also when the program is killed on the way" : ""}`,
+      title,
       async () => {
         const { suites, findings } = await loadTests([file]);
         expect(findings).toEqual([]);
-
-        const { tests, coverage } = await runSuite(suites[0] as TestSuite, {
-          crashEverywhere,
-          wanted: () => true,
-          ...(oncePerStep && { choosePoints: createStepFilter() }),
-        });
-
-        const failed = tests.flatMap(({ name, flops: failures }) =>
-          failures
-            .filter((failure) => !waitsAtAddedTask(failure) && !differsOnlyIn(failure, TIMED[name]))
-            .map((failure) => `${name}: ${formatFailure(failure)}`),
-        );
-        expect(failed).toEqual([]);
-        if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
-        else if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
-        if (id === SAMPLER) return;
-        // Every other call has a conclusive probe, so nothing is left to people, and no branch is left to chance.
-        if (id !== HALF && id !== UNPROVABLE) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);
-        // The branch "otherwise" counts only where the check was recorded as not green, so this holds that for every `expect`.
-        expect(coverage.missed).toEqual([]);
+        await test(suites[0] as TestSuite, id);
       },
       PATIENCE_MS,
     );
   });
 }
 
-function differsOnlyIn({ crash, differences }: TestFailure, allowed?: readonly string[]): boolean {
-  return crash !== undefined && allowed !== undefined && differences.every(({ what }) => allowed.includes(what));
+export function describeRunbookTests(files: readonly string[]): void {
+  describeEach(files, "comes out as its tests say", async (suite, id) => {
+    const { result, realWork } = await watchRealWork(
+      async () => await runSuite(suite, { crashEverywhere: false, wanted: () => true }),
+    );
+    const { tests, coverage } = result;
+
+    expect(realWork).toEqual([]);
+    expect(tests.flatMap(({ name, flops }) => flops.map((failure) => formatFailure(name, failure)))).toEqual([]);
+    // The branch "otherwise" counts only where the check was recorded as not green, so this holds that for every `expect`.
+    if (id !== SAMPLER) expect(coverage.missed).toEqual([]);
+  });
+}
+
+export function describeCrashes(files: readonly string[], kindsIn: (entry: TestSuite["entry"]) => CrashKinds): void {
+  describeEach(files, "comes out the same when the program is killed, at any step", async ({ entry, tests }, id) => {
+    const scenarios: Scenario[] = [];
+    for (const prepared of tests) scenarios.push({ prepared, whole: await executeTest(prepared) });
+    const plan = planCrashes(scenarios, kindsIn(entry));
+    const [failed, leftToPeople]: [string[], string[]] = [[], []];
+    for (const { prepared, whole, points } of plan) {
+      const { name } = prepared.test;
+      const result = await crashAt(points, prepared, whole);
+      failed.push(
+        ...result.flops.flatMap((failure) => (waitsAtAddedTask(failure) ? [] : formatFailure(name, failure))),
+      );
+      if (result.leftToPeople > 0) leftToPeople.push(name);
+    }
+
+    expect(failed).toEqual([]);
+    const crashed = crashedSteps(plan);
+    expect(ownSteps(entry).filter((step) => !crashed.has(step))).toEqual([]);
+    // Every other call has a conclusive probe, so nothing is left to people.
+    if (![SAMPLER, HALF, UNPROVABLE].includes(id)) expect(leftToPeople).toEqual([]);
+  });
 }
 
 function waitsAtAddedTask({ crash, differences, timeline }: TestFailure): boolean {
@@ -96,6 +93,6 @@ function waitsAtAddedTask({ crash, differences, timeline }: TestFailure): boolea
   return crash !== undefined && isOnlyOpen && ADDED_TASK.test(timeline.at(-1) ?? "");
 }
 
-function formatFailure({ crash = "", differences, timeline }: TestFailure): string {
-  return [crash, ...differences.flatMap(({ what, lines }) => [what, ...lines]), ...timeline].join("\n");
+function formatFailure(name: string, { crash = "", differences, timeline }: TestFailure): string {
+  return [`${name}: ${crash}`, ...differences.flatMap(({ what, lines }) => [what, ...lines]), ...timeline].join("\n");
 }

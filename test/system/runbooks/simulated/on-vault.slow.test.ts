@@ -1,9 +1,8 @@
 import { describe, expect, it, jest } from "@jest/globals";
 import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
-import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
+import { loadTests, type TestSuite } from "../../../../src/runbook-test/load-tests.ts";
 import { runSuite } from "../../../../src/runbook-test/run-suite.ts";
 import type { PreparedTest } from "../../../../src/runbook-test/test-file.ts";
-import { FULL_RUN } from "../../../support/tiers.ts";
 
 jest.setTimeout(1_800_000);
 
@@ -66,18 +65,32 @@ function onVault(prepared: PreparedTest, version: string): readonly PreparedTest
 
 const { suites } = await loadTests([builtinRunbooks]);
 
-// The drills play Vault 1.21.4 itself.
-const VERSIONS = FULL_RUN ? ["1.21.4", "2.2.2"] : ["2.2.2"];
+async function play(suite: TestSuite, test: PreparedTest, version: string) {
+  const tests = onVault(test, version);
+  const played = await runSuite({ ...suite, tests }, { crashEverywhere: false, wanted: () => true });
+  const failures = played.tests.flatMap(({ name, flops }) =>
+    flops.map(({ differences }) => ({ version, name, differences })),
+  );
+  return { failures, steps: played.coverage.taken.filter((branch) => branch.endsWith(": ran")) };
+}
 
-describe.each(VERSIONS)("on a simulated HashiCorp Vault %s", (version) => {
-  it.each(suites)("$entry.runbook.id comes out as its tests say, with Vault's commands", async (suite) => {
-    const tests = suite.tests.flatMap((test) => onVault(test, version));
+// The simulator's two versions differ in a few routes, and the drills play Vault 1.21.4 itself.
+describe("on a simulated HashiCorp Vault", () => {
+  it.each(suites)(
+    "$entry.runbook.id comes out as its tests say on 2.2.2, and in each step on 1.21.4",
+    async (suite) => {
+      const failed: object[] = [];
+      const seen = new Set<string>();
+      for (const test of suite.tests) {
+        const { failures, steps } = await play(suite, test, "2.2.2");
+        failed.push(...failures);
+        if (steps.every((step) => seen.has(step))) continue;
+        for (const step of steps) seen.add(step);
+        failed.push(...(await play(suite, test, "1.21.4")).failures);
+      }
 
-    const played = await runSuite({ ...suite, tests }, { crashEverywhere: false, wanted: () => true });
-
-    expect(tests).not.toEqual([]);
-    expect(
-      played.tests.flatMap(({ name, flops: failures }) => failures.map(({ differences }) => ({ name, differences }))),
-    ).toEqual([]);
-  });
+      expect(seen.size).toBeGreaterThan(0);
+      expect(failed).toEqual([]);
+    },
+  );
 });

@@ -1,3 +1,4 @@
-import { describeRunbookTests, partOf, SHIPPED } from "./describe-part.ts";
+import { describeRunbookTests, SHIPPED } from "./describe-part.ts";
+import { partOf } from "./part-of.ts";
 
-describeRunbookTests(partOf(SHIPPED, 1), { crashEverywhere: false });
+describeRunbookTests(partOf(SHIPPED, 1));

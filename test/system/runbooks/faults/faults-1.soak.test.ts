@@ -1,0 +1,3 @@
+import { describeFaultSoak } from "./describe-soak.ts";
+
+describeFaultSoak(1);
