@@ -5,7 +5,7 @@ import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao
 import { describeOnBoth } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../outages/cut-rotation.ts";
-import { approvedBy, runDrill, skippedBy } from "./run-drill.ts";
+import { approvedBy, runDrill, skippedBy, waitForRun, type Script } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { restartStandbys } from "./restart-standbys.ts";
 import { termAt, allTextOf } from "./inspect.ts";
@@ -13,7 +13,22 @@ import { termAt, allTextOf } from "./inspect.ts";
 jest.setTimeout(400_000);
 
 const COMMAND = { command: "runbook rotate-keyring prod" };
-const SCRIPT = { rotate: approvedBy("bob"), "each.loaded": skippedBy("alice", "it keeps the old term") };
+
+/** OpenBao's run waits two minutes for a standby's new term. alice gives up as soon as it has read the old one. */
+const GIVING_UP: Script = {
+  rotate: async (moment) => {
+    await approvedBy("bob")(moment);
+    const loaded = await waitForRun(
+      moment.fixture,
+      moment.loaded.run.id,
+      "ends, or reads a standby's old term",
+      ({ run }) =>
+        run.status === "finished" ||
+        (run.phase.name === "waiting" && run.phase.step.endsWith(".loaded") && run.phase.progress !== undefined),
+    );
+    if (loaded.run.status === "open") await skippedBy("alice", "it keeps the old term")({ ...moment, loaded });
+  },
+};
 
 /** Raft's traffic takes this long each way during the call, so that the hang-up can aim at one write. */
 const DELAY_MS = 150;
@@ -26,7 +41,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
     const { cluster, leader } = fixture;
 
-    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, GIVING_UP);
     await cluster.call(leader, "PUT", "sys/rotate");
 
     expect(ended.run).toMatchObject({ result: "stopped" });
@@ -39,7 +54,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
     const { cluster, leader } = fixture;
 
-    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, GIVING_UP);
     const restarted = await restartStandbys(fixture);
 
     expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
@@ -53,7 +68,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await using fixture = await startCutOff(product, 1);
     const { cluster, leader } = fixture;
 
-    const { ended } = await runDrill(fixture, COMMAND, SCRIPT);
+    const { ended } = await runDrill(fixture, COMMAND, { rotate: approvedBy("bob") });
 
     expect(ended.run).toMatchObject({ result: "resolved" });
     expect(ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
