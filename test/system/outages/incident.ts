@@ -23,13 +23,16 @@ export type Incident = {
   readonly advice?: string;
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
-  /** Default: sped up. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
-  readonly rules?: "shipped";
+  /**
+   * Set if another problem with the same alert comes first. Alertmanager sends an alert's texts once, so the alert waits
+   * as long as shipped, or until this problem is reported.
+   */
+  readonly changesTexts?: true;
   /** A problem of `beside` whose alert has no other test. It names the test, and must fire and resolve too. */
   readonly alsoAlerts?: string;
   /** Set if sealwatch meets the incident at its first poll: `make` does not call `watch`. The alert must be quiet afterwards. */
   readonly unwatched?: true;
-  /** Set if the next incident may have this cluster, with its `extraConfig` and `rules`. */
+  /** Set if the next incident may have this cluster, with its `extraConfig`. */
   readonly leavesNoTrace?: true;
   readonly make: (environment: IncidentEnvironment) => Promise<ActiveIncident>;
 };

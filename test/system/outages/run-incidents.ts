@@ -6,10 +6,11 @@ import { oneLine } from "../../../src/runbook-test/evaluate.ts";
 import { line } from "../../../src/slack/render/mrkdwn.ts";
 import { seeCard, seeFiring, seeQuiet, seeResolved, type WatchedAlert } from "../alerts/cases/alert-steps.ts";
 import { runOnOneCluster, type AlertTest } from "../alerts/cases/run-test-cases.ts";
+import { spedUp, withShippedWait } from "../alerts/cases/sped-up.ts";
 import { startApplication } from "./application.ts";
 import { forbiddenNow, harmfulOffers, waitForOnly, waitForSeries } from "./surfaces.ts";
 import type { ActiveIncident, Incident } from "./incident.ts";
-import { HANGING_SCRAPE_MS, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
+import { HANGING_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
 
 const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
 const MEMBERS_KNOWN = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
@@ -17,10 +18,9 @@ const MEMBERS_KNOWN = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
 /** Reproduces each incident once, as the test of its diagnosis and of its alert. */
 export function runIncidents(product: ServerProduct, incidents: readonly Incident[], { tls = false } = {}): void {
   for (const group of groupByCluster(incidents.filter(({ only = product }) => only === product))) {
-    const [{ extraConfig = "", rules }] = group;
-    const scrapeMs = rules === "shipped" ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
-    const setup = { cluster: { tls, extraConfig }, scrapeMs, readInterval: `${scrapeMs}ms` };
-    runOnOneCluster(product, group.map(testOf), setup);
+    const [{ extraConfig = "" }] = group;
+    const scraping = { scrapeMs: HANGING_SCRAPE_MS, readInterval: `${HANGING_SCRAPE_MS}ms` };
+    runOnOneCluster(product, group.map(testOf), { ...scraping, cluster: { tls, extraConfig } });
   }
 }
 
@@ -45,12 +45,13 @@ function testOf(incident: Incident): AlertTest {
 async function play(fixture: IncidentFixture, incident: Incident): Promise<void> {
   const { alsoAlerts, unwatched = false } = incident;
   const alerts = [incident.problem, alsoAlerts ?? []].flat().map(alertOf);
-  if (incident.rules === "shipped") await fixture.tune({});
+  if (incident.changesTexts === true) await fixture.tune(withShippedWait(alertOf(incident.problem).alert));
   using _ = await startApplication(fixture.cluster);
   const { node, heal } = await make(fixture, incident, alerts);
   const series = `sealwatch_problem{problem="${incident.problem}",vault_node="${node ?? ""}"}`;
 
   await waitForSeries(fixture.prometheus, series);
+  await fixture.tune(spedUp());
   const raised = [await seeDiagnosis(fixture, incident, node)];
   for (const alert of alerts.slice(1)) {
     const fired = await seeFiring(fixture, alert);

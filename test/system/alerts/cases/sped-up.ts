@@ -3,20 +3,27 @@ import type { Tuning } from "../../../../src/alerting/tune-rules.ts";
 import { parseDuration } from "../../../../src/lib/duration.ts";
 import { TEST_CASE_SPEED } from "../../../support/rules.ts";
 
-const MINUTE_MS = 60_000;
+/** Each alert's `for`, in minutes. */
+const WAITS = new Map(
+  (await shippedRuleFiles())
+    .flatMap(rulesOf)
+    .map(({ alert, for: wait }) => [alert, (parseDuration(wait) ?? 0) / 60_000]),
+);
 
 /**
  * The alerts that wait up to half an hour wait five minutes, all alike, so that none overtakes one that inhibits it. A
  * longer `for` is cut only by the alert's own test: a bare cluster earns some of those alerts.
  */
 const SHORTENED: Tuning["alerts"] = Object.fromEntries(
-  (await shippedRuleFiles()).flatMap(rulesOf).flatMap(({ alert, for: wait }) => {
-    const minutes = (parseDuration(wait) ?? 0) / MINUTE_MS;
-    return minutes > 5 && minutes <= 30 ? [[alert, { for: "5m" }]] : [];
-  }),
+  [...WAITS].filter(([, minutes]) => minutes > 5 && minutes <= 30).map(([alert]) => [alert, { for: "5m" }]),
 );
 
 /** The rules of the alert tests, with these changes. */
 export function spedUp({ thresholds = {}, alerts = {} }: Pick<Tuning, "thresholds" | "alerts"> = {}): Tuning {
   return { speed: TEST_CASE_SPEED, thresholds, alerts: { ...SHORTENED, ...alerts } };
+}
+
+/** The same rules, but this alert waits as long as it does for users. */
+export function withShippedWait(alert: string): Tuning {
+  return spedUp({ alerts: { [alert]: { for: `${(WAITS.get(alert) ?? 0) * TEST_CASE_SPEED}m` } } });
 }
