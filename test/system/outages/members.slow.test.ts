@@ -95,7 +95,7 @@ const INCIDENTS: readonly Incident[] = [
     beside: ["vote-without-node"],
     harmful: ["restart"],
     finding: "vault-old is unreachable.",
-    advice: "Confirm only if its machine is destroyed",
+    advice: "It is gone only if its machine is destroyed",
     alsoAlerts: "vote-without-node",
     make: async (environment) => {
       const { cluster, watch } = environment;
