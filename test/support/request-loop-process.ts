@@ -1,48 +1,102 @@
-import { Agent, request } from "node:http";
-import { text } from "node:stream/consumers";
+import { readFileSync } from "node:fs";
+import http from "node:http";
+import https from "node:https";
+import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
 
-/** What the parent process writes to the standard input, and then leaves open: when it closes, this program exits. */
+/** The parent writes a line with a list of these to the standard input. When the input closes, this program exits. */
 export type RequestLoop = {
   readonly address: string;
+  /** After a failure, a request goes to the next address, and later requests stay there. */
+  readonly fallbacks?: readonly string[];
+  readonly caFile?: string;
   readonly token: string;
   readonly method: "GET" | "POST";
-  /** Path below `/v1/`; `#` is another number each time. */
+  /** Path below `/v1/`. Here and in the body, `#` is the request's number. */
   readonly path: string;
   readonly body: string;
   /** How many requests are under way at a time. */
   readonly parallel: number;
   /** The time between a response and the next request. With 0 the rate depends on the machine: use it only to saturate one. */
   readonly pauseMs: number;
+  /** Default: none. */
+  readonly timeoutMs?: number;
+  /** A second client reads what was acknowledged: in turn the newest write and an older one. */
+  readonly readsBack?: boolean;
 };
 
+/** One line of the standard output. */
+export type RequestResult = {
+  /** The index of its loop. */
+  readonly loop: number;
+  readonly method: RequestLoop["method"];
+  readonly number: number;
+  /** 0 without a response. */
+  readonly status: number;
+  /** Unix milliseconds. */
+  readonly from: number;
+  readonly to: number;
+};
+
+/** Vault's own clients also pause after a 429 or a broken connection. */
 const BACK_OFF_MS = 200;
 
-/**
- * Repeats one request; pauses after a 429 or a broken connection, as Vault's own clients do. Prints each status once,
- * on its own line.
- */
-function loop(settings: RequestLoop): void {
-  const agent = new Agent({ keepAlive: true, maxSockets: settings.parallel });
-  const seen = new Set<number>();
-  let number = 0;
-  const send = (): void => {
-    const { address, path, method, token, body, pauseMs } = settings;
-    const url = `${address}/v1/${path.replace("#", String(number++))}`;
-    const outgoing = request(url, { agent, method, headers: { "x-vault-token": token } }, (response) => {
-      const { statusCode = 0 } = response;
-      if (!seen.has(statusCode)) process.stdout.write(`${statusCode}\n`);
-      seen.add(statusCode);
-      response.resume();
-      response.on("end", () => void setTimeout(send, statusCode === 429 ? BACK_OFF_MS : pauseMs));
-    });
-    outgoing.on("error", () => void setTimeout(send, BACK_OFF_MS));
-    outgoing.end(body);
+const isSuccess = (status: number): boolean => status >= 200 && status < 300;
+
+function start(settings: RequestLoop, loop: number): void {
+  const acknowledged: number[] = [];
+  const repeat = async (client: Client, nextNumber: () => number): Promise<never> => {
+    for (;;) {
+      const [number, from] = [nextNumber(), Date.now()];
+      const status = await client.send(number);
+      const result: RequestResult = { loop, method: client.method, number, status, from, to: Date.now() };
+      process.stdout.write(`${JSON.stringify(result)}\n`);
+      if (
+        settings.readsBack === true &&
+        client.method === "POST" &&
+        isSuccess(status) &&
+        acknowledged.push(number) === 1
+      )
+        void repeat(createClient({ ...settings, method: "GET", body: "" }), nextRead);
+      await delay(status === 429 || status === 0 ? Math.max(BACK_OFF_MS, settings.pauseMs) : settings.pauseMs);
+    }
   };
-  for (let each = 0; each < settings.parallel; each++) send();
+  let [sent, reads] = [0, 0];
+  const nextRead = (): number => acknowledged.at(++reads % 2 === 0 ? -1 : reads % acknowledged.length) ?? 0;
+  const client = createClient(settings);
+  for (let each = 0; each < settings.parallel; each++) void repeat(client, () => sent++);
 }
 
-process.stdin.once("readable", () => {
-  const first = process.stdin.read() as Buffer | null;
-  loop(JSON.parse(String(first)) as RequestLoop);
-  void text(process.stdin).then(() => process.exit(0));
-});
+type Client = { readonly method: RequestLoop["method"]; readonly send: (number: number) => Promise<number> };
+
+function createClient(settings: RequestLoop): Client {
+  const { address, fallbacks = [], caFile = "", token, method, path, body, timeoutMs } = settings;
+  const addresses = [address, ...fallbacks];
+  const { Agent, request } = caFile === "" ? http : https;
+  const agent = new Agent({ keepAlive: true, ...(caFile !== "" && { ca: readFileSync(caFile) }) });
+  const sendTo = async (base: string, number: string): Promise<number> =>
+    await new Promise((resolve) => {
+      const limit = timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(timeoutMs) };
+      const options = { agent, method, headers: { "x-vault-token": token }, ...limit };
+      request(`${base}/v1/${path.replace("#", number)}`, options, (response) => {
+        response.resume().on("close", () => resolve(response.statusCode ?? 0));
+      })
+        .on("error", () => resolve(0))
+        .end(body.replace("#", number));
+    });
+  let turn = 0;
+  const send = async (number: number): Promise<number> => {
+    for (let tried = 1; ; tried++) {
+      const status = await sendTo(addresses[turn % addresses.length] ?? address, String(number));
+      if (!isSuccess(status)) turn++;
+      if (isSuccess(status) || tried === addresses.length) return status;
+    }
+  };
+  return { method, send };
+}
+
+createInterface({ input: process.stdin })
+  .once("line", (line) => {
+    for (const [index, settings] of (JSON.parse(line) as readonly RequestLoop[]).entries()) start(settings, index);
+  })
+  .once("close", () => process.stdout.write("", () => process.exit(0)));

@@ -1,32 +1,36 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { RequestLoop } from "./request-loop-process.ts";
+import type { RequestLoop, RequestResult } from "./request-loop-process.ts";
 
-/** A client in a process of its own, so that what it takes is not taken from the program that is tested. */
+/** Clients in a process of their own, so that they and the program that is tested do not share an event loop. */
 export type RunningLoop = AsyncDisposable & {
+  /** Every request that has ended so far, in that order. */
+  readonly results: () => readonly RequestResult[];
   /** The distinct status codes that it has received so far. */
   readonly statuses: () => readonly number[];
+  /** Afterwards the results are complete. */
   readonly stop: () => Promise<void>;
 };
 
-/** Starts a client that repeats one request, over plain HTTP. It exits with this process. */
-export function startRequestLoop(settings: RequestLoop): RunningLoop {
+/** The tests' load generator. Each loop repeats one request. It exits with this process. */
+export function startRequestLoop(...loops: readonly RequestLoop[]): RunningLoop {
   const file = fileURLToPath(new URL("request-loop-process.ts", import.meta.url));
   const child = spawn(process.execPath, [file], { stdio: ["pipe", "pipe", "inherit"] });
-  let output = "";
-  child.stdout.on("data", (bytes: Buffer) => void (output += String(bytes)));
-  const exited = once(child, "exit");
+  const results: RequestResult[] = [];
+  const statuses = new Set<number>();
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const result = JSON.parse(line) as RequestResult;
+    results.push(result);
+    if (result.status !== 0) statuses.add(result.status);
+  });
+  const closed = once(child, "close");
   // Not as an argument: the token would be seen by everybody on the machine.
-  child.stdin.write(JSON.stringify(settings));
+  child.stdin.write(`${JSON.stringify(loops)}\n`);
   const stop = async (): Promise<void> => {
     child.stdin.destroy();
-    child.kill("SIGKILL");
-    await exited;
+    await closed;
   };
-  return {
-    statuses: () => output.split("\n").filter(Boolean).map(Number),
-    stop,
-    [Symbol.asyncDispose]: stop,
-  };
+  return { results: () => results, statuses: () => [...statuses], stop, [Symbol.asyncDispose]: stop };
 }

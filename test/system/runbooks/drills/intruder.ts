@@ -1,11 +1,6 @@
-import { readFile } from "node:fs/promises";
-import { setTimeout as pause } from "node:timers/promises";
-import { Agent, request } from "undici";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-
-/** One secret that an intruder got, by the machine's clock. */
-type Got = { readonly node: string; readonly at: number };
+import { startRequestLoop } from "../../../support/request-loop.ts";
 
 /** Reads a secret with a leaked token on every node, again and again. */
 export type Intruder = AsyncDisposable & {
@@ -53,28 +48,21 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
   const token = given ?? (await cluster.createToken(READS));
   const { body } = await cluster.call(active, "POST", "auth/token/lookup", { token });
   const { accessor } = (body as { readonly data: { readonly accessor: string } }).data;
-  const got: Got[] = [];
-  const requestTimes: number[] = [];
-  const end = new AbortController();
-  // It keeps its connections, as clients do. A handshake for each read would take the processor from sealwatch, which runs in this process.
-  const dispatcher = new Agent({ connect: cluster.caFile === "" ? {} : { ca: await readFile(cluster.caFile) } });
-  const read = async ({ address }: OpenBaoNode): Promise<string> => {
-    const options = { dispatcher, headers: { "x-vault-token": token }, headersTimeout: 20_000 };
-    return await (await request(`${address}/v1/payments/database`, options)).body.text();
-  };
-  const loops = cluster.nodes.map(async (node) => {
-    while (!end.signal.aborted) {
-      const response = await read(node).catch(() => "");
-      const at = Date.now();
-      requestTimes.push(at);
-      if (response.includes("canary-of-payments")) got.push({ node: node.name, at });
-      await pause(INTERVAL_MS, undefined, { signal: end.signal }).catch(() => undefined);
-    }
-  });
+  const { nodes: all, caFile } = cluster;
+  const read = { caFile, token, method: "GET", path: "payments/database", body: "", parallel: 1 } as const;
+  const clients = startRequestLoop(
+    ...all.map(({ address }) => ({ ...read, address, pauseMs: INTERVAL_MS, timeoutMs: 20_000 })),
+  );
+  const got = () => clients.results().filter(({ status }) => status === 200);
   const gotFrom = (since: number): readonly string[] => [
-    ...new Set(got.filter(({ at }) => at >= since).map(({ node }) => node)),
+    ...new Set(
+      got()
+        .filter(({ to }) => to >= since)
+        .map(({ loop }) => all[loop]?.name ?? ""),
+    ),
   ];
-  const requestsSince = (since: number): number => requestTimes.filter((at) => at >= since).length;
+  const requestsSince = (since: number): number => clients.results().filter(({ to }) => to >= since).length;
+  await waitFor("the intruder's first request", async () => clients.results()[0]);
   return {
     token,
     accessor,
@@ -89,14 +77,10 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
     },
     getsNothing: async (rounds = 3) => {
       await waitFor("the intruder get nothing", async () => {
-        const last = got.at(-1)?.at ?? 0;
+        const last = got().at(-1)?.to ?? 0;
         return requestsSince(last + 1) >= rounds * cluster.nodes.length ? true : undefined;
       });
     },
-    [Symbol.asyncDispose]: async () => {
-      end.abort();
-      await dispatcher.destroy();
-      await Promise.all(loops);
-    },
+    [Symbol.asyncDispose]: clients.stop,
   };
 }

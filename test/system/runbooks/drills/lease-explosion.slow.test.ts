@@ -26,7 +26,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
       await makeLeasesAt(cluster, BATCH, STORM);
       await using client = await startNoisyClient(cluster, BATCH);
       const heldBack: StepHandler = async (moment) => {
-        await waitFor("a client that is held back", async () => (client.codes.has(429) ? true : undefined));
+        await waitFor("a client that is held back", async () => (client.statuses().includes(429) ? true : undefined));
         await answeredBy("alice", "revoke")(moment);
       };
       let revokedAt = Infinity;

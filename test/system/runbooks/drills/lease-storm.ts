@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { Agent, request } from "node:https";
-import { setTimeout as delay } from "node:timers/promises";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
+import { startRequestLoop, type RunningLoop } from "../../../support/request-loop.ts";
 
 const AT_ONCE = 128;
-const BACK_OFF_MS = 100;
 
 /** At most 100 leases a second, however fast the machine is. */
 const INTERVAL_MS = 10;
@@ -13,13 +13,6 @@ const MOST_ROUNDS = 20;
 /** The role whose leases explode, and one that is used as it should be. */
 export const BATCH = "ssh/creds/batch";
 export const WEB = "ssh/creds/web";
-
-/** A client that requests credentials all the time instead of using those that it has. */
-export type NoisyClient = AsyncDisposable & {
-  /** Responses so far, by their code. */
-  readonly codes: ReadonlyMap<number, number>;
-  readonly stop: () => Promise<void>;
-};
 
 /**
  * Mounts the SSH engine with two roles of one-time passwords: each that is requested is a real lease, in storage and
@@ -55,24 +48,22 @@ export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count:
 }
 
 /** Starts a client that requests one lease after the other. */
-export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<NoisyClient> {
-  const lender = await openLender(cluster, await cluster.activeNode());
-  const codes = new Map<number, number>();
-  const controller = new AbortController();
-  const requestLoop = (async () => {
-    while (!controller.signal.aborted) {
-      const code = await lender.ask(path).catch(() => 0);
-      codes.set(code, (codes.get(code) ?? 0) + 1);
-      // One that is refused tries again a little later, as a client library would.
-      await delay(code === 200 ? INTERVAL_MS : BACK_OFF_MS);
-    }
-  })();
-  const stop = async (): Promise<void> => {
-    controller.abort();
-    await requestLoop;
-    await lender[Symbol.asyncDispose]();
-  };
-  return { codes, stop, [Symbol.asyncDispose]: stop };
+export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<RunningLoop> {
+  const { address } = await cluster.activeNode();
+  const { caFile, rootToken: token } = cluster;
+  const body = JSON.stringify({ ip: "127.0.0.1" });
+  const client = startRequestLoop({
+    address,
+    caFile,
+    token,
+    method: "POST",
+    path,
+    body,
+    parallel: 1,
+    pauseMs: INTERVAL_MS,
+  });
+  await waitFor("the first lease", async () => client.statuses().includes(200) || undefined);
+  return client;
 }
 
 type Lender = AsyncDisposable & { readonly ask: (path: string) => Promise<number> };

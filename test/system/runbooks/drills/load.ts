@@ -1,6 +1,6 @@
-import { setTimeout as pause } from "node:timers/promises";
-import { createApiClient } from "../../../../src/demo/openbao/api-client.ts";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
+import { startRequestLoop } from "../../../support/request-loop.ts";
 
 /** When something was tried and did not work, in Unix milliseconds. */
 export type Miss = { readonly from: number; readonly to: number };
@@ -31,69 +31,40 @@ const INTERVAL_MS = 40;
 export async function startLoad(cluster: OpenBaoCluster): Promise<Load> {
   const active = await cluster.activeNode();
   await cluster.call(active, "POST", "sys/mounts/load", { type: "kv", options: { version: "2" } });
-  const send = await createClient(cluster);
-  await firstWrite(send);
-  const acknowledged: number[] = [0];
-  const missedReads: Miss[] = [];
-  const stop = new AbortController();
-  let reads = 0;
-  const write = async (number: number): Promise<void> => {
-    if (await send("POST", number)) acknowledged.push(number);
-  };
-  const read = async (number: number): Promise<void> => {
-    const from = Date.now();
-    reads++;
-    // The newest of all on every other turn; a standby that has not heard of it sends the client on.
-    const wanted = number % 2 === 0 ? acknowledged.at(-1) : acknowledged[number % acknowledged.length];
-    if (!(await send("GET", wanted ?? 0))) missedReads.push({ from, to: Date.now() });
-  };
-  const working = [repeat(write, stop.signal), repeat(read, stop.signal)];
-  const rest = async (): Promise<void> => {
-    stop.abort();
-    await Promise.all(working);
-  };
+  const { nodes, caFile, rootToken: token } = cluster;
+  const [address = "", ...fallbacks] = nodes.map((node) => node.address);
+  const clients = startRequestLoop({
+    address,
+    fallbacks,
+    caFile,
+    token,
+    method: "POST",
+    path: pathOf("#"),
+    body: '{"data":{"number":#}}',
+    parallel: 1,
+    pauseMs: INTERVAL_MS,
+    timeoutMs: TIMEOUT_MS,
+    readsBack: true,
+  });
+  // A new mount of kv version 2 refuses for a moment.
+  await waitFor("the first write", async () => clients.statuses().includes(200) || undefined);
   return {
     end: async () => {
-      await rest();
-      return { reads, writes: acknowledged.length, missedReads, lost: await findLost(cluster, acknowledged) };
+      await clients.stop();
+      const reads = clients.results().filter(({ method }) => method === "GET");
+      const writes = clients.results().filter(({ method, status }) => method === "POST" && status === 200);
+      return {
+        reads: reads.length,
+        writes: writes.length,
+        missedReads: reads.filter(({ status }) => status !== 200),
+        lost: await findLost(
+          cluster,
+          writes.map(({ number }) => number),
+        ),
+      };
     },
-    [Symbol.asyncDispose]: rest,
+    [Symbol.asyncDispose]: clients.stop,
   };
-}
-
-async function repeat(work: (number: number) => Promise<void>, signal: AbortSignal): Promise<void> {
-  for (let number = 1; !signal.aborted; number++) {
-    await work(number);
-    await pause(INTERVAL_MS);
-  }
-}
-
-type SendRequest = (method: "GET" | "POST", number: number) => Promise<boolean>;
-
-/** Tries one node after the other, beginning with the one that responded last; true as soon as one succeeds. */
-async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster): Promise<SendRequest> {
-  const api = await createApiClient(caFile);
-  const turns = { GET: 0, POST: 0 };
-  return async (method, number) => {
-    for (let tried = 0; tried < nodes.length; tried++) {
-      const { address } = nodes[turns[method] % nodes.length] ?? { address: "" };
-      const request = { address, method, path: pathOf(number), token, timeoutMs: TIMEOUT_MS };
-      const body = method === "POST" ? { data: { number } } : undefined;
-      const response = await api({ ...request, body }).catch(() => undefined);
-      if (response?.statusCode === 200) return true;
-      turns[method]++;
-    }
-    return false;
-  };
-}
-
-/** A new mount of kv version 2 refuses for a moment. */
-async function firstWrite(send: SendRequest): Promise<void> {
-  for (let tried = 0; tried < 100; tried++) {
-    if (await send("POST", 0)) return;
-    await pause(INTERVAL_MS);
-  }
-  throw new Error("the new mount takes no secret");
 }
 
 async function findLost(cluster: OpenBaoCluster, acknowledged: readonly number[]): Promise<string[]> {
@@ -107,6 +78,6 @@ async function findLost(cluster: OpenBaoCluster, acknowledged: readonly number[]
   return lost;
 }
 
-function pathOf(number: number): string {
+function pathOf(number: number | "#"): string {
   return `load/data/${number}`;
 }

@@ -1,7 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { createApiClient } from "../../../../src/demo/openbao/api-client.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { post } from "../../../../src/demo/openbao/seals.ts";
+import { startRequestLoop } from "../../../support/request-loop.ts";
 
 export type Writer = AsyncDisposable & {
   /** Writes until now may be lost, except the first, which every node and snapshot has. */
@@ -20,38 +19,26 @@ const PAUSE_MS = 1000;
 
 /** One client for each node, so that a second leader gets writes too. */
 export async function startWriter(cluster: OpenBaoCluster): Promise<Writer> {
-  const api = await createApiClient(cluster.caFile);
   await post(cluster, "sys/mounts/writes", { type: "kv" });
   await post(cluster, "writes/first", { key: "first" });
-  const acknowledged = ["first"];
-  let dispensable = new Set<string>();
-  const stopped = new AbortController();
-  const write = async ({ name, address }: OpenBaoNode): Promise<void> => {
-    for (let count = 0; !stopped.signal.aborted; count++) {
-      const key = `${name}-${count}`;
-      const request = {
-        address,
-        method: "PUT",
-        path: `writes/${key}`,
-        body: { key },
-        token: cluster.rootToken,
-        timeoutMs: 3000,
-      };
-      if ((await api(request).catch(() => undefined))?.statusCode === 204) acknowledged.push(key);
-      await delay(PAUSE_MS);
-    }
-  };
-  const clients = Promise.all(cluster.nodes.map(write));
-  const stop = async (): Promise<void> => {
-    stopped.abort();
-    await clients;
-  };
+  const { nodes, caFile, rootToken: token } = cluster;
+  const write = { caFile, token, method: "POST", parallel: 1, pauseMs: PAUSE_MS, timeoutMs: 3000 } as const;
+  const clients = startRequestLoop(
+    ...nodes.map(({ name, address }) => ({ ...write, address, path: `writes/${name}-#`, body: `{"key":"${name}-#"}` })),
+  );
+  const keysUntil = (time: number): readonly string[] =>
+    clients
+      .results()
+      .filter(({ status, to }) => status === 204 && to <= time)
+      .map(({ loop, number }) => `${nodes[loop]?.name}-${number}`);
+  let lossAcceptedAt = 0;
   return {
-    acceptLoss: () => void (dispensable = new Set(acknowledged.slice(1))),
+    acceptLoss: () => void (lossAcceptedAt = Date.now()),
     verify: async () => {
-      await stop();
+      await clients.stop();
       await post(cluster, "writes/last", { key: "last" });
-      acknowledged.push("last");
+      const acknowledged = ["first", ...keysUntil(Infinity), "last"];
+      const dispensable = new Set(keysUntil(lossAcceptedAt));
       const leader = await cluster.activeNode();
       const lost: string[] = [];
       for (const key of acknowledged) {
@@ -65,6 +52,6 @@ export async function startWriter(cluster: OpenBaoCluster): Promise<Writer> {
         lostWithoutConsent,
       };
     },
-    [Symbol.asyncDispose]: stop,
+    [Symbol.asyncDispose]: clients.stop,
   };
 }
