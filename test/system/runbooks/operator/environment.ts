@@ -51,8 +51,9 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
         kms === undefined
           ? { type: "shamir" }
           : { type: "transit", from: kms, ...(product === "openbao" && { checkEvery: "5s" }) },
-      // The links run in this process, and stall while it is busy.
-      ...(scenario.faults.some(({ kind }) => kind === "cut" || kind === "break") && { links: true, multiplier: 2 }),
+      // Most faults cause an election. With 1, the links would too: they run in this process, and stall while it is busy.
+      multiplier: 2,
+      links: scenario.faults.some(({ kind }) => kind === "cut" || kind === "break"),
     }),
   );
   const { cluster } = fixture;

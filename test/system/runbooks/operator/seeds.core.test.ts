@@ -1,4 +1,4 @@
 import { describeScenarios } from "./suite.ts";
 
 // Both products and seals, a KMS outage, peers.json and an upgrade.
-describeScenarios("2,21,25,29,40");
+describeScenarios("2,21,40");

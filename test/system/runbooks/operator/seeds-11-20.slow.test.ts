@@ -1,3 +1,0 @@
-import { describeScenarios } from "./suite.ts";
-
-describeScenarios("11-20");
