@@ -57,7 +57,11 @@ const ELSEWHERE = [
 
 describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
   it("has no line that can be left out: with one removed, the error names the line to add", async () => {
-    await using around = await startSurroundings({ nodes: 1, seal: { type: "shamir", shares: 1, threshold: 1 } });
+    await using around = await startSurroundings({
+      nodes: 1,
+      tls: false,
+      seal: { type: "shamir", shares: 1, threshold: 1 },
+    });
     // A list of quotas leads to a read of each: without one, the line for that is never needed.
     const leader = await around.cluster.activeNode();
     await around.cluster.call(leader, "POST", "sys/quotas/rate-limit/global", { rate: 100_000 });
@@ -135,7 +139,7 @@ function standsFor(line: string): RegExp {
   return new RegExp(`path "${pattern}" \\{ capabilities = `, "u");
 }
 
-/** Limits the calls in flight, because each opens a TLS connection, and a busy machine must respond within 2 s. */
+/** Limits the calls in flight, because a busy machine must respond within 2 s. */
 const AT_ONCE = 6;
 
 /** Gives what was complained of. */
