@@ -16,39 +16,8 @@ const SECRET = { path: "secret/kept", body: { data: { word: "still here" } } } a
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster whose majority is lost", (product) => {
   jest.setTimeout(300_000);
 
-  it("with two of three killed: guides people to bring them back, and sees the leader", async () => {
-    await using fixture = await startDrill({ product, nodes: 3 });
-    const { cluster } = fixture;
-    const survivor = await cluster.activeNode();
-    const lost = othersThan(cluster, survivor);
-    for (const node of lost) await node.kill();
-    await waitForNoLeader(cluster, [survivor]);
-
-    const shell = await openShell(fixture);
-    const carried = await runDrill(fixture, ALERT, {
-      ...RECOVERING,
-      way: answeredBy("alice", "yes"),
-      bring_back: async (moment) => {
-        for (const node of lost) await node.start();
-        for (const unseal of commandsOf(moment).slice(1))
-          for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
-      },
-    });
-
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["way", "bring_back", "done"]));
-    expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
-    await endDrill(fixture, carried, {
-      name: "no-leader-two-of-three-killed",
-      fault: "two of three processes killed, their data whole",
-      cluster: "3 nodes, Shamir 2 of 3",
-      begun: "alert VaultNoActiveNode",
-      verified: "one node calls itself active, three healthy voters by autopilot",
-    });
-  });
-
   it("with the data of two of three lost: the survivor goes on alone by peers.json as instructed, with its data, and others join anew", async () => {
-    await using fixture = await startDrill({ product, nodes: 3 });
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 2 });
     const { cluster } = fixture;
     const survivor = await cluster.activeNode();
     await cluster.call(survivor, "POST", "sys/mounts/secret", { type: "kv" });

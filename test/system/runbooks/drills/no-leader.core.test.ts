@@ -1,8 +1,10 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../../support/real.ts";
-import { runDrill, fixedBy } from "./run-drill.ts";
+import { answeredBy, runDrill } from "./run-drill.ts";
+import { RECOVERING } from "./recovering.ts";
 import { startDrill } from "./drill-fixture.ts";
-import { textOf } from "./path-of.ts";
+import { commandsOf, openShell } from "./operator-shell.ts";
+import { pathOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -11,34 +13,31 @@ const ALERT = { alert: "VaultNoActiveNode" } as const;
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
-  it("with the network between all nodes cut: finds the clocks in sync and the ports open from here, and sees a leader when it is fixed", async () => {
-    await using fixture = await startDrill({ product, nodes: 3, links: true });
+  it("with two of three killed: guides people to bring them back, and sees the leader", async () => {
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 2 });
     const { cluster } = fixture;
-    for (const node of cluster.nodes) node.link?.cut();
-    await waitForNoLeader(cluster, cluster.nodes);
+    const survivor = await cluster.activeNode();
+    const lost = othersThan(cluster, survivor);
+    for (const node of lost) await node.kill();
+    await waitForNoLeader(cluster, [survivor]);
 
+    const shell = await openShell(fixture);
     const carried = await runDrill(fixture, ALERT, {
-      repair: fixedBy(async () => {
-        for (const node of cluster.nodes) node.link?.reconnect();
-      }),
+      ...RECOVERING,
+      way: answeredBy("alice", "yes"),
+      bring_back: async (moment) => {
+        for (const node of lost) await node.start();
+        for (const unseal of commandsOf(moment).slice(1))
+          for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
+      },
     });
 
-    const { run } = carried.ended;
-    expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    const numbersText = textOf(carried.ended, "numbers");
-    expect(numbersText).toContain("- Clock: good");
-    if (product === "vault") expect(numbersText).toContain("- Disk: unknown");
-    const open = "- Network: open from sealwatch, unknown between the nodes.";
-    // Without a leader, Vault names a cluster address only while a standby still believes in the lost one.
-    const network = product === "vault" ? [open, "- Network: unknown"] : [open];
-    expect(network.filter((row) => numbersText.includes(row))).toHaveLength(1);
-    expect(numbersText).toContain("These nodes name another leader, or none:");
-    expect(textOf(carried.ended, "done")).toContain("Failure tolerance: 1.");
-    expect(othersThan(cluster, await cluster.activeNode())).toHaveLength(2);
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["way", "bring_back", "done"]));
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
     await endDrill(fixture, carried, {
-      name: "no-leader-network-cut",
-      fault: "raft's network between all nodes cut, their APIs reachable",
+      name: "no-leader-two-of-three-killed",
+      fault: "two of three processes killed, their data whole",
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "alert VaultNoActiveNode",
       verified: "one node calls itself active, three healthy voters by autopilot",

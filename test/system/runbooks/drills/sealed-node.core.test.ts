@@ -83,7 +83,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with a Shamir seal", (product) => {
   it("with all three sealed: node by node in one run, a reset of the shares is shown, and a leader comes with the second", async () => {
-    await using fixture = await startDrill({ product, ...SHAMIR });
+    await using fixture = await startDrill({ product, ...SHAMIR, multiplier: 2 });
     const { cluster } = fixture;
     const [first, second] = await standbysOf(cluster);
     for (const node of [first, second, await cluster.activeNode()]) await node.seal();
