@@ -10,6 +10,9 @@ jest.setTimeout(240_000);
 /** TLS costs the machine more than what these drills are about. */
 const THREE = { nodes: 3, tls: false } as const;
 
+/** Far more than a busy machine adds to a request, so that sealwatch cannot take it for a wait for the processor. */
+const DELAY_MS = 150;
+
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it("with nothing wrong: it measures, says healthy and ends", async () => {
     await using fixture = await startDrill({ product, ...THREE });
@@ -37,7 +40,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     const active = await cluster.activeNode();
     await using writer = await startWriter(cluster);
     const others = cluster.nodes.filter((node) => node !== active);
-    for (const { link } of others) link?.delay(60);
+    for (const { link } of others) link?.delay(DELAY_MS);
 
     const carried = await runDrill(
       fixture,
@@ -53,7 +56,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     expect(await writeMs(cluster)).toBeLessThan(100);
     await endDrill(fixture, carried, {
       name: "high-latency-slow-network",
-      fault: "what goes to the followers and back takes 120 ms longer",
+      fault: `what goes to the followers and back takes ${2 * DELAY_MS} ms longer`,
       cluster: "3 nodes",
       begun: "/vault runbook high-latency prod",
       verified: "the middle one of five writes took less than 100 ms",
