@@ -2,7 +2,6 @@
  * Running time is the time in which this process could react. It stands still while the process is stopped, throttled
  * or busy, so a limit or a duration in running time does not blame a server for a stall of sealwatch.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
 
 /** While a limit is pending, the time is read this often. */
 const TICK_MS = 20;
@@ -33,16 +32,16 @@ function tick(): void {
   heartbeat = pendingLimits > 0 ? setTimeout(tick, TICK_MS).unref() : undefined;
 }
 
-const simulation = new AsyncLocalStorage<true>();
+let isExempt = (): boolean => false;
 
-/** No limit that the work sets ever expires: a simulation has its own clock, and real time must not reach into it. */
-export async function withoutLimits<T>(work: () => Promise<T>): Promise<T> {
-  return await simulation.run(true, work);
+/** A limit that is set while the condition holds never expires. */
+export function exemptFromLimits(condition: () => boolean): void {
+  isExempt = condition;
 }
 
 /** Calls back after this much running time, and returns the function that cancels it. */
 export function setLimit(milliseconds: number, callback: () => void, { keepsAlive = true } = {}): () => void {
-  if (simulation.getStore() === true) return () => {};
+  if (isExempt()) return () => {};
   const dueAt = runningTime() + milliseconds;
   let timer: NodeJS.Timeout;
   let isPending = true;

@@ -1,4 +1,3 @@
-import { withoutLimits } from "../lib/running-time.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
@@ -14,6 +13,7 @@ import {
   type TestEnvironment,
   type RecordedCall,
 } from "./environment/test-environment.ts";
+import { withoutLimits } from "./environment/without-limits.ts";
 import { ALERT, type PreparedTest } from "./test-file.ts";
 
 /** The result of running a test once. */

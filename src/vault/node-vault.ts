@@ -1,4 +1,4 @@
-import type { client as Client } from "node-vault";
+import type { client as Client, default as NodeVaultLibrary } from "node-vault";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import { send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
 
@@ -12,6 +12,13 @@ type Schema = { readonly req?: { readonly properties?: object } };
 type Commands = Readonly<Record<string, { readonly method: string; readonly path: string; readonly schema?: Schema }>>;
 type Command = (values: object) => Promise<unknown>;
 
+let library: Promise<{ readonly default: typeof NodeVaultLibrary }> | undefined;
+
+/** Loaded with the first call, because it brings axios and would slow down the start. */
+export async function loadNodeVault(): Promise<typeof NodeVaultLibrary> {
+  return (await (library ??= import("node-vault"))).default;
+}
+
 /**
  * node-vault makes every plain call, with `send` as its HTTP layer: its own follows redirects with the token, cannot be
  * aborted and has no timeouts. Also switched off are:
@@ -20,8 +27,7 @@ type Command = (values: object) => Promise<unknown>;
  * - its schemas, which drop the fields of newer servers: a body is sent exactly as it was approved.
  */
 export async function openNodeVault(endpoint: string): Promise<NodeVault> {
-  // Loaded with the first call, because it brings axios and would slow down the start.
-  const { default: nodeVault } = await import("node-vault");
+  const nodeVault = await loadNodeVault();
   const http = async ({ uri, search, dispatcher, ...request }: RequestOptions & { readonly uri: string }) =>
     await send(dispatcher, { ...request, url: uri + search });
   const client = nodeVault({

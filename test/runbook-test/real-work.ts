@@ -1,10 +1,13 @@
 import { AsyncLocalStorage, createHook } from "node:async_hooks";
+import { loadNodeVault } from "../../src/vault/node-vault.ts";
 
 /** These take no real time, except zlib, for which a runbook test waits. */
 const EXPECTED = new Set(["PROMISE", "Immediate", "TickObject", "Microtask", "STREAM_END_OF_STREAM", "ZLIB"]);
 
 /** Names the real timers, files, sockets and jobs that the work starts. Each lets the machine's speed into a test. */
 export async function watchRealWork<T>(work: () => Promise<T>): Promise<{ result: T; realWork: readonly string[] }> {
+  // A runbook test loads it before its clock starts.
+  await loadNodeVault();
   const watched = new AsyncLocalStorage<true>();
   const found = new Set<string>();
   const started = new Map<number, string>();

@@ -1,6 +1,3 @@
-// The transport would load it with the first request, whose turn would then depend on the disk.
-// oxlint-disable-next-line import/no-unassigned-import
-import "node-vault";
 import type { Dispatcher } from "undici";
 import { AUDITED_CALL_MS } from "../../actions/shared/calls.ts";
 import { SLOW_READ_TIMEOUT_MS } from "../../diagnosis/diagnosis.ts";

@@ -8,6 +8,7 @@ import { isHiddenEvent } from "../../runs/engine/rounds.ts";
 import { createMemoryStore } from "../../runs/store/sqlite/open.ts";
 import type { LocalStore } from "../../runs/store/store.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
+import { loadNodeVault } from "../../vault/node-vault.ts";
 import type { Change } from "../change.ts";
 import { roundAt } from "../rounds.ts";
 import { orphanedTriggers, releasedPath, type ChangeTrigger } from "../released-triggers.ts";
@@ -106,6 +107,8 @@ export async function createTestEnvironment(
   prepared: PreparedTest,
   crash: CrashPoint | undefined,
 ): Promise<TestEnvironment> {
+  // The first request would load it, and its turn would then depend on the disk.
+  await loadNodeVault();
   const { setting, entry, checks, actions } = prepared;
   const time = createVirtualTime(TEST_START - FAULT_AGE_MS);
   const cluster = createInProcessCluster(setting, time.clock);
