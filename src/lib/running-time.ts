@@ -3,11 +3,17 @@
  * or busy, so a limit or a duration in running time does not blame a server for a stall of sealwatch.
  */
 
-/** While a limit is pending, the time is read this often. */
+/** While a limit is pending, a heartbeat reads the time, at first this often. */
 const TICK_MS = 20;
 
-/** A longer gap between two readings is a stall. It counts as one tick, so limits end under constant throttling too. */
-const STALL_MS = 50;
+/**
+ * A signal's limit outlives the work that it was for. So that an idle process rests, the heartbeat waits for this share of
+ * the time since the last new limit or stall. A stall adds at most that much to a wait.
+ */
+const BACKOFF = 0.1;
+
+/** A reading that is later than this follows a stall. That counts as one beat, so limits end under constant throttling too. */
+const LATE_MS = 30;
 
 /** Node fires a longer timer (over 24.8 days) at once. */
 export const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -16,20 +22,24 @@ let running = 0;
 let readAt = performance.now();
 let pendingLimits = 0;
 let heartbeat: NodeJS.Timeout | undefined;
+let beatMs = TICK_MS;
+let quietSince = 0;
 
 /** In milliseconds, for differences only. A stall is noticed only while a limit is pending, as it is during any call. */
 export function runningTime(): number {
   const now = performance.now();
   const gap = Math.max(0, now - readAt);
   readAt = now;
-  running += pendingLimits > 0 && gap > STALL_MS ? TICK_MS : gap;
+  const isStall = pendingLimits > 0 && gap > beatMs + LATE_MS;
+  running += isStall ? beatMs : gap;
+  if (isStall) [quietSince, beatMs] = [running, TICK_MS];
   return running;
 }
 
 function tick(): void {
-  runningTime();
+  beatMs = Math.max(TICK_MS, Math.floor((runningTime() - quietSince) * BACKOFF));
   clearTimeout(heartbeat);
-  heartbeat = pendingLimits > 0 ? setTimeout(tick, TICK_MS).unref() : undefined;
+  heartbeat = pendingLimits > 0 ? setTimeout(tick, beatMs).unref() : undefined;
 }
 
 let isExempt = (): boolean => false;
@@ -42,7 +52,8 @@ export function exemptFromLimits(condition: () => boolean): void {
 /** Calls back after this much running time, and returns the function that cancels it. */
 export function setLimit(milliseconds: number, callback: () => void, { keepsAlive = true } = {}): () => void {
   if (isExempt()) return () => {};
-  const dueAt = runningTime() + milliseconds;
+  quietSince = runningTime();
+  const dueAt = quietSince + milliseconds;
   let timer: NodeJS.Timeout;
   let isPending = true;
   const cancel = (): void => {

@@ -52,16 +52,38 @@ describe("a limit in running time (P20)", () => {
     expect(ended).toHaveBeenCalledTimes(1);
   });
 
-  it.each([0, 1, 1500, 2900])("gives back a stall that begins after %d ms", (before) => {
+  it.each([0, 1, 1500, 2700])("gives back a stall that begins after %d ms, but for a tenth of that", (before) => {
     const ended = jest.fn();
+    const margin = Math.max(25, before / 10);
     setLimit(3000, ended);
     run(before);
     stall(3500);
 
-    run(3000 - before - 25);
+    run(3000 - before - margin);
+    expect(ended).not.toHaveBeenCalled();
+    run(margin + 25);
+    expect(ended).toHaveBeenCalledTimes(1);
+  });
+
+  it("gives back a stall as exactly beside an old limit", () => {
+    const cancel = setLimit(600_000, () => {});
+    run(60_000);
+    const ended = jest.fn();
+    setLimit(3000, ended);
+    stall(3500);
+
+    run(2975);
     expect(ended).not.toHaveBeenCalled();
     run(50);
     expect(ended).toHaveBeenCalledTimes(1);
+    cancel();
+  });
+
+  it("lets an idle process rest", () => {
+    timeoutSignal(15_000);
+    run(15_001);
+
+    expect(jest.mocked(setTimeout).mock.calls.length).toBeLessThan(70);
   });
 
   it.each([
@@ -128,7 +150,7 @@ describe("a stopwatch (P20)", () => {
     stall(3000);
 
     expect(elapsed()).toBeGreaterThanOrEqual(760);
-    expect(elapsed()).toBeLessThanOrEqual(840);
+    expect(elapsed()).toBeLessThanOrEqual(880);
     cancel();
   });
 
