@@ -12,7 +12,7 @@ import type { Incident } from "./incident.ts";
 
 const INCIDENTS: readonly Incident[] = [
   {
-    title: "Each write to the leader's audit log takes 100 ms, and requests queue for it",
+    title: "Each write to the leader's audit log takes 25 ms, and requests queue for it",
     problem: "slow-requests",
     advice: "show which device is slow. Check its disk, or the network to its receiver.",
     changesTexts: true,
@@ -21,9 +21,9 @@ const INCIDENTS: readonly Incident[] = [
       const leader = await cluster.activeNode();
       const { name, pid = 0, directory } = leader;
       const logs = AUDIT_DEVICES.map(({ file }) => join(directory, file));
-      const disk = hold(slowDownDisk(pid, 100, logs));
-      // The log takes five requests a second, and the application makes two.
-      const clients = hold(keepRequesting(4, async () => await cluster.call(leader, "GET", "auth/token/lookup-self")));
+      const disk = hold(slowDownDisk(pid, 25, logs));
+      // The log takes 20 requests a second. The application and the scrapes make about five, whatever the queue.
+      const clients = hold(keepRequesting(32, async () => await cluster.call(leader, "GET", "auth/token/lookup-self")));
       return { node: name, heal: async () => await disk.mend().then(clients[Symbol.dispose]) };
     },
   },
