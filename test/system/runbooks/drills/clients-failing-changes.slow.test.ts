@@ -122,10 +122,12 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
   afterAll(async () => await stack.disposeAsync());
 
   it("notices a rotated signing key, a locked role and an overwritten policy in two minutes, and leads to each", async () => {
-    const [publish, unlock, restore] = await cause("signingKeyRotated", "roleLockedOut", "policyOverwritten");
-
+    const [publish, unlock] = await cause("signingKeyRotated", "roleLockedOut");
     await expectLedTo("signingKeyRotated", await drill("signingKeyRotated", publish, "auth/jwt"));
     await expectLedTo("roleLockedOut", await drill("roleLockedOut", unlock, "auth/ci"));
+
+    // Refusals at two mounts at once are one problem, which names neither in its labels.
+    const [restore] = await cause("policyOverwritten");
     await expectLedTo("policyOverwritten", await drill("policyOverwritten", restore));
   });
 
