@@ -126,6 +126,22 @@ describe("retention (P16)", () => {
     expect(snapshots()).toHaveLength(3 + 10);
   });
 
+  it("keeps a snapshot that another destination has replaced since the plan was made", async () => {
+    const { turn, snapshots, faults, objects } = createFixture(HOURLY);
+    for (const hour of [0, 1, 2, 3]) await turn({ ...HOURLY, keep: { last: 10 } }, hour * HOUR);
+    const [oldest, replaced] = snapshots();
+    faults.before = (operation, key) => {
+      if (operation !== "remove" || key !== oldest) return;
+      const metadata = String(objects.get(`${replaced}.json`));
+      objects.set(`${replaced}.json`, Buffer.from(metadata.replace('"hourly"', '"daily"')));
+    };
+
+    await turn(HOURLY, 4 * HOUR);
+
+    expect(snapshots()).toHaveLength(3 + 1);
+    expect(snapshots()[0]).toBe(replaced);
+  });
+
   it("keeps older files in a folder that an unknown destination writes to, and what is dated in the future", async () => {
     const { turn, inherit, snapshots } = createFixture(HOURLY);
     await inherit(before(5, DAY));

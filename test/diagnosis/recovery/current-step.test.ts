@@ -256,4 +256,14 @@ describe("between the stop for peers.json and the first leader", () => {
 
     expect(step).toMatchObject({ kind, nodes: ["vault-0"], warning: expect.stringContaining("vault-1, vault-2") });
   });
+
+  it("asks before it goes on when a lost node has returned", () => {
+    const recovery = { run: "r", session: JSON.stringify({ intent: {}, history }), status: "open" } as const;
+    const nodes = { ...ALL_STOPPED, "vault-1": { state: "sealed" } } as const;
+
+    expect(stepOf({ nodes, facts: { operations: { ...operations, recovery } } })).toMatchObject({
+      kind: "ask-recovery",
+      nodes: ["vault-0"],
+    });
+  });
 });
