@@ -57,12 +57,17 @@ function findFormerMemberLeading(
   const leader = former && viewOf(nodes, former.name);
   if (leader?.membership !== "ours") return undefined;
   const holders = [...new Set([last, ...members].map(({ name }) => name))];
+  const staleNodes = nonMembers.map(({ name }) => name).filter((name) => viewOf(nodes, name) !== undefined);
+  const isFollowed = holders.some((name) => follows(viewOf(nodes, name), leader));
+  // One node wins no election against its old peers. It has its own `peers.json`, so it overwrites nobody.
+  const isSplitOff = staleNodes.length === 1 && !isFollowed && leaderStatus.rivals.length > 0;
+  if (isSplitOff) return undefined;
   const isBehind = newestIndex(leader) < last.index;
   const isSudden = at - (state.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in state.facts.members;
-  if (!isBehind && !(isSudden && holders.every((name) => !follows(viewOf(nodes, name), leader)))) return undefined;
+  if (!isBehind && (!isSudden || isFollowed)) return undefined;
   return {
     at,
-    staleNodes: nonMembers.map(({ name }) => name).filter((name) => viewOf(nodes, name) !== undefined),
+    staleNodes,
     holders: holders.map((name) => ({ name, index: name === last.name ? last.index : 0 })),
     lostFrom: former?.listedAt,
   };

@@ -193,6 +193,16 @@ describe("a takeover by nodes with old data", () => {
     expect(holders(...states)).toEqual([]);
   });
 
+  it("is told apart from one removed node that leads only itself, whether or not its removal was seen", () => {
+    const removed = state([leading("vault-0", 120), following("vault-0", 120), "closed"], ["vault-0", "vault-1"]);
+    const split = { ...removed, nodes: { ...removed.nodes, "vault-2": leading("vault-2", 105) } };
+
+    for (const { problems } of [after(HEALTHY, removed, split), after(HEALTHY, split)]) {
+      expect(problems.map(({ name }) => name)).toContain("two-leaders");
+      expect(problems.map(({ name }) => name)).not.toContain("data-rolled-back");
+    }
+  });
+
   it("survives a scrape that comes before the store is read", async () => {
     const stored = observe(RECOVERED, TAKEN_OVER).memory;
     const store = { list: async () => [{ cluster: "prod", memory: writeMemory(stored, "1") }] };

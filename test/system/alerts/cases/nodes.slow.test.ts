@@ -10,6 +10,7 @@ import { startApplication } from "../../outages/application.ts";
 import { blockTakeovers } from "../../outages/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../outages/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, write } from "../../outages/operator.ts";
+import { waitForSeries } from "../../outages/surfaces.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 
@@ -116,9 +117,10 @@ const ON_OPENBAO: readonly AlertTestCase[] = [
   {
     alert: "VaultTwoLeaders",
     how: "A removed standby is started with a `peers.json` that names it alone",
-    provoke: async ({ cluster }) => {
+    provoke: async ({ cluster, prometheus }) => {
       const node = await removeStandby(cluster);
       await node.kill();
+      await waitForSeries(prometheus, `sealwatch_problem{problem="non-member",vault_node="${node.name}"}`);
       const peers = [{ id: node.name, address: new URL(node.clusterAddress).host }];
       await writeFile(join(dataDirectory(node.directory), "raft", "peers.json"), JSON.stringify(peers));
       await restart(node);
