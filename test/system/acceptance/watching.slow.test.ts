@@ -61,9 +61,15 @@ describeOnBoth(["vault", "openbao", "postgresql"], "two replicas on PostgreSQL, 
 });
 
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
-  it("posts nothing for a restart with auto-unseal, and the quorum for a node that stays down", async () => {
+  it("posts nothing for a quick restart with auto-unseal, and the quorum for a node that stays down", async () => {
     await using kms = await openBaoForTest({ product, nodes: 1 });
-    await using around = await startSurroundings({ product, nodes: 3, seal: { type: "transit", from: kms } });
+    // With Vault's own timing, restarted nodes wait 15 to 30 s before they elect. That outage deserves its card.
+    await using around = await startSurroundings({
+      product,
+      nodes: 3,
+      seal: { type: "transit", from: kms },
+      multiplier: 1,
+    });
     const { cluster, env } = around;
     await using _served = await serveProcess(await around.configure({ alertmanager: undefined }), env);
 
