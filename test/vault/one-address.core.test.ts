@@ -134,6 +134,23 @@ it.each([
   expect(sent).toBe(times);
 });
 
+const [LEADER, STANDBY, NO_ROLE] = ["vault_core_active 1\n", "vault_core_active 0\n", "go_goroutines 9\n"];
+
+it.each([
+  ["a standby has just started", [STANDBY, LEADER, NO_ROLE], [LEADER, LEADER]],
+  ["a filter hides the role", [NO_ROLE], [NO_ROLE, NO_ROLE]],
+  ["a filter hides the role from now on", [LEADER, ...Array(40).fill(NO_ROLE)], [LEADER, NO_ROLE]],
+])("behind a round robin of OpenBao, two reads take the right metrics when %s", async (_when, pages, expected) => {
+  let sent = 0;
+  const stream = async () => ({ headers: {}, body: ReadableStream.from([Buffer.from(pages[sent++ % pages.length])]) });
+  const transport = { nodeName: "lb", stream } as unknown as VaultTransport;
+  const repeating = repeatUntilLeader({ transport, rotation: () => ({ standbysRespond: true }) });
+  const read = async () =>
+    await new Response((await repeating.stream({ path: "sys/metrics", token: "read" })).body).text();
+
+  expect([await read(), await read()]).toEqual(expected);
+});
+
 it.each([
   ["another cluster", "theirs", 0],
   ["a node that denies it", undefined, 1],

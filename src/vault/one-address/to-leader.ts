@@ -31,6 +31,7 @@ const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
 /** Behind a rotating load balancer, repeats a call that a standby or a sealed node has rejected without executing it. */
 export function repeatUntilLeader({ transport, rotation }: EntryTransport): VaultTransport {
   const steady = dropStaleConnections(transport);
+  const ifOfLeader = createPageFilter();
   const repeat = async <A extends StreamRequest, T>(
     request: A,
     send: (again: A) => Promise<T | undefined>,
@@ -83,11 +84,19 @@ function mayRepeat({ path, method = "GET", isQuery }: StreamRequest & Partial<Va
   return error.namespace === undefined && (method === "GET" || isQuery === true || path === "sys/seal");
 }
 
-async function ifOfLeader({ headers, body }: VaultStream): Promise<VaultStream | undefined> {
-  const page = Buffer.concat(await Array.fromAsync(body));
-  const text = page.toString();
-  if (STANDBY_PAGE.test(text) && !LEADER_PAGE.test(text)) return undefined;
-  return { headers, body: ReadableStream.from([page]) };
+/**
+ * Gives a metrics page if it is the leader's. A node reports no role in its first second, and a telemetry filter may hide
+ * the role for good. So a page without one is taken only if no recent page had one.
+ */
+function createPageFilter(): (page: VaultStream) => Promise<VaultStream | undefined> {
+  let pagesSinceRole = Infinity;
+  return async ({ headers, body }) => {
+    const page = Buffer.concat(await Array.fromAsync(body));
+    const text = page.toString();
+    const isLeader = LEADER_PAGE.test(text);
+    pagesSinceRole = isLeader || STANDBY_PAGE.test(text) ? 0 : pagesSinceRole + 1;
+    return isLeader || pagesSinceRole >= ATTEMPTS ? { headers, body: ReadableStream.from([page]) } : undefined;
+  };
 }
 
 /** Sends calls that are meant for the leader, and refuses those that a standby would take for its own. */
