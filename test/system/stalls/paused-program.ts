@@ -32,6 +32,8 @@ export async function expectNoBlame(product: ServerProduct, pauses: number): Pro
   using forStatus = await startPauser(cluster);
   await using server = await installBehind(forServe, cluster);
   await using terminal = await installBehind(forStatus, cluster);
+  // No server keeps received alerts beside this terminal, so they would be unknown.
+  await terminal.configure({ alertmanager: undefined });
 
   const [ofServe, ofStatus] = await Promise.all([
     pauseServe(server, forServe, pauses),
