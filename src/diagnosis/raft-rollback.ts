@@ -55,22 +55,24 @@ function findFormerMemberLeading(
   if (leaderStatus.by !== "itself" || last === undefined) return undefined;
   const former = nonMembers.find(({ name }) => name === leaderStatus.node || leaderStatus.rivals.includes(name));
   const leader = former && viewOf(nodes, former.name);
-  if (leader?.membership !== "ours") return undefined;
-  const holders = [...new Set([last, ...members].map(({ name }) => name))];
   const staleNodes = nonMembers.map(({ name }) => name).filter((name) => viewOf(nodes, name) !== undefined);
-  const isFollowed = holders.some((name) => follows(viewOf(nodes, name), leader));
-  // One node wins no election against its old peers. It has its own `peers.json`, so it overwrites nobody.
-  const isSplitOff = staleNodes.length === 1 && !isFollowed && leaderStatus.rivals.length > 0;
-  if (isSplitOff) return undefined;
+  if (leader?.membership !== "ours" || isSplitOff(state, leader, staleNodes)) return undefined;
+  const holders = [...new Set([last, ...members].map(({ name }) => name))];
   const isBehind = newestIndex(leader) < last.index;
   const isSudden = at - (state.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in state.facts.members;
-  if (!isBehind && (!isSudden || isFollowed)) return undefined;
+  if (!isBehind && !(isSudden && holders.every((name) => !follows(viewOf(nodes, name), leader)))) return undefined;
   return {
     at,
     staleNodes,
     holders: holders.map((name) => ({ name, index: name === last.name ? last.index : 0 })),
     lostFrom: former?.listedAt,
   };
+}
+
+/** One stale node that leads without followers, beside another leader, has its own `peers.json` and overwrites nobody. */
+function isSplitOff({ leaderStatus, nodes }: RollbackInput, leader: NodeView, staleNodes: readonly string[]): boolean {
+  const hasRival = soleLeader({ leaderStatus, nodes }) === undefined;
+  return hasRival && staleNodes.length === 1 && nodes.every((node) => node === leader || !follows(node, leader));
 }
 
 /**
