@@ -22,6 +22,9 @@ const SCRAPE_MS = 10_000;
 /** About as many as a poll of three nodes has. */
 const MOST_PIECES = 40;
 
+/** True of any test cluster that is old enough, paused or not. */
+const UPKEEP = "unfixed-version";
+
 type Site = Installation<Cluster>;
 
 /** Pauses `serve` and `status` this often each, beside a healthy cluster in which an application writes. */
@@ -89,7 +92,7 @@ async function pauseServe({ directory, configFile: file, env }: Site, pauser: Pa
   expect(incidents).toMatchObject({ code: 0, err: "" });
   const calls = '{__name__=~"sealwatch_(node_probe|audit_check)_duration_seconds"}';
   return {
-    problems: await ever("max_over_time(sealwatch_problem[1d]) > 0"),
+    problems: await ever(`max_over_time(sealwatch_problem{problem!="${UPKEEP}"}[1d]) > 0`),
     nodesDown: await ever("min_over_time(sealwatch_node_up[1d]) == 0"),
     failedCollectors: await ever("min_over_time(sealwatch_collector_success[1d]) == 0"),
     slowCalls: await ever(`max_over_time(max by (vault_node, phase) (${calls})[1d:5s]) >= ${PAUSE_MS / 1000}`),
@@ -110,7 +113,8 @@ async function pauseStatus({ configFile: file, env }: Site, pauser: Pauser, paus
     const ended = Promise.all([text(child.stdout), once(child, "exit")]);
     while (done < pauses && (await pauser.pauseAfter(dice.below(MOST_PIECES), child.pid ?? Number.NaN, ended))) done++;
     const [{ condition, problems, unknown, nodes }] = JSON.parse((await ended)[0]) as [StatusReport];
-    return { condition, problems, unknown, contacts: nodes.map(({ contact }) => contact) };
+    const found = problems.filter(({ problem }) => problem !== UPKEEP);
+    return { condition, problems: found, unknown, contacts: nodes.map(({ contact }) => contact) };
   };
   const hasPausesLeft = (): boolean => done < pauses;
   const paused = [];
