@@ -4,6 +4,8 @@ import { waitFor } from "../../../../src/demo/wait-for.ts";
 /** A member as the leader lists it, with autopilot's health status; read by the test itself. */
 export type Peer = { readonly id: string; readonly voter: boolean; readonly healthy: boolean };
 
+type ServerState = { readonly healthy: boolean; readonly status: string };
+
 /** Reads the members of raft from the leader, with the root token: never by the program under test. */
 export async function readPeers(cluster: OpenBaoCluster): Promise<readonly Peer[]> {
   const leader = await cluster.activeNode();
@@ -13,9 +15,12 @@ export async function readPeers(cluster: OpenBaoCluster): Promise<readonly Peer[
   ]);
   const { servers } = (configuration.body as { data: { config: { servers: { node_id: string; voter: boolean }[] } } })
     .data.config;
-  const states = (autopilot.body as { data: { servers: Readonly<Record<string, { healthy: boolean }>> } }).data.servers;
+  const states = (autopilot.body as { data: { servers: Readonly<Record<string, ServerState>> } }).data.servers;
+  // Until autopilot has seen its own promotion, it repeats that, and so brings back a node that was removed meanwhile.
+  const isHealthy = (state: ServerState | undefined, voter: boolean): boolean =>
+    state?.healthy === true && !(voter && state.status === "non-voter");
   return servers
-    .map(({ node_id: id, voter }) => ({ id, voter, healthy: states[id]?.healthy === true }))
+    .map(({ node_id: id, voter }) => ({ id, voter, healthy: isHealthy(states[id], voter) }))
     .toSorted((left, right) => left.id.localeCompare(right.id));
 }
 
