@@ -10,6 +10,7 @@ export type LogEntry = {
   readonly kind: LeveledLine["level"] | Exclude<PlainKind, "notice" | "banner-end" | "ignored">;
   readonly module: string;
   readonly text: string;
+  readonly peer?: string;
 };
 
 /** Reads one node's log, in any format and envelope. */
@@ -81,11 +82,11 @@ class ReaderState {
     if (line !== undefined) this.#addLeveled(line);
   }
 
-  #addLeveled({ at, level, module, text }: LeveledLine): void {
+  #addLeveled({ at, level, ...message }: LeveledLine): void {
     [this.#skipping, this.#isStarting] = [undefined, false];
     if (Number.isNaN(at)) return void (this.#unreadable = { at: undefined });
     this.#date(at);
-    this.#onEntry({ at, kind: level, module, text });
+    this.#onEntry({ at, kind: level, ...message });
   }
 
   #addPlain(line: string, at: Timestamp | undefined): void {

@@ -1,7 +1,9 @@
+import { findGeneralHints, type HintMatch } from "./general-hints.ts";
+
 /** One line of advice for the errors that contain `match`, in any letter case. */
 export type Hint = { readonly match: string; readonly advice: string };
 
-/** The first match wins. A log must not choose a command or a link, so no advice has one. */
+/** A log must not choose a command or a link, so no advice has one. */
 const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])[] = [
   [
     "Give the binary the capability cap_ipc_lock, or set disable_mlock = true.",
@@ -28,8 +30,11 @@ const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])
   ["A certificate has expired, or a clock is wrong.", "certificate has expired or is not yet valid"],
   ["The CA that signed the other side's certificate is not trusted here.", "signed by unknown authority"],
   ["The certificate and the key file do not belong together.", "private key does not match public key"],
-  // A sealed peer gives the same error as a sealed transit server, so this comes first.
-  ["It asked to join a node that was sealed or not initialized then.", "raft/bootstrap/challenge Code: 503"],
+  // A sealed peer gives the same error as a sealed transit server.
+  [
+    "It asked to join a node that was sealed or not initialized then.",
+    "raft/bootstrap/challenge Code: 503. Errors: * Vault is sealed",
+  ],
   ["The transit server that unseals this cluster is sealed. Unseal it first.", "Errors: * Vault is sealed"],
   ["A node seals itself if it cannot read a lease, so fix that before you unseal.", "error restoring leases"],
   ["This data is damaged, or was encrypted with another key.", "message authentication failed"],
@@ -39,13 +44,42 @@ const HINTS: readonly (readonly [advice: string, ...matches: readonly string[]])
     "too many clients",
   ],
   ["A name does not resolve. Check DNS on that host.", "no such host"],
+  ["The disk returns errors. Check the kernel's log and the volume.", "input/output error"],
+  ["The certificate is for another name. Correct the address, or reissue the certificate.", "certificate is valid for"],
+  [
+    "One side uses TLS and the other does not. Correct the scheme in the address.",
+    "HTTP response to HTTPS client",
+    "HTTP request to an HTTPS server",
+  ],
+  [
+    "Raft does not list this node as a voter. If its node_id has changed, restore the old one.",
+    "not part of stable configuration",
+  ],
   ["Correct the configuration file, or restore its last version.", "error loading configuration"],
 ];
 
 const BUILT_IN: readonly Hint[] = HINTS.flatMap(([advice, ...matches]) => matches.map((match) => ({ match, advice })));
 
-/** The team's own hints come first. Empty if none matches. */
+/**
+ * The team's own hints come first. Otherwise the match that ends last wins, because Go wraps errors from the outside in.
+ * Of two that end together, the longer is more specific. Empty if none matches.
+ */
 export function hintFor(text: string, own: readonly Hint[]): string {
+  const [innermost] = [...findHints(text, BUILT_IN), ...findGeneralHints(text)].toSorted(
+    (left, right) => right.end - left.end || left.start - right.start,
+  );
+  return (findHints(text, own)[0] ?? innermost)?.advice ?? "";
+}
+
+/** Whether a hint names this very error, and not only its kind. */
+export function isWellKnown(text: string, own: readonly Hint[]): boolean {
+  return findHints(text, [...own, ...BUILT_IN]).length > 0;
+}
+
+function findHints(text: string, hints: readonly Hint[]): readonly HintMatch[] {
   const lower = text.toLowerCase();
-  return [...own, ...BUILT_IN].find(({ match }) => lower.includes(match.toLowerCase()))?.advice ?? "";
+  return hints.flatMap(({ match, advice }) => {
+    const start = lower.lastIndexOf(match.toLowerCase());
+    return start === -1 ? [] : { advice, start, end: start + match.length };
+  });
 }

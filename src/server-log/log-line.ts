@@ -9,9 +9,21 @@ export type LeveledLine = {
   readonly module: string;
   /** The message and its error. Other fields are left out, because they name leases, users and paths of secrets. */
   readonly text: string;
+  /** The host and port of the other node that the line is about. */
+  readonly peer?: string;
 };
 
 const ERROR_KEYS = ["error", "err", "errors", "reason", "cause", "panic"];
+
+/** Raft names a peer in the first two, and a joining node the leader that it has tried in the third. */
+const PEER_KEYS = ["peer", "target", "leader_addr"];
+const HOST_AND_PORT = /(?<![\w.-])(?:[\w.-]{1,253}|\[[\da-f:]{2,45}\]):\d{1,5}(?!\d)/u;
+
+function peerIn(valueOf: (key: string) => unknown): Pick<LeveledLine, "peer"> {
+  const value = PEER_KEYS.map(valueOf).find((each) => each !== undefined);
+  const peer = value === undefined ? undefined : HOST_AND_PORT.exec(JSON.stringify(value))?.[0];
+  return peer === undefined ? {} : { peer };
+}
 
 const LEVELS: ReadonlyMap<string, LeveledLine["level"]> = new Map([
   ["trace", "debug"],
@@ -43,6 +55,7 @@ export function fromJson(fields: Readonly<Record<string, unknown>>): LeveledLine
     level: levelOf(message, level),
     module: textOf("@module", "logger") ?? "",
     text: [message, textOf(...ERROR_KEYS)].filter(Boolean).join(": "),
+    ...peerIn((key) => fields[key]),
   };
 }
 
@@ -66,13 +79,14 @@ export function fromText(entry: string): LeveledLine | undefined {
   const module = MODULE.exec(rest)?.groups?.["name"] ?? "";
   const body = rest.slice(module === "" ? 0 : module.length + 2);
   const end = body.search(FIRST_FIELD);
-  const text = end === -1 ? body : [body.slice(0, end), errorIn(body.slice(end))].filter(Boolean).join(": ");
-  return { at: Date.parse(head.groups?.["time"] ?? ""), level: levelOf(rest, level), module, text };
-}
-
-function errorIn(fields: string): string | undefined {
-  const values = new Map([...fields.matchAll(FIELD)].map(({ groups }) => [groups?.["key"], groups?.["value"]]));
-  return ERROR_KEYS.map((key) => unquote(values.get(key) ?? "")).find((value) => value !== "");
+  const line = { at: Date.parse(head.groups?.["time"] ?? ""), level: levelOf(rest, level), module };
+  if (end === -1) return { ...line, text: body };
+  const fields = new Map(
+    [...body.slice(end).matchAll(FIELD)].map(({ groups }) => [groups?.["key"], groups?.["value"]]),
+  );
+  const error = ERROR_KEYS.map((key) => unquote(fields.get(key) ?? "")).find((value) => value !== "");
+  const text = [body.slice(0, end), error].filter(Boolean).join(": ");
+  return { ...line, text, ...peerIn((key) => fields.get(key)) };
 }
 
 function unquote(value: string): string {

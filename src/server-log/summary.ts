@@ -10,6 +10,8 @@ const LogGroup = z.object({
   kind: z.enum(KINDS),
   /** The first of the current burst, redacted. */
   text: z.string(),
+  /** The host and port of the other node that they are about. */
+  peer: z.string().optional(),
   /** Since when it has been logged without a pause of `EPISODE_GAP_MS`, and of `BURST_GAP_MS`. */
   episodeAt: z.number(),
   burstAt: z.number(),
@@ -29,6 +31,11 @@ export const LogSummary = z.object({
   lastLeveledAt: z.number(),
   /** When the server last said that it has started; 0 if unknown. */
   startedAt: z.number(),
+  /** When its process last began, and when it was last unsealed, began to seal, and lost the lead; 0 if unknown. */
+  launchedAt: z.number().default(0),
+  unsealedAt: z.number().default(0),
+  sealedAt: z.number().default(0),
+  leadLostAt: z.number().default(0),
   /** When lines were last left out because they came too fast; 0 if never. */
   droppedAt: z.number(),
   /** The newest line that was not understood; 0 if there is none. */
@@ -54,8 +61,25 @@ const MAX_GROUPS: Readonly<Record<LogGroup["kind"], number>> = {
   stop: 1,
 };
 
+type EventTime = "launchedAt" | "startedAt" | "unsealedAt" | "sealedAt" | "leadLostAt" | "unreadableAt";
+
+/** The messages with which Vault and OpenBao change their state. The first is the first line of every process. */
+const STATE_CHANGES: ReadonlyMap<string, EventTime> = new Map([
+  ["proxy environment", "launchedAt"],
+  ["vault is unsealed", "unsealedAt"],
+  ["marked as sealed", "sealedAt"],
+  ["leadership lost, stopping active operation", "leadLostAt"],
+]);
+
+function eventOf({ kind, module, text }: LogEntry): EventTime | undefined {
+  if (kind === "started") return "startedAt";
+  if (kind === "unreadable") return "unreadableAt";
+  return module === "core" || module === "" ? STATE_CHANGES.get(text) : undefined;
+}
+
 export function emptySummary(coveredFrom: Timestamp): LogSummary {
-  return { coveredFrom, lastLineAt: 0, lastLeveledAt: 0, startedAt: 0, droppedAt: 0, unreadableAt: 0, groups: [] };
+  const changes = { launchedAt: 0, startedAt: 0, unsealedAt: 0, sealedAt: 0, leadLostAt: 0 };
+  return { coveredFrom, lastLineAt: 0, lastLeveledAt: 0, ...changes, droppedAt: 0, unreadableAt: 0, groups: [] };
 }
 
 /** Summarises one source. Its memory is bounded, whatever is added. */
@@ -70,19 +94,28 @@ export function createSummarizer(now: () => Timestamp): Summarizer {
   let groups = new Map<string, LogGroup>();
   let quoted = { message: "", text: "" };
   return {
-    add: ({ kind, module, text, ...entry }) => {
+    add: (entry) => {
+      const { kind, module, text, peer } = entry;
       // A node's clock may be ahead.
       const at = Math.min(entry.at, now() + 1000);
       times.coveredFrom = Math.min(times.coveredFrom, at);
       times.lastLineAt = Math.max(times.lastLineAt, at);
       if (["debug", "info", "warn", "error"].includes(kind)) times.lastLeveledAt = Math.max(times.lastLeveledAt, at);
-      if (kind === "started") times.startedAt = Math.max(times.startedAt, at);
-      if (kind === "unreadable") times.unreadableAt = Math.max(times.unreadableAt, at);
+      const event = eventOf(entry);
+      if (event !== undefined) times[event] = Math.max(times[event], at);
       if (kind === "debug" || kind === "info" || kind === "started" || kind === "unreadable") return;
       const message = module === "" ? text : `${module}: ${text}`;
       if (message !== quoted.message) quoted = { message, text: toQuote(message, MAX_TEXT) };
       const counts = [[at - (at % INTERVAL_MS), 1]] as LogGroup["counts"];
-      const group = { kind, text: quoted.text, episodeAt: at, burstAt: at, lastAt: at, counts };
+      const group = {
+        kind,
+        text: quoted.text,
+        ...(peer !== undefined && { peer }),
+        episodeAt: at,
+        burstAt: at,
+        lastAt: at,
+        counts,
+      };
       const key = keyOf(group);
       groups.set(
         key,
@@ -108,7 +141,11 @@ export function mergeSummaries(left: LogSummary, right: LogSummary): LogSummary 
     coveredFrom: Math.min(left.coveredFrom, right.coveredFrom),
     lastLineAt: latest("lastLineAt"),
     lastLeveledAt: latest("lastLeveledAt"),
+    launchedAt: latest("launchedAt"),
     startedAt: latest("startedAt"),
+    unsealedAt: latest("unsealedAt"),
+    sealedAt: latest("sealedAt"),
+    leadLostAt: latest("leadLostAt"),
     droppedAt: latest("droppedAt"),
     unreadableAt: latest("unreadableAt"),
     groups: newest([...groups.values()]),
@@ -127,8 +164,8 @@ export function countSince({ counts }: LogGroup, since: Timestamp): number {
   return counts.reduce((sum, [start, count]) => (start + INTERVAL_MS > since ? sum + count : sum), 0);
 }
 
-function keyOf({ kind, text }: LogGroup): string {
-  return `${kind} ${fingerprintOf(text)}`;
+function keyOf({ kind, text, peer = "" }: LogGroup): string {
+  return `${kind} ${peer} ${fingerprintOf(text)}`;
 }
 
 function mergeGroups(
@@ -152,6 +189,6 @@ function mergeGroups(
 }
 
 function newest(groups: readonly LogGroup[]): readonly LogGroup[] {
-  const sorted = groups.toSorted((left, right) => right.lastAt - left.lastAt || (left.text < right.text ? -1 : 1));
+  const sorted = groups.toSorted((left, right) => right.lastAt - left.lastAt || (keyOf(left) < keyOf(right) ? -1 : 1));
   return KINDS.flatMap((kind) => sorted.filter((group) => group.kind === kind).slice(0, MAX_GROUPS[kind]));
 }

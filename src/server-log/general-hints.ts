@@ -1,0 +1,47 @@
+import { subjectOf, type ErrorSubject } from "./subject.ts";
+
+/** `start` and `end` are positions in the error. */
+export type HintMatch = { readonly advice: string; readonly start: number; readonly end: number };
+
+type FailureKind = "denied" | "throttled" | "missing" | "unreachable";
+
+/** How Go, HTTP servers, databases and the clouds word each kind of failure. */
+const FAILURES: readonly (readonly [FailureKind, RegExp])[] = [
+  [
+    "denied",
+    /denied|forbidden|unauthori[sz]ed|not (?:authori[sz]ed|permitted)|authentication failed|(?:invalid|expired) ?(?:\w+ )?token|no ?(?:valid )?credential|code:? 40[13]\b/iu,
+  ],
+  ["throttled", /throttl|rate (?:limit|exceeded)|too many requests|throughput ?exceeded|code:? 429\b/iu],
+  ["missing", /no such file|does not exist/iu],
+  ["unreachable", /connection refused|no route to host|network is unreachable|i\/o timeout/iu],
+];
+
+const ADVICE: Readonly<Partial<Record<ErrorSubject, Partial<Record<FailureKind, string>>>>> = {
+  file: {
+    denied: "The server's user may not use this file. Correct its owner and mode.",
+    missing: "The file is missing. Restore it, mount its volume, or correct its path in the configuration.",
+  },
+  kms: {
+    denied: "The KMS refuses this node. Restore the credentials or the rights that the seal stanza uses.",
+    throttled: "The KMS limits this node's requests. Raise its quota.",
+    missing: "The KMS does not know this key. Restore the key, or correct the seal stanza.",
+    unreachable: "The node cannot reach its KMS. Bring back the KMS or the network to it.",
+  },
+  storage: {
+    denied: "The storage refuses this node. Restore the credentials or the rights that the storage stanza uses.",
+    throttled: "The storage limits this node's requests. Raise its quota or capacity.",
+    missing: "The storage lacks something that the storage stanza names. Restore it, or correct the stanza.",
+    unreachable: "The node cannot reach its storage. Bring back the storage or the network to it.",
+  },
+};
+
+/** Advice from what an error is about and how that fails, for errors that no list has. */
+export function findGeneralHints(text: string): readonly HintMatch[] {
+  const ofSubject = ADVICE[subjectOf(text)] ?? {};
+  return FAILURES.flatMap(([kind, pattern]) => {
+    const [advice, match] = [ofSubject[kind], pattern.exec(text)];
+    return advice === undefined || match === null
+      ? []
+      : { advice, start: match.index, end: match.index + match[0].length };
+  });
+}
