@@ -1086,3 +1086,15 @@ tests:
     changes: [{ when: seal_all, do: [{ kubernetes: { api: up } }] }]
     people: [*everything, { at: seal_all, by: [approver, second], approve: prod }, *end_watch]
     expect: { calls: *three, gates: [{ step: seal_all, outcome: agreed }], outcome: stopped }
+
+  - name: the node that was just restarted is waited for, although another is unreachable
+    cluster: { product: vault, faults: [{ freeze: vault-2 }] }
+    changes:
+      - { when: stop_open, after: 5s, do: [{ stop: vault-1 }] }
+      - { when: restarted, after: 3s, do: [{ start: vault-1 }] }
+    people:
+      - { at: measure, answer: seal everything }
+      - { at: seal_all, by: [approver, second], approve: prod }
+      - { at: silent, confirm: true }
+      - { at: "rounds[0].guard", skip: we open it now }
+    expect: { outcome: resolved, reaches: [restarted], says: ["Unreachable: vault-2."] }

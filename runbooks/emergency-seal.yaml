@@ -545,9 +545,9 @@ steps:
     watch: { check: vault.open-nodes, until: "!result.open", every: 1s, progress: *state }
   - id: restarted
     title: Wait until they are back, sealed
-    when: has(steps.stop_open) && restart_seals && !scaled && steps.after.silent == 0
+    when: has(steps.stop_open) && restart_seals && !scaled
     wait: vault.open-nodes
-    until: result.silent == 0 || result.open
+    until: result.silent_nodes.all(name, name in steps.after.silent_nodes) || result.open
     every: 1s
     timeout: 30s
     onFailure: continue
