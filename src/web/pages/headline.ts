@@ -1,3 +1,4 @@
+import type { FiringAlert } from "../../alerting/firing-alerts.ts";
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -7,11 +8,17 @@ import { clockTag } from "./text.ts";
 type ClusterState = Pick<ClusterStatusView, "cluster" | "condition" | "serves" | "at">;
 
 /** One sentence for all clusters, which the worst of them decide. Its time is that of the oldest reading. */
-export function headline(clusters: readonly ClusterState[], firing: number, now: Timestamp): Html {
+export function headline(
+  clusters: readonly ClusterState[],
+  alerts: readonly Pick<FiringAlert, "severity">[],
+  now: Timestamp,
+): Html {
   const groups = [...Map.groupBy(clusters.toSorted(worstFirst), ({ condition }) => condition)];
   const [condition, worst] = groups[0] ?? ["Unknown", []];
   const counts = groups.length > 1 && groups.map(([name, { length }]) => `${length}\u00A0${name} · `);
-  return html`<div class="hero ${CONDITION_TONES[condition]}"><i></i><div><h1>${sentence(worst)}</h1>
+  const firing = alerts.length;
+  const isPaging = condition === "Healthy" && alerts.some(({ severity }) => severity === "critical");
+  return html`<div class="hero ${CONDITION_TONES[isPaging ? "Degraded" : condition]}"><i></i><div><h1>${sentence(worst)}${isPaging && ", but a critical alert fires"}</h1>
     <p class="soft">${counts}${firing > 0 && html`<a class="whole" href="#alerts">${firing} firing ${firing === 1 ? "alert" : "alerts"}</a> · `}<span class="whole">As of ${clockTag(Math.min(now, ...clusters.map(({ at }) => at)), now)}</span></p></div></div>`;
 }
 

@@ -47,7 +47,7 @@ export function overviewPage(content: Overview, reader: Reader): Page {
     });
   const summaries = html`<div class="columns"><div>${incidents && recentIncidents(incidents, cluster, reader)}</div>
     <div>${alertSection(alerts, reader)}${runbookSearch(content, reader)}</div></div>`;
-  const body = html`${headline([...views, ...unwatched], alerts?.ok ? alerts.value.length : 0, reader.now)}
+  const body = html`${headline([...views, ...unwatched], alerts?.ok ? alerts.value : [], reader.now)}
     ${cards.map((each) => incidentCard(each, reader))}
     ${ownProblems(content, reader)}${otherRuns(open, cards, reader)}
     ${clusters.length > MAX_CARDS ? clusterRows(clusters, reader) : clusters.map(card)}
