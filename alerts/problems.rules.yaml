@@ -895,7 +895,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, serves requests through its standbys, but new connections to it time out."
-          description: "Next: Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still handles requests, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} is active and handles requests. No `peers.json` now: {{ $labels.vault_node }} is active and handles requests."
+          description: "Next: Look for `too many open files` in its log. If it has too many open files, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still handles requests, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} is active and handles requests. No `peers.json` now: {{ $labels.vault_node }} is active and handles requests."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVoteWithoutNode
         expr: |

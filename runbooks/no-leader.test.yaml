@@ -34,7 +34,7 @@ tests:
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
     people: [{ at: way, answer: "no" }]
-    expect: { reaches: [way, no_data], outcome: stopped, says: [vault-2 is not running, Do not initialize any node.] }
+    expect: { reaches: [way, no_data], outcome: stopped, says: [vault-2 is not listening, Do not initialize any node.] }
 
   - name: all nodes are sealed
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -420,7 +420,7 @@ tests:
     people: [{ at: way, answer: "yes" }]
     expect:
       outcome: resolved
-      says: ["vault-1, vault-2 are not running. Can 1 of them come back"]
+      says: ["vault-1, vault-2 are not listening. Can 1 of them come back"]
 
   - name: the survivors are sealed, and nobody knows which nodes vote
     cluster: { nodes: 5, faults: [{ seal: [vault-0, vault-1] }, { stop: [vault-2, vault-3, vault-4] }] }

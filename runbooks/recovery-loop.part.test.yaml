@@ -497,3 +497,47 @@ tests:
       outcome: aborted
       gates: [{ step: new_snapshot, outcome: expired }]
       failures: [{ step: new_snapshot, reason: refused }]
+
+  - name: a reported error is fixed before the node is unsealed
+    cluster:
+      faults: &denied [{ seal: vault-2 }, { logs: { vault-2: "core: open /data/vault.db: permission denied" } }]
+    people: [{ at: reported, confirm: true }]
+    changes: [{ when: "each[0].key_shares", do: [{ logs: { vault-2: "" } }, { unseal: vault-2 }] }]
+    expect:
+      outcome: resolved
+      reaches: [reported]
+      neverReaches: [cause, go_on, left_over]
+      says: [Correct its owner and mode., Only then unseal vault-2.]
+
+  - name: a person who doubts the error gets the usual step
+    cluster: { faults: *denied }
+    people: [{ at: reported, skip: that file is not used }]
+    changes: [{ when: "each[0].key_shares", do: [{ unseal: vault-2 }] }]
+    expect: { outcome: resolved, reaches: [reported], neverReaches: [go_on, left_over] }
+
+  - name: neither a restart nor a KMS test comes before an error that points elsewhere
+    cluster: { seal: awskms, faults: *denied }
+    people: [{ at: reported, confirm: true }]
+    changes: [{ when: "restart[0].again", do: [{ logs: { vault-2: "" } }, { stop: vault-2 }, { start: vault-2 }] }]
+    expect: { outcome: resolved, reaches: [reported], neverReaches: [works, left_over] }
+
+  - name: a start that does not last is not offered again before its cause is found
+    cluster: { faults: *one_stopped }
+    people: [{ at: relapsed, confirm: true }]
+    changes:
+      - { when: start_node, do: [{ start: vault-2 }] }
+      - { when: "each[0].key_shares", do: [{ stop: vault-2 }] }
+      - { when: start_node, nth: 2, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    expect:
+      outcome: resolved
+      reaches: [relapsed]
+      neverReaches: [gone, go_on, left_over]
+      says: ['"Start vault-2" did not last.']
+
+  - name: a fix in the configuration is followed by a restart
+    cluster: { faults: *denied }
+    people: [{ at: reported, answer: restart }]
+    changes:
+      - when: "restart[0].again"
+        do: [{ logs: { vault-2: "" } }, { stop: vault-2 }, { start: vault-2 }, { unseal: vault-2 }]
+    expect: { outcome: resolved, reaches: [reported, restart], neverReaches: [each, left_over] }

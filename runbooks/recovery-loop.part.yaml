@@ -21,6 +21,8 @@ names:
   in_pods: steps.k8s.configured
   for_quorum: next.subject == "quorum"
   exits_at_start: next.subject == "exit"
+  has_cause: next.subject in ["error", "relapse"]
+  ports: next.cluster_ports.join(" ")
   # A dry run has one round, and would otherwise never show the call.
   removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
   needs_shares: "!next.auto_unseal"
@@ -47,12 +49,12 @@ names:
   pod_is_empty: has(steps.evict) || (claim_is_new && pod_is_new)
   # How the round ended. Other tasks are judged by their effect.
   agreed: steps.?works.?answer.or(steps.?go_on.?answer).or(steps.?keep_recovering.?answer)
-  choice: steps.?way.?answer.or(steps.?replace.?answer).or(steps.?start_node.?answer).orValue("")
-  confirmed: true in [has(steps.restore_kms), has(steps.gone), has(steps.copies), has(steps.stop), has(steps.new_snapshot), has(steps.saved_by_hand)]
+  choice: steps.?way.?answer.or(steps.?replace.?answer).or(steps.?start_node.?answer).or(steps.?reported.?answer).orValue("")
+  confirmed: true in [has(steps.reported), has(steps.relapsed), has(steps.restore_kms), has(steps.gone), has(steps.copies), has(steps.stop), has(steps.new_snapshot), has(steps.saved_by_hand)]
   seen: true in [has(steps.settle), has(steps.catch_up), has(steps.start_node), has(steps.bring_back), has(steps.remove), has(steps.peers)]
-  was_no: '!agreed.orValue(true) || choice in ["yes", "finish", "gone"]'
+  was_no: '!agreed.orValue(true) || choice in ["yes", "finish", "gone", "restart"]'
   answered: true in [has(steps.works), has(steps.go_on), has(steps.keep_recovering), has(steps.way), has(steps.replace)]
-  was_yes: confirmed || seen || answered
+  last_outcome: 'steps.recovery.answer != "" ? steps.recovery.answer : steps.recovery.outcome'
   was_withdrawn: steps.?current_stop.?stopped.orValue(false)
   # Skipping the question about a lost quorum gives up no node: people are asked to start them.
   skip_is_no: has(next) && kind == "ask-lost" && for_quorum
@@ -64,7 +66,8 @@ steps:
       max: 80
       remember:
         session: steps.?next.?session.orValue("")
-        outcome: 'was_no ? "no" : was_yes ? "yes" : was_withdrawn ? "withdrawn" : skip_is_no ? "no" : "skipped"'
+        answer: 'was_no ? "no" : answered ? "yes" : ""'
+        outcome: 'confirmed || seen ? "yes" : was_withdrawn ? "withdrawn" : skip_is_no ? "no" : "skipped"'
     steps:
       - id: next
         title: What is the next step?
@@ -72,7 +75,7 @@ steps:
         fold: true
         with:
           session: "${steps.recovery.round == 1 ? inputs.session : steps.recovery.session}"
-          outcome: '${steps.recovery.round == 1 ? "withdrawn" : steps.recovery.outcome}'
+          outcome: '${steps.recovery.round == 1 ? "withdrawn" : last_outcome}'
           goal: ${inputs.goal}
           node: ${inputs.node}
           suspects: ${inputs.suspects}
@@ -116,12 +119,33 @@ steps:
             timeout: 75s
             onFailure: continue
             fold: true
+          - id: reported
+            title: ${next.title}
+            when: next.subject == "error"
+            manual:
+              - &advice { when: next.advice != "", say: "${next.advice}" }
+              - else: ${next.reason}
+              - &afterwards { when: next.afterwards != "", say: "${next.afterwards}" }
+              - &warning { when: next.warning != "", warning: "${next.warning}" }
+            labels: { done: It is fixed, skip: That is not it }
+            instead: { restart: The fix needs a restart }
+            ifSkipped: Nothing changes yet. The run goes on without this error.
+            help: "The lines around the error may say more: `${logCommand(next.node)}`"
+          - id: relapsed
+            title: ${next.title}
+            when: next.subject == "relapse"
+            manual: [*advice, "Read the log of `${next.node}`, and fix the cause.", *afterwards, *warning]
+            textFirst: true
+            commands: ["${logCommand(next.node)}"]
+            labels: { done: It is fixed, skip: Cannot fix it }
+            ifSkipped: &stronger Nothing changes yet. The run names the next stronger step, if there is one.
           - id: cause
             title: ${next.title}
-            when: kind == "fix"
+            when: kind == "fix" && !has_cause
             # The advice changes with the cluster, so it is in the progress.
             manual:
-              - { when: next.node != "", say: "Read the log of `${next.node}`." }
+              - { when: next.is_log_quoted, say: "If the quoted error is not the cause, look for another." }
+              - { elseWhen: next.node != "", say: "Read the log of `${next.node}`." }
               - else: Read the logs of the nodes.
               - when: next.node_state == "uninitialized"
                 say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
@@ -133,11 +157,11 @@ steps:
               - { when: next.node_state == "hanging", say: 'If it stays stuck, choose "Cannot fix it".' }
               - when: next.recovering
                 say: If it says "not part of stable configuration", peers.json was wrong. Skip this step to write it again.
-            commands: ["${logCommand(next.nodes)}"]
+            commands: [{ when: "!next.is_log_quoted", run: "${logCommand(next.nodes)}" }]
             labels: { skip: Cannot fix it }
-            ifSkipped: Nothing changes yet. The run names the next stronger step, if there is one.
+            ifSkipped: *stronger
             help:
-              - "- Check the clock (`chronyc tracking`), the disk (`df -h`) and the cluster port (`nc -vz OTHER_NODE 8201`)."
+              - "- Check the clock (`chronyc tracking`), the disk (`df -h`) and the cluster port (`nc -vz OTHER_NODE ${ports}`)."
               - '- "post-unseal setup failed": a node won the election and gave up. The line before says why.'
             watch:
               check: cluster.next-step
@@ -200,6 +224,7 @@ steps:
             manual: &how_to_start
               - { when: next.kms_works, say: The KMS works. }
               - { when: exits_at_start, say: Every start fails until the cause in its log is fixed. Do that first. }
+              - { when: exits_at_start && next.advice != "", say: "${next.advice}" }
               - when: host_is_down
                 say: &disconnected >-
                   Its host may only be disconnected. With network storage, the pod starts elsewhere with its data once the
@@ -215,7 +240,7 @@ steps:
               - { when: install_first, warning: "Do not start any version but ${next.version}." }
               - elseWhen: next.target_version != "" && !in_pods
                 say: Keep the version that is installed there, even if it is not ${next.target_version}.
-              - &warning { when: next.warning != "", warning: "${next.warning}" }
+              - *warning
             textFirst: exits_at_start
             commands: &start_commands
               - { when: install_first, run: "${installCommand(next.nodes, next.version)}" }
@@ -301,7 +326,7 @@ steps:
             ask:
               - { when: next.failed != "", say: '"${next.failed}" had no effect.' }
               - ${next.reason}
-              - "Look for the cause: `${logCommand(next.node)}`"
+              - { when: "!next.is_log_quoted", say: "Look for the cause: `${logCommand(next.node)}`" }
               - 'Next is "${next.following}".'
               - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]
                 say: >-
@@ -330,15 +355,16 @@ steps:
                 warning: "Do not initialize it: that creates a second cluster."
               - { elseWhen: host_is_down, say: *disconnected }
               - { elseWhen: in_pods, say: A crashing or pending pod is not lost while its volume is intact. }
+              - { elseWhen: next.was_started && next.is_log_quoted, say: It did not start. }
               - { elseWhen: next.was_started, say: "It did not start. Its log on `${next.node}` says why." }
               - else: A node that is only stopped is not lost.
-              - when: next.auto_unseal && !next.was_started
+              - when: next.auto_unseal && !next.was_started && !next.is_log_quoted
                 say: "Read its log: a server that cannot reach its KMS exits at startup, and only looks lost."
               - { when: next.node_state == "removed", say: Its old data is of no use. The other nodes have all data. }
               - else: It is gone only if its machine is destroyed, or its data is lost or damaged. The other nodes have all data.
               - If it is gone, the run asks for approval to remove it from raft.
             textFirst: true
-            commands: [{ when: next.was_started || in_pods, run: "${logCommand(next.node)}" }]
+            commands: [{ when: (next.was_started || in_pods) && !next.is_log_quoted, run: "${logCommand(next.node)}" }]
             decision: true
             labels: { done: It is gone for good, skip: Its data is intact }
             help: *start_help
@@ -450,7 +476,7 @@ steps:
                 ifSkipped: ${inputs.cluster} stays one node short for now. Do not start `${next.node}` with its old data.
                 help:
                   - "- `retry_join` must name a running node. Without it, run `${program} operator raft join ${next.leader_address}` on the new node."
-                  - "- Check the network: it must reach the leader's API, and the leader its cluster port (8201)."
+                  - "- Check the network: it must reach the leader's API, and the leader its cluster port (${ports})."
                   - "- The old node ID and address can be used again. If its address is new, update sealwatch's configuration."
                   - "- Its log: `${logCommand(next.node)}`"
                 watch: *effect
@@ -461,7 +487,7 @@ steps:
             ask:
               - ${next.reason} Can ${next.quorum - next.voters_left} of them come back with the same data and address?
               - That loses nothing, and is worth hours of trying.
-              - &advice { when: next.advice != "", say: "${next.advice}" }
+              - *advice
               - when: next.survivor_names.size() > 0
                 warning: "Do not wipe, initialize, remove or upgrade ${next.survivor_names}: that may be the only copy."
             answer: { type: enum, options: ["yes", "no"] }

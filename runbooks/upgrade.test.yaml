@@ -793,7 +793,7 @@ tests:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }, { step: "rolling[0].restart", outcome: voided }]
       outcome: aborted
-      says: [vault-1 is not running]
+      says: [vault-1 is not listening]
 
   - name: a node is sealed right after a recovery
     inputs: { stable: 2s }

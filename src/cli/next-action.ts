@@ -1,5 +1,6 @@
 import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
 import { runCommand, type NextAction } from "../diagnosis/next-action.ts";
+import { quotesAbove } from "../lib/select-quotes.ts";
 
 /** The next action, after what the logs say, as `status` and `doctor` print it. */
 export function nextActionLines(action: NextAction | undefined): readonly string[] {
@@ -13,7 +14,7 @@ export function nextActionLines(action: NextAction | undefined): readonly string
     warning,
     guided && `${run === null ? "Step by step" : "In the open run"}: ${guided}`,
   ];
-  return [...quoteLines(action.logQuotes), ...labelled("NEXT", lines)];
+  return [...quoteLines(quotesAbove(action)), ...labelled("NEXT", lines)];
 }
 
 export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {

@@ -15,7 +15,7 @@ type HealthIndicators = {
 
 /** Down needs evidence of an outage, and Healthy needs every check. */
 export function conditionOf(
-  { leaderStatus, problems, consequences }: Evaluation,
+  { leaderStatus, problems, consequences, logs }: Evaluation,
   indicators: HealthIndicators,
 ): Condition {
   if (leaderStatus.by === "nobody" || [...problems, ...consequences].some(({ traits }) => traits?.impact === "outage"))
@@ -23,5 +23,7 @@ export function conditionOf(
   if (!hasConfirmedLeader(leaderStatus)) return "Unknown";
   if (!indicators.serves || indicators.isAlerting || problems.some(({ traits }) => traits?.impact !== "advisory"))
     return "Degraded";
+  // A node's log may explain its trouble before any problem is found.
+  if (logs !== undefined && logs.standing.length > 0) return "Degraded";
   return indicators.hasGaps ? "Unknown" : "Healthy";
 }

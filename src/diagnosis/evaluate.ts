@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClusterSetup } from "../lib/cluster-setup.ts";
+import { clusterPorts } from "../lib/raft.ts";
 import { canRuleOut, isShownByAuditLog, withAuditFindings } from "./audit/findings.ts";
 import { buildClientDependencyStatus } from "./clients/expiring.ts";
 import { uncheckedParts } from "./delivery/verdict.ts";
@@ -9,12 +10,14 @@ import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
 import { leaderOf } from "./leader-status.ts";
 import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
-import { findLogEvidence } from "./logs/evidence.ts";
+import { evaluateLogs } from "./logs/evidence.ts";
+import { isLogQuoted, type LogEvidence } from "./logs/log-quote.ts";
 import {
   fill,
   followsFrom,
   type Doubt,
   type Finding,
+  type Names,
   type Problem,
   type Remedy,
   type ClusterState,
@@ -54,12 +57,13 @@ export function evaluateCluster(
   const unknown = verdicts.flatMap(({ problem: { name }, unknown: gap }) =>
     gap === undefined ? [] : [{ name, ...gap }],
   );
-  const found = verdicts
-    .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { state, since })))
+  const occurrences = verdicts.flatMap(({ problem, findings }) => findings.map((finding) => ({ problem, finding })));
+  const { logs, last } = evaluateLogs(state, topology, occurrences);
+  const found = occurrences
+    .map(({ problem, finding }) => toFound(problem, finding, { state, since, logs }))
     .toSorted(bySeverityThenAge);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
   const delivery = "value" in state.facts.delivery ? state.facts.delivery.value : undefined;
-  const carriedOver = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
     evaluation: withSafeAdvice(problems, {
       cluster: state.cluster,
@@ -79,7 +83,7 @@ export function evaluateCluster(
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
       unchecked: [...unknown.filter(({ reason }) => reason === "collector-off"), ...uncheckedParts(delivery)],
       delivery,
-      ...(state.logs && { logs: findLogEvidence(state, state.logs, found) }),
+      ...(logs && { logs }),
       ...(state.audit && { audit: state.audit }),
       clients: buildClientDependencyStatus(state),
       auditing: state.facts.auditing,
@@ -88,16 +92,17 @@ export function evaluateCluster(
       processes: state.facts.processes,
       operations: state.last.operations?.value,
     }),
-    memory: {
-      at: state.at,
-      leader: leaderOf(state.leaderStatus),
-      last: state.last,
-      since: Object.fromEntries([
-        ...carriedOver,
-        ...found.map((each) => [keyOf(each.name, each), each.since] as const),
-      ]),
-    },
+    memory: { at: state.at, leader: leaderOf(state.leaderStatus), last, since: startTimes(found, unknown, since) },
   };
+}
+
+function startTimes(
+  found: readonly FoundProblem[],
+  unknown: readonly UnknownProblem[],
+  before: ClusterMemory["since"],
+): ClusterMemory["since"] {
+  const carriedOver = Object.entries(before).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
+  return Object.fromEntries([...carriedOver, ...found.map((each) => [keyOf(each.name, each), each.since] as const)]);
 }
 
 /** During a seal migration, the advice for both seals applies. */
@@ -156,16 +161,17 @@ function explainUnknown(cause: Doubt): Omit<UnknownProblem, "name"> {
     : { why: cause.message, reason: cause.subreason ?? "read-failed" };
 }
 
-function toFound(
-  problem: Problem,
-  finding: Finding,
-  { state, since: known }: { readonly state: ClusterState; readonly since: ClusterMemory["since"] },
-): FoundProblem {
+type FindingContext = Pick<ClusterMemory, "since"> & {
+  readonly state: ClusterState;
+  readonly logs: LogEvidence | undefined;
+};
+
+function toFound(problem: Problem, finding: Finding, { state, since: known, logs }: FindingContext): FoundProblem {
   const { name, severity, traits, alert, forbidsAt, settlesMs } = problem;
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
-  const names = { cluster: state.cluster, node, mount, setup: setupOf(state) };
+  const names = namesFor(state, logs, finding);
   const since = Math.min(state.at, finding.since ?? known[keyOf(name, finding)] ?? state.at);
   return {
     name,
@@ -184,6 +190,18 @@ function toFound(
     detail,
     forbids: Object.entries(forbids).map(([remedy, why]) => ({ remedy: remedy as Remedy, why: fill(why, names) })),
     ...(forbidsAt === undefined ? {} : { forbidsAt }),
+  };
+}
+
+function namesFor(state: ClusterState, logs: LogEvidence | undefined, { node, mount }: Finding): Names {
+  const members = state.last.members?.value.filter((member) => member.leader || member.node === node);
+  return {
+    cluster: state.cluster,
+    node,
+    mount,
+    setup: setupOf(state),
+    clusterPort: clusterPorts(members).join(", "),
+    isLogQuoted: isLogQuoted(logs, node === undefined ? [] : [node]),
   };
 }
 

@@ -1,5 +1,4 @@
 import { tailor } from "../lib/cluster-setup.ts";
-import { nodeCommand, type NodeCommand } from "../lib/node-command.ts";
 import { NODES_DOWN } from "../lib/procedure.ts";
 import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../lib/recovery-runbook.ts";
 import { clientQuotes } from "../lib/select-quotes.ts";
@@ -7,23 +6,25 @@ import { shellWord } from "../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { viewOf } from "./leader-status.ts";
 import { firstQuotes, type LogQuote } from "./logs/log-quote.ts";
-import type { Remedy } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
-import { leaderErrors } from "./problems/leader-errors.ts";
 import type { Prohibition } from "./prohibitions.ts";
+import { commandOf } from "./recovery/command.ts";
 import type { CurrentStep } from "./recovery/current-step.ts";
 import { problemOf } from "./recovery/state.ts";
-import type { StepKind } from "./recovery/step.ts";
+import { fixesCause, type StepKind } from "./recovery/step.ts";
+import { errorTitle, followingKind, orderedKind, WORDING } from "./recovery/wording.ts";
 import { chargeSentence, isExplained, nodesOfRun, replacesStep } from "./run-in-charge.ts";
 
 /** The one thing to do now, as every surface shows it. A text that does not apply is empty. */
 export type NextAction = {
   /** `advice` is that of a problem which needs no recovery step. */
   readonly step: StepKind | "advice";
+  /** If the step fixes a cause, the step that helps only then. `command` is its command. */
+  readonly following?: StepKind;
   readonly nodes: readonly string[];
   /** The problem whose advice this is. */
   readonly problem: string | null;
-  /** A recovery step in one sentence. */
+  /** A recovery step, or the fix of a logged error, in one sentence. */
   readonly title: string;
   readonly advice: string;
   /** Introduces `command`. */
@@ -48,14 +49,18 @@ const SAME_ONSET_MS = 2000;
 
 type AdvisedProblem = Pick<FoundProblem, "name" | "node" | "mount" | "helps" | "runbook">;
 
-/** Undefined if nothing is wrong. */
+/** Undefined if nothing is wrong, or only an alert that no problem stands for. Such an alert has its own runbook. */
 export function buildNextAction(
   evaluation: Evaluation,
   step: CurrentStep,
   prohibitions: readonly Prohibition[],
+  isAlerting: boolean,
 ): NextAction | undefined {
   const unexplained = evaluation.problems.filter((found) => !isExplained(evaluation, found));
-  const advised = findAdvisedProblem({ ...evaluation, problems: unexplained }, step);
+  // Planned work, such as an upgrade, waits until nothing else is wrong.
+  const faults = unexplained.filter(({ traits }) => traits?.impact !== "advisory");
+  const problems = isAlerting || faults.length > 0 ? faults : unexplained;
+  const advised = findAdvisedProblem({ ...evaluation, problems }, step);
   return followAction(evaluation, step, unexplained) ?? usualAction(evaluation, step, prohibitions, advised);
 }
 
@@ -115,11 +120,12 @@ export function withLogQuotes(action: NextAction, quotes: readonly LogQuote[] | 
     ({ relevance, at }) => relevance === "shared" && Math.abs(at - (ofClients[0]?.at ?? 0)) < SAME_ONSET_MS,
   );
   if (ofClients.length > 0) return { ...action, logQuotes: [...ofClients, ...shared.slice(0, 1)] };
-  const logQuotes = firstQuotes(quotes, action.nodes);
-  // A problem's advice was written without the log, and may send people to look for what it says.
-  const isKnown =
-    action.step === "advice" && action.problem !== leaderErrors.name && logQuotes[0]?.relevance === "shared";
-  return { ...action, logQuotes, ...(isKnown && { advice: `Begin with the error in the log. ${action.advice}` }) };
+  const logQuotes = firstQuotes(quotes, action.nodes, action.logQuotes);
+  const [first] = logQuotes;
+  // A problem's advice was written without the error that the leader keeps logging.
+  if (action.step !== "advice" || first?.relevance !== "shared") return { ...action, logQuotes };
+  const advice = `${first.hint} ${action.advice}`.trim();
+  return { ...action, logQuotes, title: `${errorTitle([first.node])}.`, advice };
 }
 
 /** Advice that also stands alone in runs may begin with the warning. */
@@ -168,32 +174,41 @@ export function adviceAction(
 
 function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: readonly Prohibition[]): NextAction {
   const { cluster, problems } = evaluation;
-  const { kind, nodes, title, advice, warning } = step;
+  const { kind, nodes, title, advice, afterwards, quotes } = step;
+  const following = followingKind(step);
+  const { where, command } = commandOf(evaluation, step);
+  const note = tailor(noteOf(evaluation, step), evaluation.setup);
   const problem = problems.find(({ name }) => name === step.problem);
-  const merged = mergeProhibitions(prohibitions);
-  const isSealKept = prohibitions.some(({ remedies }) => remedies.includes("unseal"));
-  const isSpecific = step.run === undefined && (step.problem !== undefined || (kind === "unseal" && isSealKept));
   const own = problem && adviceAction({ cluster, prohibitions }, problem).runbook;
   return {
     step: kind,
+    ...(following !== undefined && { following }),
     nodes,
     problem: step.problem ?? null,
     title: title.endsWith("?") ? title : `${title}.`,
-    advice: `${tailor(hintOf(evaluation, step), evaluation.setup)} ${advice}`.trim(),
-    ...commandOf(evaluation, step),
-    warning: [isSpecific && merged, warning].find(Boolean) || merged,
+    advice: [note, advice, command === "" && afterwards].filter(Boolean).join(" "),
+    where: command === "" ? "" : `${afterwards} ${where}`.trim(),
+    command,
+    ...(quotes.length > 0 && { logQuotes: quotes }),
+    warning: warningOf(step, prohibitions),
     run: null,
     runbook: own && own.id !== "diagnose" ? own : { id: RECOVERY_RUNBOOK, inputs: { cluster } },
   };
 }
 
+function warningOf(step: CurrentStep, prohibitions: readonly Prohibition[]): string {
+  const merged = mergeProhibitions(prohibitions);
+  const liftsSeal = orderedKind(step) === "unseal" && prohibitions.some(({ remedies }) => remedies.includes("unseal"));
+  const isSpecific = step.run === undefined && (step.problem !== undefined || liftsSeal);
+  return (isSpecific && merged) || step.warning || merged;
+}
+
 /** Also names the step's problem if that is listed nowhere, because it only follows from another. */
-function hintOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
+function noteOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
+  if (fixesCause(step)) return "";
   const hidden = consequences.find(({ name, node }) => name === step.problem && node === step.nodes[0]);
   if (hidden !== undefined) return hidden.says;
-  if (step.kind === "test-kms") return "No node unseals without it.";
-  if (step.kind === "inspect") return "`vault status` on each machine shows which of the two it needs.";
-  if (step.kind !== "start" || step.subject === "exit") return "";
+  if (step.kind !== "start") return WORDING[step.kind].note ?? "";
   if (site?.placement?.kubernetes) return "Kubernetes does that by itself, so find out what prevents it.";
   return step.nodes.every((name) => viewOf(nodes, name)?.contact === "closed")
     ? "If a start fails, read the node's log<auto-unseal> and check the KMS</auto-unseal>."
@@ -205,50 +220,6 @@ function mergeProhibitions(prohibitions: readonly Prohibition[]): string {
   const [first, second] = prohibitions;
   if (first === undefined) return "";
   return `Do not ${second ? prohibitions.map(({ acts }) => acts).join(", and do not ") : `${first.acts}: ${first.why}`}.`;
-}
-
-/** A pod cannot stay stopped, and its restart has a gate. */
-const COMMANDS: Readonly<Partial<Record<StepKind, readonly [onHosts: NodeCommand, onKubernetes?: NodeCommand]>>> = {
-  start: ["start"],
-  inspect: ["start"],
-  stop: ["stop"],
-  restart: ["restart"],
-  unseal: ["unseal", "unseal"],
-  migrate: ["migrate", "migrate"],
-  fix: ["log", "log"],
-  "test-kms": ["log", "log"],
-};
-
-function commandOf(
-  { setup = {}, site, nodes: views }: Evaluation,
-  { kind, subject, nodes, version }: CurrentStep,
-): Pick<NextAction, "where" | "command"> {
-  const namespace = site?.placement?.kubernetes?.namespace;
-  const inPods = namespace !== undefined;
-  if (inPods && kind === "start") return podStartCommand(namespace, subject);
-  const name = COMMANDS[kind]?.[Number(inPods)];
-  // A certificate or proxy that keeps sealwatch out needs no command on the node.
-  const hasTarget = nodes.some((node) => viewOf(views, node)?.contact !== "refuses-us");
-  if (name === undefined || !hasTarget) return { where: "", command: "" };
-  const names: readonly NodeCommand[] = name === "start" && version !== undefined ? ["install", name] : [name];
-  const command = names.map((each) => nodeCommand(each, nodes, { product: setup.product, site }, version)).join("\n");
-  const where = introduce(name, inPods ? [] : nodes, site);
-  return { where: subject === "exit" ? `Only then ${where.replace("Run", "run")}` : where, command };
-}
-
-/** Kubernetes starts a pod by itself, so a command only helps to find out why it has not. */
-function podStartCommand(namespace: string, subject: CurrentStep["subject"]): Pick<NextAction, "where" | "command"> {
-  if (subject === "exit") return { where: "", command: "" };
-  return { where: "Run:", command: `kubectl get pods -n ${namespace} -o wide` };
-}
-
-/** A team's command that names its node reaches it from anywhere. */
-function introduce(name: NodeCommand, hosts: readonly string[], site: Evaluation["site"]): string {
-  if (name === "unseal" || name === "migrate")
-    return `Each key holder${site?.keyHolders ? ` (${site.keyHolders.join(", ")})` : ""} runs, in their own terminal:`;
-  const forNode = (node: string): string => nodeCommand(name, [node], { product: undefined, site });
-  const isLocal = hosts.length > 0 && forNode("a") === forNode("b");
-  return `${name === "log" ? "Read the log" : "Run"}${isLocal ? ` on ${hosts.join(" and on ")}` : ""}:`;
 }
 
 /** Continues in a terminal; empty if there is neither a run nor a runbook. */
@@ -274,15 +245,8 @@ export function coversProblem(action: NextAction, { name, node, mount, runbook }
   return name === action.problem || isRecovery || movesNodes === true;
 }
 
-const STEP_REMEDIES: Readonly<Partial<Record<NextAction["step"], Remedy>>> = {
-  restart: "restart",
-  remove: "remove",
-  "copy-data": "peers.json",
-  "stop-survivors": "peers.json",
-  "peers-json": "peers.json",
-};
-
 /** The choice of a step has already weighed the general prohibitions of what it orders. */
-export function withoutStepBan(problem: FoundProblem, step: NextAction["step"] = "done"): FoundProblem {
-  return { ...problem, forbids: problem.forbids.filter(({ remedy }) => remedy !== STEP_REMEDIES[step]) };
+export function withoutStepBan(problem: FoundProblem, step: NextAction["step"] = "advice"): FoundProblem {
+  const overrides = step === "advice" ? undefined : WORDING[step].overrides;
+  return { ...problem, forbids: problem.forbids.filter(({ remedy }) => remedy !== overrides) };
 }

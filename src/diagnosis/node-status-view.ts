@@ -36,7 +36,7 @@ function withRole(
 
 const CONTACT_LABELS: Readonly<Record<ConnectionFailure, string>> = {
   silent: "timed out",
-  closed: "not running",
+  closed: "not listening",
   unreached: "unreachable",
   "refuses-us": "request failed",
 };

@@ -28,7 +28,7 @@ export type NodeStatus = {
 /**
  * Why a node did not respond:
  * - `silent`: it accepts connections but does not respond. It is busy or hangs, and still has its data.
- * - `closed`: its machine responds, but nothing listens on the port, so the process is not running.
+ * - `closed`: its machine responds, but nothing listens on the port. The process has exited, or is stuck in its startup.
  * - `unreached`: no connection could be made. The machine or the network may be down.
  * - `refuses-us`: a certificate, a rate limit or a proxy keeps us out. That says nothing about the cluster.
  */

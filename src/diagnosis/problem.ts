@@ -2,6 +2,7 @@ import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.
 import type { Timestamp } from "../lib/clock.ts";
 import { tailor, type ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
+import { DEFAULT_CLUSTER_PORT } from "../lib/raft.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
 import type { AuditEvidence } from "./audit/audit-evidence.ts";
@@ -9,6 +10,7 @@ import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { LeaderStatus } from "./leader-status.ts";
+import type { HealthyTimes } from "./logs/healthy-times.ts";
 import type { Observation } from "./observation.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "./raft-history.ts";
@@ -49,7 +51,11 @@ export type ClusterState = Observation & {
   /** Absent without an audit log. */
   readonly audit?: AuditEvidence | undefined;
   readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
-  readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
+  readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & {
+    readonly raftHistory?: Dated<RaftHistory>;
+    /** Absent if no node has a log source. */
+    readonly healthyTimes?: Dated<HealthyTimes>;
+  };
 };
 
 export function thresholdsOf({ thresholds }: Pick<ClusterState, "thresholds">): AlertThresholds {
@@ -93,7 +99,10 @@ export type Problem = {
    * One sentence for a tired person. Alerts use it too, so its only variables are `{node}`, `{mount}` and `{cluster}`.
    */
   readonly says: string;
-  /** What to do, in one to three sentences. Mark what fits only some clusters: `<shamir>…</shamir>` (see `tailor`). */
+  /**
+   * What to do, in one to three sentences. Mark what fits only some clusters: `<shamir>…</shamir>` (see `tailor`).
+   * `<log>…</log>` sends people to a log, and is left out when sealwatch quotes that. `{port}` is the cluster port.
+   */
   readonly helps: string;
   /** The parts of `helps` that order a remedy. */
   readonly orders: readonly RemedyAdvice[];
@@ -143,15 +152,22 @@ export function followsFrom(other: Occurrence, { explains = [] }: Problem, node:
   return explains.includes(other.name) && (node === undefined || other.node === undefined || node === other.node);
 }
 
-type Names = {
+/** What `fill` puts into a sentence. */
+export type Names = {
   readonly cluster: string;
   readonly node?: string | undefined;
   readonly mount?: string | undefined;
   readonly setup?: ClusterSetup | undefined;
+  readonly clusterPort?: string | undefined;
+  readonly isLogQuoted?: boolean | undefined;
 };
 
-export function fill(text: string, { cluster, node, mount = "a mount", setup }: Names): string {
+export function fill(text: string, names: Names): string {
+  const { cluster, node, mount = "a mount", setup, clusterPort = DEFAULT_CLUSTER_PORT, isLogQuoted = false } = names;
   return tailor(text, setup)
+    .replaceAll(/<log>(.*?)<\/log>/gu, isLogQuoted ? "" : "$1")
+    .trim()
+    .replaceAll("{port}", clusterPort)
     .replaceAll("{cluster}", cluster)
     .replaceAll("{node}", node ?? cluster)
     .replaceAll("{mount}", () => mount);

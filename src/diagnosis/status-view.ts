@@ -26,6 +26,7 @@ import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 import { currentStep } from "./recovery/current-step.ts";
+import { orderedKind } from "./recovery/wording.ts";
 import { deferToRunInCharge } from "./run-in-charge.ts";
 import { isMidRecovery } from "./safe-advice.ts";
 
@@ -123,9 +124,9 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
     at,
     setup: evaluation.setup,
     condition,
-    state: isServing ? formatServingState(condition, problems.length + firing.filter(isWarning).length) : condition,
+    state: isServing ? formatServingState(condition, problems.length, firing) : condition,
     serves: isServing,
-    ...buildAdvice(evaluation),
+    ...buildAdvice(evaluation, isAlerting || firing.some(isSecurityPage)),
     audit: buildAuditView(evaluation),
     gaps: gapsLine(evaluation, notKnown),
     unknown: notKnown.map(formatGap),
@@ -141,13 +142,14 @@ export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
 
 function buildAdvice(
   evaluation: Evaluation,
+  isAlerting: boolean,
 ): Pick<ClusterStatusView, "problems" | "next" | "logQuotes" | "doNot" | "prohibitions" | "hasOldData"> {
   const { problems, consequences, nodes, at } = deferToRunInCharge(evaluation);
   const step = currentStep(evaluation);
   const present = onThisStorage(evaluation, [...problems, ...consequences]).map((each) =>
-    withoutStepBan(each, step.kind),
+    withoutStepBan(each, orderedKind(step)),
   );
-  const next = buildNextAction(evaluation, step, listProhibitions(present));
+  const next = buildNextAction(evaluation, step, listProhibitions(present), isAlerting);
   const views = problems.map((problem) => {
     const view = buildProblemView(problem, at);
     return problem.isExplained === true ? { ...view, isCovered: problem.isExplained } : deferTo(next, view);
@@ -231,9 +233,20 @@ function isWarning({ name, severity, isOver }: AlertView): boolean {
   return !isOver && !isAuditEventAlert(name) && severity !== "info" && severity !== "none";
 }
 
-function formatServingState(condition: Condition, warnings: number): string {
+/** A security event leaves the cluster Healthy, but one that pages must not stand below that word alone. */
+function isSecurityPage({ name, severity }: AlertView): boolean {
+  return isAuditEventAlert(name) && severity === "critical";
+}
+
+function formatServingState(condition: Condition, problems: number, firing: readonly AlertView[]): string {
   const state = condition === "Unknown" ? "Unknown (up, but not fully checked)" : condition;
-  return warnings === 0 ? state : `${state}, ${warnings} ${warnings === 1 ? "warning" : "warnings"}`;
+  const count = (length: number, noun: string): readonly string[] =>
+    length === 0 ? [] : [`${length} ${noun}${length === 1 ? "" : "s"}`];
+  return [
+    state,
+    ...count(firing.filter(isSecurityPage).length, "security alert"),
+    ...count(problems + firing.filter(isWarning).length, "warning"),
+  ].join(", ");
 }
 
 /** Gives the first reason that people can do something about. What is never checked here is only named. */

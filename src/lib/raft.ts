@@ -73,6 +73,14 @@ function haveHostsOfTheirOwn(nodes: readonly ConfiguredNode[]): boolean {
   return new Set(nodes.map(({ address }) => hostOf(address))).size === nodes.length;
 }
 
+export const DEFAULT_CLUSTER_PORT = "8201";
+
+/** The distinct ports on which the members talk to each other; the default if none is known. Only digits. */
+export function clusterPorts(members: readonly { readonly address: string }[] = []): readonly string[] {
+  const ports = members.flatMap(({ address }) => /:(\d{1,5})$/u.exec(address)?.[1] ?? []);
+  return ports.length === 0 ? [DEFAULT_CLUSTER_PORT] : [...new Set(ports)].toSorted();
+}
+
 /** `vault-0:8201` from an address with or without a scheme. Other text is returned unchanged. */
 export function hostAndPort(address: string): string {
   const url = URL.parse(address.includes("://") ? address : `https://${address}`);

@@ -12,3 +12,11 @@ export function clientQuotes<T extends Quote>(quotes: readonly T[], problem: str
 export function briefQuotes<T extends Quote>(shown: readonly T[] = []): readonly T[] {
   return shown.filter(({ relevance }, index) => index === 0 || relevance === "client");
 }
+
+/** The quotes to show above some advice. A hint that has become that advice is not said twice. */
+export function quotesAbove<T extends { readonly hint: string }>(
+  action: { readonly logQuotes?: readonly T[] | undefined; readonly advice: string } | undefined,
+): readonly T[] {
+  const { logQuotes = [], advice = "" } = action ?? {};
+  return logQuotes.map((quote) => (advice.includes(quote.hint) ? { ...quote, hint: "" } : quote));
+}

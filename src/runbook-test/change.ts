@@ -101,6 +101,10 @@ export const Change = z
       .describe(
         "The processes restart with seals of these types, by node. If the storage has another, the node waits for `unseal`, and migrates the storage when it becomes active.",
       ),
+    logs: z
+      .record(z.string().min(1), z.string())
+      .optional()
+      .describe("The errors that nodes keep logging from now on, by node. An empty text ends that."),
     ceremony: z
       .enum(["root token", "key shares", "none"])
       .optional()

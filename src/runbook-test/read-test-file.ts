@@ -136,7 +136,7 @@ function changeProblems(
 ): readonly Problem[] {
   return (changes ?? []).flatMap((change, index) => [
     ...NODE_CHANGES.flatMap((key) => nodeProblems(change[key], [...at, index, key], nodes)),
-    ...(["upgrade", "certificate", "reseal"] as const).flatMap((key) =>
+    ...(["upgrade", "certificate", "reseal", "logs"] as const).flatMap((key) =>
       nodeProblems(Object.keys(change[key] ?? {}), [...at, index, key], nodes),
     ),
     ...podProblems(change.kubernetes, [...at, index, "kubernetes"], nodes),

@@ -52,7 +52,7 @@ export function toCurrentWording(quote: string): string {
   return REWORDED.reduce((text, [released, today]) => text.replaceAll(released, today), quote);
 }
 
-/** Built-in phrases that have changed since 1.1.0. */
+/** Built-in phrases that have changed since 1.1.0 or 1.2.0. */
 const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[] = [
   [
     "cannot check it yet: it takes two readings of the counters; try again in a few seconds",
@@ -89,6 +89,8 @@ const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[
   ["` is the leader.", "` leads."],
   ["Before it is closed, make sure", "Before the last approval, make sure"],
   ["last exited with", "last ended with"],
+  ["its host answers, but its port is closed", "its host answers, but nothing listens on its port"],
+  ["not listening", "not running"],
 ];
 
 /** A text as 1.1.0 worded it, so that a quote of any part of it still matches. */

@@ -94,7 +94,7 @@ export type ListenerProbe = {
   /** Undefined for plain HTTP, like `certificate`. */
   readonly tlsMs: number | undefined;
   readonly certificate: ListenerCertificate | undefined;
-  /** The machine responds, but nothing listens on the port: the process is not running. */
+  /** The machine responds, but nothing listens on the port. */
   readonly refused?: boolean;
   /** The probe gave up before the connection or its handshake had ended. */
   readonly timedOut?: boolean;

@@ -1,4 +1,4 @@
-import { expect, it } from "@jest/globals";
+import { describe, expect, it } from "@jest/globals";
 import { conditionOf } from "../../src/diagnosis/condition.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
@@ -53,4 +53,36 @@ it("says where a remedy is forbidden, and each reason once", () => {
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart another node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart any node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not remove vault-1 from raft or use `peers.json`: /u));
+});
+
+describe("a cluster with an old version", () => {
+  const old = evaluations.get("unfixed-version");
+  const firing = (name: string, severity: string) => ({ ...old, alerts: { firing: [{ name, severity }] } });
+
+  it("is told to upgrade while nothing else is wrong", () => {
+    expect(buildStatusView(old).next.problem).toBe("unfixed-version");
+    expect(buildStatusView(firing("VaultPolicyChanged", "info")).next.problem).toBe("unfixed-version");
+  });
+
+  it.each(PROBLEMS.filter(({ traits }) => traits?.impact !== "advisory").map(({ name }) => name))(
+    "is not told to upgrade beside %s",
+    (name) => {
+      const problems = [...old.problems, ...evaluations.get(name).problems];
+
+      expect(buildStatusView({ ...old, problems }).next.problem).not.toBe("unfixed-version");
+    },
+  );
+
+  it.each([
+    ["VaultRequestsSlow", "warning"],
+    ["VaultRootTokenUsed", "critical"],
+  ])("is not told to upgrade while %s fires", (name, severity) => {
+    expect(buildStatusView(firing(name, severity)).next).toBeUndefined();
+  });
+
+  it("names a security alert that pages beside its state, which that does not change", () => {
+    const { condition, state } = buildStatusView(firing("VaultRootTokenUsed", "critical"));
+
+    expect([condition, state.includes("1 security alert")]).toEqual([buildStatusView(old).condition, true]);
+  });
 });

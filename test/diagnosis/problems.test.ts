@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
+import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tailor } from "../../src/lib/cluster-setup.ts";
 import { evaluateSketch } from "./cluster-state.ts";
 
 const FOLDER = new URL("../../src/diagnosis/problems/", import.meta.url);
@@ -35,7 +35,10 @@ describe.each(PROBLEMS)("$name", ({ says, helps, forbids = {} }) => {
   it("speaks in whole sentences that hold no names but the node's, the mount's and the cluster's", () => {
     const texts = [says, helps, ...Object.values(forbids)];
 
-    expect(texts.filter((text) => /\{(?!node\}|mount\}|cluster\})/u.test(text))).toEqual([]);
-    expect([says, tailor(helps)]).toEqual([expect.stringMatching(/[.]$/u), expect.stringMatching(/[.]$/u)]);
+    expect(texts.filter((text) => /\{(?!node\}|mount\}|cluster\}|port\})/u.test(text))).toEqual([]);
+    expect([says, fill(helps, { cluster: "prod" })]).toEqual([
+      expect.stringMatching(/[.]$/u),
+      expect.stringMatching(/[.]$/u),
+    ]);
   });
 });

@@ -32,7 +32,7 @@ export const FIFTY: Fleet = {
 
 export function viewOf(cluster: string, condition: Condition): ClusterStatusView {
   const lead = { isCovered: true, isLead: true } as const;
-  const stopped = (name: string) => ({ ...nodeView(name, "unreachable", ""), word: "not running" });
+  const stopped = (name: string) => ({ ...nodeView(name, "unreachable", ""), word: "not listening" });
   const views = {
     Healthy: WELL,
     Unknown: {

@@ -1,5 +1,4 @@
-import { REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
-import { tailor } from "../../src/lib/cluster-setup.ts";
+import { fill, REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
@@ -21,7 +20,7 @@ ${sorted.map(section).join("\n\n")}
 
 function section(problem: Problem): string {
   const { name, severity, says, helps, forbids = {}, explains = [], runbook, alert, settlesMs } = problem;
-  const plain = (text: string): string => text.replaceAll(/\{(node|mount|cluster)\}/gu, "*$1*");
+  const plain = (text: string): string => fill(text, { cluster: "*cluster*", node: "*node*", mount: "*mount*" });
   const not = Object.entries(forbids).map(
     ([remedy, why]) => `${REMEDY_LABELS[remedy as Remedy]}, because ${plain(why)}`,
   );
@@ -30,7 +29,7 @@ function section(problem: Problem): string {
     "",
     plain(says),
     "",
-    `- helps: ${plain(tailor(helps))}`,
+    `- helps: ${plain(helps)}`,
     ...(not.length === 0 ? [] : [`- must not be done now: ${not.join(" · ")}`]),
     `- ${[severity, ...(alert === undefined ? [] : [`alert \`${alert}\``]), ...(runbook === undefined ? [] : [`runbook \`${runbook}\``])].join(", ")}`,
     ...(settlesMs === 0 ? [] : [`- a healthy cluster may look like this for up to ${formatDuration(settlesMs)}`]),

@@ -2,10 +2,11 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../../diagnosis/evaluation.ts";
 import { viewOf } from "../../diagnosis/leader-status.ts";
+import { isLogQuoted } from "../../diagnosis/logs/log-quote.ts";
 import { advanceRecovery, OUTCOMES } from "../../diagnosis/recovery/advance.ts";
 import { buildContext, unhealthyNodes, type RecoveryContext } from "../../diagnosis/recovery/context.ts";
 import { initialHistory } from "../../diagnosis/recovery/current-step.ts";
-import { describeNodes, describeStep, titleOf } from "../../diagnosis/recovery/describe.ts";
+import { describeNodes, describeStep, portsOf } from "../../diagnosis/recovery/describe.ts";
 import { remainingNodes } from "../../diagnosis/recovery/effects.ts";
 import { hasFailed, Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
 import { nextStep } from "../../diagnosis/recovery/next-step.ts";
@@ -13,6 +14,7 @@ import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
 import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
 import { isFinal, isQuestion, STEP_KINDS, SUBJECTS, type RecoveryStep } from "../../diagnosis/recovery/step.ts";
+import { titleOf } from "../../diagnosis/recovery/wording.ts";
 import { asSeenBy, followSentences, spareNode, replacesStep } from "../../diagnosis/run-in-charge.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
@@ -27,7 +29,7 @@ const Input = z.strictObject({
     .enum([...OUTCOMES, ""])
     .default("")
     .describe(
-      "How that reading's step ended; `no` at a start says that the nodes may be lost. Without it, the step stays, and `progress` says whether it still applies.",
+      "How that reading's step ended; `no` at a start says that the nodes may be lost, and at the fix of an error that they need a restart. Without it, the step stays, and `progress` says whether it still applies.",
     ),
   goal: Intent.shape.goal.describe("`leader` is content with an active node; default: `full-strength`."),
   node: z.string().default("").describe("The node that goes first."),
@@ -53,6 +55,11 @@ const Output = z.object({
   title: z.string().describe("The step as an order or a question."),
   reason: z.string().describe("What was observed."),
   advice: z.string().describe("How to do it, where no command says that."),
+  afterwards: z.string().describe("If the step fixes a cause, the sentence that says what can help only then."),
+  is_log_quoted: z
+    .boolean()
+    .describe("sealwatch quotes an error from the log of `nodes`, or of any node if there are none."),
+  cluster_ports: Names.describe("The ports on which the other nodes reach `nodes`, or any member if there are none."),
   warning: z.string().describe("The prohibition that matters most; may be empty."),
   version: z.string().describe("The version to install before a start, once no older one may run; otherwise empty."),
   target_version: z.string().describe("The version that an open upgrade or rollback installs; otherwise empty."),
@@ -156,6 +163,7 @@ function giveWay(reading: z.infer<typeof Output>, follow: string): z.infer<typeo
     title: "Follow the open run",
     reason: follow,
     advice: "",
+    afterwards: "",
     warning: "",
     following: "",
     awaits_shares: false,
@@ -202,6 +210,7 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     title,
     reason,
     advice,
+    afterwards,
     warning,
     version = "",
   } = describeStep(evaluation, context, step);
@@ -212,6 +221,7 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     title,
     reason,
     advice,
+    afterwards,
     warning,
     failed: failed && !isQuestion(failed) ? titleOf(failed, evaluation.cluster) : "",
   };
@@ -222,6 +232,8 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     subject,
     version,
     is_final: isFinal(step),
+    is_log_quoted: isLogQuoted(evaluation.logs, step.nodes),
+    cluster_ports: [...portsOf(evaluation, step)],
     was_started: hasFailed(context.history, "start", node),
     ...target,
     ...texts,

@@ -43,7 +43,7 @@ export function reportProblems(
     severity === "critical" || traits?.failsDoctor === true ? problem : warning;
   return [
     ...problems.filter(isWanted).map((found) => {
-      const notNow = prohibitions([withoutStepBan(found, next?.step)]).join(" ");
+      const notNow = prohibitions([withoutStepBan(found, next?.following ?? next?.step)]).join(" ");
       const advice = views[problems.indexOf(found)]?.advice ?? problemAdvice(found);
       return { ...make(found)(problemSentence(found), advice, found.node), ...(notNow && { notNow }) };
     }),

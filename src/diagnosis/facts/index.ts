@@ -25,7 +25,6 @@ import { gaugeNames, product } from "./server.ts";
 import { storageSpeed } from "./storage-speed.ts";
 import { storageWaits } from "./storage-waits.ts";
 import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
-import { watchedSince } from "./watched-since.ts";
 import { writes } from "./writes.ts";
 
 export const FACTS = {
@@ -68,7 +67,6 @@ export const FACTS = {
   shares,
   storageSpeed,
   storageWaits,
-  watchedSince,
   writes,
 };
 

@@ -5,7 +5,7 @@ import type { ClusterLogs } from "../../server-log/node-log.ts";
 /**
  * The most relevant first. `client`: it is from the audit log.
  * `shared`: the leader logs it again and again, or any node while there is none. `known`: it
- * has a hint. `secondary`: it follows from another failure. `isolated`: such a line, or a warning, that does not
+ * has a hint. `secondary`: it follows from another failure. `isolated`: a warning that does not
  * repeat. `usual`: the healthy past had it too, or it cannot be the cause.
  */
 export const RELEVANCE = [
@@ -37,24 +37,43 @@ export type LogQuote = {
   readonly relevance: Relevance;
 };
 
+/** The error that must be fixed before any other step on `node` can help. */
+export type StandingError = {
+  readonly node: string;
+  /** Its `node` has written it, and may be another one. */
+  readonly quote: LogQuote;
+  /** When it began. That tells it from other errors without storing any of its text. */
+  readonly since: Timestamp;
+  readonly isOfKms: boolean;
+};
+
 export type LogEvidence = {
   /** Of every node that has a problem, the most relevant first. */
   readonly quotes: readonly LogQuote[];
-  /** The nodes that are down, and would exit again at the next start. */
-  readonly failingStarts: readonly string[];
+  /** At most one for each node. */
+  readonly standing: readonly StandingError[];
+  /** The nodes whose process runs, but has not opened its port. */
+  readonly starting: readonly string[];
   readonly sources: ClusterLogs["nodes"];
 };
 
 const FIRST = 2;
 const MORE = 6;
 
-/** For a first screen: one or two lines on these nodes, or on any if none is given. An error that clients share is always one. */
-export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly string[] = []): readonly LogQuote[] {
+/**
+ * For a first screen: one or two lines on these nodes, or on any if none is given. A standing error comes first, and
+ * an error that clients share is always one.
+ */
+export function firstQuotes(
+  quotes: readonly LogQuote[] = [],
+  nodes: readonly string[] = [],
+  standing: readonly LogQuote[] = [],
+): readonly LogQuote[] {
   const own = quotes.filter(
     ({ node, relevance }) =>
       relevance !== "usual" && relevance !== "client" && (nodes.length === 0 || nodes.includes(node)),
   );
-  const [best, ...rest] = own;
+  const [best, ...rest] = [...standing, ...own];
   // Warnings and consequences add little to a clearer line.
   const others = rest.filter(
     ({ relevance }) => relevance === best?.relevance || !["warning", "secondary", "isolated"].includes(relevance),
@@ -63,9 +82,22 @@ export function firstQuotes(quotes: readonly LogQuote[] = [], nodes: readonly st
   return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);
 }
 
+/** Unlike a warning or a consequence, it leaves no need to read the log. */
+export function isClearError({ relevance }: Pick<LogQuote, "relevance">): boolean {
+  return RELEVANCE.indexOf(relevance) <= RELEVANCE.indexOf("error");
+}
+
+/** Whether the first screen quotes an error of one of these nodes, or of any if none is given. */
+export function isLogQuoted(logs: LogEvidence | undefined, nodes: readonly string[]): boolean {
+  const isMeant = ({ node }: { readonly node: string }): boolean => nodes.length === 0 || nodes.includes(node);
+  return logs !== undefined && [...logs.standing, ...logs.quotes.filter(isClearError)].some(isMeant);
+}
+
 /** What is one click away. */
 export function moreQuotes(quotes: readonly LogQuote[] = [], shown: readonly LogQuote[] = []): readonly LogQuote[] {
-  return quotes.filter((quote) => !shown.includes(quote)).slice(0, MORE);
+  return quotes
+    .filter(({ caption, text }) => !shown.some((each) => each.caption === caption && each.text === text))
+    .slice(0, MORE);
 }
 
 /** Several layers report one cause, and several nodes do. */

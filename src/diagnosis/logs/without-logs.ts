@@ -1,8 +1,12 @@
 import type { ClusterStatusView } from "../status-view.ts";
+import { isClearError } from "./log-quote.ts";
 
 /** For readers who may not see the nodes' logs (P18). */
 export function withoutLogs({ logQuotes: _all, audit: _audit, ...view }: ClusterStatusView): ClusterStatusView {
   if (view.next === undefined) return view;
-  const { logQuotes: _own, ...next } = view.next;
-  return { ...view, next };
+  const { logQuotes = [], ...next } = view.next;
+  // The advice counts on the quote, and so does not mention the log.
+  const node = logQuotes.find(isClearError)?.node ?? "";
+  const pointer = node === "" ? "" : `The log of ${node} has the error.`;
+  return { ...view, next: { ...next, advice: `${pointer} ${next.advice}`.trim() } };
 }

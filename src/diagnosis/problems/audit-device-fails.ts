@@ -7,7 +7,7 @@ export const auditDeviceFails = defineProblem({
   severity: "warning",
   says: "{node} cannot write to one of its audit devices. When the last good one fails too, {cluster} refuses every request.",
   helps:
-    "Look for `pipeline error` in the log of {node}: the lines after it name the device and the cause, such as a full disk. It writes again by itself when the cause is gone.",
+    "<log>Look for `pipeline error` in the log of {node}: the lines after it name the device and the cause, such as a full disk. </log>It writes again by itself when the cause is gone.",
   runbook: "audit-device-failure",
   alert: "VaultAuditDeviceFails",
   settlesMs: 120_000,

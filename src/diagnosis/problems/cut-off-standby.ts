@@ -13,7 +13,7 @@ export const cutOffStandby = defineProblem({
   traits: { recovery: "node", doctorRule: "members" },
   says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot forward requests.",
   helps:
-    "Check the firewall: {node} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault.",
+    "Check the firewall: {node} and the leader must reach each other's cluster port ({port}). Its data is not the cause of a network fault.",
   forbids: { remove: "{node} runs and has its data" },
   explains: ["stalled-standby"],
   runbook: "lost-peer",

@@ -7,7 +7,7 @@ export const failingTakeovers = defineProblem({
   traits: { recovery: "leader", impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "Every leader that {cluster} elects gives up before it becomes active: all requests fail.",
   helps:
-    "Look for `post-unseal setup failed` in the log of any unsealed node, and fix what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds becomes active.",
+    "<log>Look for `post-unseal setup failed` in the log of any unsealed node, and fix what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. </log>The nodes try again by themselves, and the first that succeeds becomes active.",
   forbids: {
     remove: "the nodes elect leaders, so they have quorum",
     "peers.json": "the nodes elect leaders, so they have quorum",

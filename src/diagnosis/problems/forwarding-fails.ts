@@ -9,7 +9,7 @@ export const forwardingFails = defineProblem({
   traits: { recovery: "node", doctorRule: "members", affectsRequests: true },
   says: "No standby of {cluster} can forward a request to the leader: only clients that reach the leader directly can write.",
   helps:
-    "Check the firewall in front of the leader's cluster port (8201), and its `cluster_addr`. Do not wipe a standby: its data is not the cause.",
+    "Check the firewall in front of the leader's cluster port ({port}), and its `cluster_addr`. Do not wipe a standby: its data is not the cause.",
   forbids: { remove: "the standbys run and have their data" },
   explains: ["cut-off-standby"],
   runbook: "diagnose",

@@ -7,7 +7,7 @@ export const leaderErrors = defineProblem({
   name: "leader-errors",
   severity: "warning",
   says: "{node}, the leader of {cluster}, keeps logging a new error.",
-  helps: "Fix what the error names: clients may get it too. Do not restart a node for this.",
+  helps: "<log>Fix the error in its log. </log>Clients may get the error too. Do not restart a node for this.",
   // It is found only after the error has gone on for a while.
   settlesMs: 0,
   find: ({ logs, leaderStatus, at }) => {

@@ -3,7 +3,7 @@ import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf, votersInState, canElect } from "../topology.ts";
 
-/** A node only counts as lost if it is not running or reports having no data. An unresponsive one may just be busy. */
+/** A node only counts as lost if its port is closed or it reports having no data. An unresponsive one may just be busy. */
 export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
@@ -32,6 +32,6 @@ export const majorityLost = defineProblem({
       canElect(topology, left)
     )
       return [];
-    return [{ detail: `needed: ${topology.needed}; not running, or without data: ${out.join(", ")}` }];
+    return [{ detail: `needed: ${topology.needed}; not listening, or without data: ${out.join(", ")}` }];
   },
 });

@@ -5,7 +5,7 @@ export const sealBackendFails = defineProblem({
   severity: "warning",
   says: "{cluster} cannot use one of its seals, and depends on the others to unseal.",
   helps:
-    "Read the cause in the active node's log and repair that KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.",
+    "<log>The log of the active node has the cause. </log>Repair that KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.",
   runbook: "kms-unavailable",
   alert: "VaultSealBackendFailing",
   hasOwnRule: true,

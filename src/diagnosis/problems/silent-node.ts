@@ -6,7 +6,7 @@ export const silentNode = defineProblem({
   severity: "warning",
   traits: { doctorRule: "reachable", failsDoctor: true },
   says: "{node} of {cluster} accepts connections, but times out: it is busy or hangs, or the network is slow. It still has its data.",
-  helps: "Check its log, disk and CPU. Do not remove it.",
+  helps: "Check its <log>log, </log>disk and CPU. Do not remove it.",
   forbids: { remove: "{node} times out, but is not lost", "peers.json": "{node} times out, but is not lost" },
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",

@@ -6,7 +6,7 @@ export const stalledStandby = defineProblem({
   traits: { recovery: "node", doctorRule: "members" },
   says: "{node} of {cluster} gets no new data, although the leader writes.",
   helps:
-    "Check the disk and the log of {node}, and whether it and the leader reach each other's cluster port (8201). If its log shows that it is copying a large snapshot from the leader, let it finish.",
+    "Check the disk<log> and the log</log> of {node}, and whether it and the leader reach each other's cluster port ({port}).<log> If its log shows that it is copying a large snapshot from the leader, let it finish.</log>",
   runbook: "lost-peer",
   alert: "VaultStandbyStalled",
   settlesMs: 300_000,

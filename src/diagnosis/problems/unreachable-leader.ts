@@ -8,7 +8,7 @@ export const unreachableLeader = defineProblem({
   traits: { recovery: "leader", doctorRule: "leader", failsDoctor: true },
   says: "{node}, the leader of {cluster}, serves requests through its standbys, but new connections to it time out.",
   helps:
-    "Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {node}.",
+    "<log>Look for `too many open files` in its log. </log>If it has too many open files, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {node}.",
   forbids: {
     restart: "{node} still handles requests, and a restart does not stop a client that leaks connections",
     remove: "{node} is active and handles requests",

@@ -3,7 +3,7 @@ import { dropPeers, refreshHistory, without, type History, type Intent } from ".
 import { nextStep } from "./next-step.ts";
 import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts";
 import { isDown, namesOf, unsealedVoters, type RecoveryState } from "./state.ts";
-import type { RecoveryStep, StepKind } from "./step.ts";
+import { fixesCause, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
 
 /** How a step ended. `yes` is also a task that was done, and `skipped` one that timed out or that people gave up. */
 export const OUTCOMES = ["yes", "no", "skipped", "withdrawn"] as const;
@@ -14,6 +14,7 @@ type Ended = {
   readonly history: History;
   readonly step: NonNullable<History["pending"]>;
 };
+type ErrorVerdict = History["errors"][number]["verdict"];
 type Update = (ended: Ended) => Partial<History>;
 
 /** Records how the pending step ended, and makes the next one pending. */
@@ -33,18 +34,62 @@ function recordOutcome(state: RecoveryState, history: History, outcome: Outcome)
   const { pending: step } = history;
   if (step === undefined) return history;
   const isDone = outcome === "yes" || hasEffect(state, step);
-  const closed = { ...history, pending: undefined, failed: undefined };
+  // Whoever fixes a node may restart it, which is no relapse.
+  const isOwnWork = ({ node, hasFailed }: History["attempts"][number]): boolean =>
+    step.kind === "fix" && step.nodes.includes(node) && !hasFailed;
+  const attempts = history.attempts.filter((attempt) => !isOwnWork(attempt));
+  const closed = { ...history, attempts, pending: undefined, failed: undefined };
   if (!isDone && outcome === "withdrawn") return closed;
+  const tried = { ...closed, errors: history.errors.filter((each) => !isTestedBy(step, each)) };
   const update = isDone ? ON_YES[step.kind] : ((outcome === "no" ? ON_NO : ON_SKIP)[step.kind] ?? fail);
   const suspected = without(history.suspected, step.kind === "ask-lost" ? step.nodes : []);
-  return { ...closed, suspected, isUnverified: isDone, ...update?.({ state, history, step }) };
+  return { ...tried, suspected, isUnverified: isDone, ...update?.({ state, history: tried, step }) };
+}
+
+/** A node may log a fixed error until its restart. If it still does after the next step, the fix has failed. */
+function isTestedBy(step: RecoveryStep, { node, verdict }: History["errors"][number]): boolean {
+  const isClaim = verdict === "fixed" || verdict === "reconfigured";
+  return isClaim && !isQuestion(step) && (step.nodes.length === 0 || step.nodes.includes(node));
+}
+
+/** It holds for every node that reports the same cause by now. But only those that people saw are restarted. */
+function withVerdict({ state, history, step }: Ended, verdict: ErrorVerdict): History["errors"] {
+  const cause = state.nodes.find(({ name }) => name === step.nodes[0])?.error?.cause;
+  const added = state.nodes.flatMap(({ name: node, error }) => {
+    const isNamed = step.nodes.includes(node);
+    if (error === undefined || !(isNamed || (step.subject === "error" && error.cause === cause))) return [];
+    return { node, since: error.since, verdict: verdict === "reconfigured" && !isNamed ? "fixed" : verdict };
+  });
+  return [...history.errors.filter(({ node }) => added.every((each) => each.node !== node)), ...added];
+}
+
+/** What has failed before the fix deserves another try. */
+function confirmFix(ended: Ended, verdict: "fixed" | "reconfigured" = "fixed"): Partial<History> {
+  const { history, step } = ended;
+  if (!fixesCause(step)) return { attempts: withoutWaits(history) };
+  const attempts = withoutWaits(history).filter(({ node }) => !step.nodes.includes(node));
+  return { attempts, errors: withVerdict(ended, verdict) };
+}
+
+function skipFix(ended: Ended): Partial<History> {
+  const { state, history, step } = ended;
+  if (step.subject === "error") return { errors: withVerdict(ended, "unrelated") };
+  if (step.subject === "relapse")
+    return {
+      attempts: history.attempts.map((each) => (step.nodes.includes(each.node) ? { ...each, isUndone: false } : each)),
+    };
+  return { ...fail(ended), ...(step.subject === "election" && { deadlocked: unsealedVoters(state) }) };
+}
+
+function failStart(ended: Ended): Partial<History> {
+  return ended.step.subject === "exit" ? { ...fail(ended), errors: withVerdict(ended, "stays") } : fail(ended);
 }
 
 const ON_YES: Partial<Record<StepKind, Update>> = {
   start: succeed,
   unseal: succeed,
   restart: succeed,
-  fix: ({ history }) => ({ attempts: withoutWaits(history) }),
+  fix: confirmFix,
   stop: ({ history: { peers } }) => ({ peers: peers && { ...peers, decision: undefined } }),
   "test-kms": () => ({ kms: "works" }),
   // What failed without the KMS deserves another try.
@@ -89,7 +134,8 @@ const ON_NO: Partial<Record<StepKind, Update>> = {
   start: (ended) =>
     ended.state.ha === "raft" && ended.step.subject !== "quorum"
       ? { suspected: [...ended.history.suspected, ...ended.step.nodes] }
-      : fail(ended),
+      : failStart(ended),
+  fix: (ended) => (ended.step.subject === "error" ? confirmFix(ended, "reconfigured") : fail(ended)),
   "test-kms": () => ({ kms: "fails" }),
   "ask-lost": ({ step }) => ({ returning: step.nodes }),
   "ask-rejoin": leave,
@@ -107,11 +153,8 @@ const ON_SKIP: Partial<Record<StepKind, Update>> = {
     if (step.subject === "kms") return { kms: undefined };
     return { attempts: withAttempt(ended, true), starting: without(history.starting, step.nodes) };
   },
-  fix: (ended) => ({
-    ...fail(ended),
-    ...(ended.step.subject === "election" && { deadlocked: unsealedVoters(ended.state) }),
-  }),
-  start: (ended) => (ended.step.subject === "quorum" ? { ...fail(ended), ...giveUpData(ended) } : fail(ended)),
+  fix: skipFix,
+  start: (ended) => ({ ...failStart(ended), ...(ended.step.subject === "quorum" && giveUpData(ended)) }),
   "ask-lost": (ended) => (ended.step.subject === "quorum" ? giveUpData(ended) : fail(ended)),
   "ask-rejoin": leave,
   "ask-continue": leave,
@@ -139,10 +182,15 @@ function withoutWaits({ attempts }: Pick<History, "attempts">): History["attempt
   return attempts.filter(({ kind }) => kind !== "wait");
 }
 
+/** A new process needs its own unseal, whatever became of the last one's. */
 function succeed(ended: Ended): Partial<History> {
+  const { history, step } = ended;
+  const isOutdated = ({ kind, node, hasFailed }: History["attempts"][number]): boolean =>
+    step.nodes.includes(node) && !hasFailed && (kind === step.kind || (kind !== "start" && step.kind !== "unseal"));
+  const attempts = history.attempts.filter((attempt) => !isOutdated(attempt));
   return {
-    attempts: withoutWaits({ attempts: withAttempt(ended, false) }),
-    starting: [...ended.history.starting, ...ended.step.nodes],
+    attempts: withoutWaits({ attempts: withAttempt({ ...ended, history: { ...history, attempts } }, false) }),
+    starting: [...history.starting, ...step.nodes],
   };
 }
 
@@ -160,8 +208,9 @@ function giveUpData({ history, step }: Ended): Partial<History> {
   return { gone: [...history.gone, ...step.nodes], returning: [], failed: undefined };
 }
 
-function forget({ attempts }: History, nodes: readonly string[]): Partial<History> {
-  return { attempts: attempts.filter(({ node }) => !nodes.includes(node)) };
+function forget({ attempts, errors }: History, nodes: readonly string[]): Partial<History> {
+  const isOther = ({ node }: { readonly node: string }): boolean => !nodes.includes(node);
+  return { attempts: attempts.filter(isOther), errors: errors.filter(isOther) };
 }
 
 function leave({ history, step }: Ended): Partial<History> {

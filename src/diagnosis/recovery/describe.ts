@@ -1,9 +1,12 @@
+import { clusterPorts } from "../../lib/raft.ts";
 import type { Evaluation, FoundProblem } from "../evaluation.ts";
 import { SEALED_ON_PURPOSE } from "../intentional-seal.ts";
+import { isLogQuoted, type LogQuote } from "../logs/log-quote.ts";
 import { objectToOldData } from "../old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
-import { namesOf, problemOf, type RecoveryNode, type RecoveryNodeState } from "./state.ts";
-import type { RecoveryStep, StepKind } from "./step.ts";
+import { namesOf, problemOf, raftMemberOf, type RecoveryNode, type RecoveryNodeState } from "./state.ts";
+import { fixesCause, type RecoveryStep } from "./step.ts";
+import { describeFollowing, errorTitle, titleOf } from "./wording.ts";
 
 /** A step in the words that every surface uses. */
 export type DescribedStep = RecoveryStep & {
@@ -13,36 +16,14 @@ export type DescribedStep = RecoveryStep & {
   readonly reason: string;
   /** How to do it, where no command says that. Otherwise empty. */
   readonly advice: string;
+  /** For the fix of a cause, a sentence that begins with "Only then". Otherwise empty. */
+  readonly afterwards: string;
+  /** The errors that it is about. Only people who may read logs may see them. */
+  readonly quotes: readonly LogQuote[];
   /** The one prohibition that matters most; may be empty. */
   readonly warning: string;
   /** The version to install before a start, because an older one must not run again. */
   readonly version: string | undefined;
-};
-
-const TITLES: Readonly<Record<StepKind, (nodes: string, cluster: string) => string>> = {
-  done: () => "Nothing more to recover",
-  "stay-sealed": (nodes, cluster) => `Leave ${nodes || cluster} sealed`,
-  wait: (nodes) => `Wait for ${nodes || "the leader's list of members"}`,
-  fix: (nodes) => (nodes === "" ? "Fix the cause" : `Check ${nodes}`),
-  "test-kms": () => "Test the KMS",
-  "fix-kms": () => "Restore KMS access",
-  inspect: (nodes) => `Start and unseal ${nodes || "the nodes that are down"}`,
-  start: (nodes) => `Start ${nodes}`,
-  unseal: (nodes) => `Unseal ${nodes}`,
-  migrate: (nodes) => `Finish the seal migration on ${nodes}`,
-  stop: (nodes) => `Stop ${nodes}`,
-  restart: (nodes) => `Restart ${nodes}`,
-  remove: (nodes) => `Remove ${nodes} from raft`,
-  rejoin: (nodes) => `Rejoin ${nodes} with empty data`,
-  "copy-data": (nodes) => `Copy the data of ${nodes}`,
-  "stop-survivors": (nodes) => `Stop ${nodes}`,
-  "peers-json": (nodes) => `Recover ${nodes} with peers.json`,
-  snapshot: () => "Take a snapshot",
-  restore: (_nodes, cluster) => `Find the data of ${cluster}, or restore a snapshot`,
-  "ask-lost": (nodes) => `Can ${nodes} come back with the same data?`,
-  "ask-rejoin": (nodes) => `Rejoin ${nodes} with empty data`,
-  "ask-continue": () => "Go on with the recovery?",
-  "ask-recovery": () => "Go on with peers.json?",
 };
 
 /** Each follows "is" or "are". */
@@ -50,7 +31,8 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
   unsealed: "unsealed",
   sealed: "sealed",
   migrating: "sealed, in a seal migration",
-  stopped: "not running",
+  stopped: "not listening",
+  starting: "running, but not listening",
   unreachable: "unreachable",
   hanging: "timing out",
   uninitialized: "running without data",
@@ -63,27 +45,44 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
   rejoining: "rejoining",
 };
 
-export function titleOf({ kind, nodes, subject }: RecoveryStep, cluster: string): string {
-  if (subject === "kms") return "Wait for the active node's KMS test";
-  if (subject === "exit") return `Fix why ${nodes.join(", ")} ${nodes.length === 1 ? "exits" : "exit"} at startup`;
-  if (subject === "join") return `Find out why ${nodes.join(", ")} gets no data`;
-  if (subject === "election") return kind === "fix" ? "Fix what prevents an election" : "Wait for an election";
-  return TITLES[kind](nodes.join(", "), cluster);
-}
-
 export function describeStep(evaluation: Evaluation, context: RecoveryContext, step: RecoveryStep): DescribedStep {
   const problem = findProblem(evaluation, step);
   const own = context.nodes.filter(({ name }) => step.nodes.includes(name));
   const { version } = context.intent;
   const detail = problem?.detail === undefined ? "" : ` (${problem.detail})`;
-  return {
+  const described = {
     ...step,
     problem: problem?.name,
     title: titleOf(step, evaluation.cluster),
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
     advice: problem?.helps ?? generalAdvice(evaluation, context, step),
+    afterwards: describeFollowing(step),
+    quotes: [],
     warning: warningOf(context, step),
     version: isRequired(evaluation, step, version) ? version : undefined,
+  };
+  return fixesCause(step) ? describeCause(evaluation, context, step, described) : described;
+}
+
+/** The hint replaces a node's usual advice, which lists suspects. A problem of the cluster has more to say. */
+function describeCause(
+  { logs, cluster }: Evaluation,
+  { history }: RecoveryContext,
+  { subject, nodes, problem, following }: RecoveryStep,
+  usual: DescribedStep,
+): DescribedStep {
+  const errors = subject === "relapse" ? [] : (logs?.standing ?? []);
+  const quotes = errors.filter(({ node }) => nodes.includes(node)).map(({ quote }) => quote);
+  const [first] = quotes;
+  const hint = first?.hint ?? "";
+  const keepsAdvice = problem !== undefined || (hint === "" && (following === "fix" || following === "wait"));
+  const undone = history.attempts.find(({ node, isUndone }) => isUndone === true && nodes.includes(node));
+  const relapse = undone && `"${titleOf({ kind: undone.kind, nodes: [undone.node] }, cluster)}" did not last.`;
+  return {
+    ...usual,
+    ...(first !== undefined && !nodes.includes(first.node) && { title: errorTitle([first.node], nodes) }),
+    advice: [relapse, hint, keepsAdvice && usual.advice].filter(Boolean).join(" "),
+    quotes,
   };
 }
 
@@ -95,17 +94,14 @@ function isRequired({ layout, operations }: Evaluation, { kind }: RecoveryStep, 
 }
 
 function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem | undefined {
-  const {
-    kind,
-    subject,
-    nodes: [node],
-    problem,
-  } = step;
-  if (kind === "fix" && subject !== "join" && node !== undefined) return problemOf(evaluation, node);
+  const { kind, subject, problem, following = kind } = step;
+  const [node] = step.nodes;
+  const isOfNode = kind === "fix" && subject !== "join" && (following === "fix" || following === "wait");
+  if (isOfNode && problem === undefined && node !== undefined) return problemOf(evaluation, node);
   return evaluation.problems.find(({ name }) => name === (kind === "stay-sealed" ? SEALED_ON_PURPOSE : problem));
 }
 
-/** "vault-1, vault-2 are not running. vault-0 is sealed." */
+/** "vault-1, vault-2 are not listening. vault-0 is sealed." */
 export function describeNodes({ leader }: RecoveryContext, nodes: readonly RecoveryNode[]): string {
   const phraseOf = ({ state, role, isHealthy }: RecoveryNode): string => {
     if (role === "non-member" && state !== "removed") return `${STATES[state]}, and outside raft`;
@@ -123,16 +119,25 @@ function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: R
     return `${context.history.deadlocked.join(", ")} elect no leader, so one may have been removed from raft. A recovery fixes no network, disk or clock.`;
   if (kind !== "fix" && kind !== "wait") return "";
   if (subject === "join")
-    return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (8201).`;
+    return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (${portsOf(evaluation, step).join(", ")}).`;
   if (subject === "kms") return "It repeats every minute.";
   return objectToOldData(evaluation, step.nodes[0] ?? "") ?? listSuspects(evaluation, step);
 }
 
-function listSuspects({ topology }: Evaluation, { kind, subject }: RecoveryStep): string {
-  const { ha, storage = "other storage" } = topology;
-  const link = ha === "raft" ? "the network between the nodes on the cluster port (8201)" : `the storage (${storage})`;
-  const suspects = `${subject === "election" ? "each node's" : "its"} log, disk and clock, and ${link}.`;
+function listSuspects(evaluation: Evaluation, step: RecoveryStep): string {
+  const { kind, subject, nodes } = step;
+  const { ha, storage = "other storage" } = evaluation.topology;
+  const network = `the network between the nodes on the cluster port (${portsOf(evaluation, step).join(", ")})`;
+  const whose = subject === "election" || nodes.length > 1 ? "each node's" : "its";
+  const log = isLogQuoted(evaluation.logs, nodes) ? "" : "log, ";
+  const suspects = `${whose} ${log}disk and clock, and ${ha === "raft" ? network : `the storage (${storage})`}.`;
   return kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
+}
+
+/** The cluster ports of the step's nodes, or else of all members. */
+export function portsOf(evaluation: Evaluation, { nodes }: Pick<RecoveryStep, "nodes">): readonly string[] {
+  const own = nodes.flatMap((name) => raftMemberOf(evaluation, name) ?? []);
+  return clusterPorts(own.length > 0 ? own : (evaluation.members?.value ?? evaluation.layout?.members));
 }
 
 function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: RecoveryStep): string {

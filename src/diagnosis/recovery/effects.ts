@@ -14,8 +14,11 @@ const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
   unseal: isUnsealed,
   migrate: isUnsealed,
   inspect: isUnsealed,
-  restart: ({ state }) => state === "unsealed" || state === "uninitialized" || state === "removed",
-  fix: (node, { leader }) => node.isHealthy || (node.state === "unsealed" && leader === undefined),
+  restart: ({ state, error }, _state, { startedAt }) =>
+    ["unsealed", "uninitialized", "removed"].includes(state) &&
+    (startedAt === undefined || error?.startedAt !== startedAt),
+  fix: (node, { leader }, { subject }) =>
+    leader === undefined ? node.state === "unsealed" && subject !== "error" : node.isHealthy,
   stop: isMissing,
   "stop-survivors": isDown,
   "peers-json": hasStarted,

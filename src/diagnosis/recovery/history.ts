@@ -1,5 +1,13 @@
 import { z } from "zod";
-import { isDown, isMissing, namesOf, runsWithData, unsealedVoters, type RecoveryState } from "./state.ts";
+import {
+  isDown,
+  isMissing,
+  namesOf,
+  runsWithData,
+  unsealedVoters,
+  type RecoveryNode,
+  type RecoveryState,
+} from "./state.ts";
 import { RecoveryStep } from "./step.ts";
 
 const Names = z.array(z.string()).readonly().default([]);
@@ -25,6 +33,25 @@ export type Intent = Readonly<z.infer<typeof Intent>>;
 /** A step as it began: with the number of members, and those of its nodes that were configured. */
 const BegunStep = RecoveryStep.extend({ members: z.number(), configured: Names });
 
+const Attempt = z.object({
+  kind: RecoveryStep.shape.kind,
+  /** Empty for the whole cluster. */
+  node: z.string(),
+  hasFailed: z.boolean(),
+  /** It has failed because its effect did not last, and people have not yet looked for the reason. */
+  isUndone: z.boolean().optional(),
+});
+
+/**
+ * - `fixed` holds until the next step has shown whether that is true. So does `reconfigured`, whose step is a restart.
+ * - `stays`: it is the cause, but people cannot fix it.
+ */
+const ErrorVerdict = z.object({
+  node: z.string(),
+  since: z.number(),
+  verdict: z.enum(["fixed", "reconfigured", "unrelated", "stays"]),
+});
+
 const PeersRecovery = z.object({
   survivors: Names,
   lost: Names,
@@ -39,11 +66,10 @@ const History = z.object({
   pending: BegunStep.optional(),
   /** The last step, if it had no effect. */
   failed: BegunStep.optional(),
-  /** A node's entries go once it is healthy. `node` is empty for the whole cluster. */
-  attempts: z
-    .array(z.object({ kind: RecoveryStep.shape.kind, node: z.string(), hasFailed: z.boolean() }))
-    .readonly()
-    .default([]),
+  /** A node's failures go once it is healthy. */
+  attempts: z.array(Attempt).readonly().default([]),
+  /** What people have said of the errors that nodes report. A node's entry goes once it is healthy. */
+  errors: z.array(ErrorVerdict).readonly().default([]),
   /** The result of a person's own test. `restored` outranks a leader's report, which is up to a minute old. */
   kms: z.enum(["works", "fails", "restored"]).optional(),
   /** Nodes that should unseal or join by themselves in a moment. */
@@ -102,11 +128,17 @@ export function dropPeers({ earlierPeers }: History): Pick<History, "peers" | "e
   return { peers: earlierPeers, earlierPeers: undefined };
 }
 
-/** A step that had to be done twice has not helped either: a node may exit right after each start. */
 export function hasFailed({ attempts }: History, kind: RecoveryStep["kind"], node = ""): boolean {
-  const own = attempts.filter((attempt) => attempt.kind === kind && attempt.node === node);
-  return own.length > 1 || own.some((attempt) => attempt.hasFailed);
+  return attempts.some((attempt) => attempt.kind === kind && attempt.node === node && attempt.hasFailed);
 }
+
+/** Whether the node is again in the state that a step of this kind ends. */
+export function needsAgain(kind: RecoveryStep["kind"], node: RecoveryNode): boolean {
+  if (kind === "start") return isDown(node);
+  return (kind === "unseal" && node.state === "sealed") || (kind === "restart" && RESTARTED.includes(node.state));
+}
+
+const RESTARTED: readonly RecoveryNode["state"][] = ["sealed", "hanging", "starting"];
 
 export function without(names: readonly string[], others: readonly string[]): readonly string[] {
   return names.filter((name) => !others.includes(name));
@@ -118,7 +150,8 @@ function isSameSet(names: readonly string[], others: readonly string[]): boolean
 
 /** Forgets what the cluster's state has disproved. */
 export function refreshHistory(state: RecoveryState, before: History): History {
-  const history = { ...before, ...refreshPeers(state, before) };
+  const history = { ...before, ...refreshPeers(state, before), ...findRelapses(state, before) };
+  const { attempts } = history;
   const hasLeader = state.leader !== undefined && history.peers === undefined;
   const healthy = hasLeader ? ["", ...namesOf(state.nodes.filter(({ isHealthy }) => isHealthy))] : [];
   const listed = state.nodes.filter(({ role }) => hasLeader && state.membership === "current" && role !== "non-member");
@@ -126,7 +159,8 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   const running = namesOf(state.nodes.filter(runsWithData));
   return {
     ...history,
-    attempts: history.attempts.filter(({ node }) => !healthy.includes(node)),
+    attempts: attempts.filter((attempt) => !attempt.hasFailed || !healthy.includes(attempt.node)),
+    errors: history.errors.filter(({ node }) => !healthy.includes(node)),
     // An empty node is sealed for a moment while it joins, and a restart would interrupt that.
     starting: namesOf(
       state.nodes.filter(
@@ -141,6 +175,17 @@ export function refreshHistory(state: RecoveryState, before: History): History {
     excluded: without(history.excluded, namesOf(listed)),
     kms: history.kms === "restored" && hasLeader && !isKmsFailing ? "works" : history.kms,
     left: without(history.left, healthy),
+  };
+}
+
+/** A step whose effect has not lasted has failed. The KMS may be the reason, even if it worked before. */
+function findRelapses({ nodes }: RecoveryState, { attempts }: History): Partial<History> {
+  const isUndone = (attempt: History["attempts"][number]): boolean =>
+    !attempt.hasFailed && nodes.some((node) => node.name === attempt.node && needsAgain(attempt.kind, node));
+  if (!attempts.some(isUndone)) return {};
+  return {
+    attempts: attempts.map((each) => (isUndone(each) ? { ...each, hasFailed: true, isUndone: true } : each)),
+    kms: undefined,
   };
 }
 

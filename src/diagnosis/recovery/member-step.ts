@@ -1,10 +1,11 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
+import { openError } from "./causes.ts";
 import type { RecoveryContext } from "./context.ts";
 import { hasFailed } from "./history.ts";
 import { isDown, runsWithData, type RecoveryNode } from "./state.ts";
 import type { RecoveryStep } from "./step.ts";
 
-type MemberStep = Pick<RecoveryStep, "kind" | "subject">;
+type MemberStep = Pick<RecoveryStep, "kind" | "subject" | "errorSince">;
 
 const RETRY: MemberStep = { kind: "ask-continue", subject: "retry" };
 const FIX: MemberStep = { kind: "fix", subject: "health" };
@@ -27,6 +28,10 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
       return { kind: "migrate" };
     case "hanging":
       return node.mayStop && hasFailed(context.history, "fix", node.name) ? restart(context, node) : FIX;
+    case "starting":
+      return node.error === undefined && !hasFailed(context.history, "wait", node.name)
+        ? { kind: "wait", subject: "startup" }
+        : restart(context, node);
     case "stopped":
     case "unreachable":
       return start(context, node);
@@ -103,12 +108,11 @@ function start(context: RecoveryContext, node: RecoveryNode): MemberStep | undef
   if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
   if (history.suspected.includes(node.name)) return leader === undefined ? undefined : { kind: "ask-lost" };
   const isReplacedMachine = !node.isConfigured && leader !== undefined && !isOnKubernetes;
-  const isHopeless = history.gone.includes(node.name) || hasFailed(history, "start", node.name);
-  if (isHopeless || isReplacedMachine || isSuspected(context, node)) return giveUp(context, node);
-  // Its last exit may be from before the KMS was restored.
-  return node.failsToStart === true && history.kms !== "restored"
-    ? { kind: "start", subject: "exit" }
-    : { kind: "start" };
+  if (history.gone.includes(node.name) || isReplacedMachine || isSuspected(context, node)) return giveUp(context, node);
+  const error = openError(context, node);
+  // Only a start shows whether an exit is fixed.
+  if (error?.isExit === true) return { kind: "start", subject: "exit", errorSince: error.since };
+  return hasFailed(history, "start", node.name) ? giveUp(context, node) : { kind: "start" };
 }
 
 /** An empty member joins again by itself if its `retry_join` finds a leader. Or its volume is merely not mounted. */

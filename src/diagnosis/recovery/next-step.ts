@@ -1,9 +1,10 @@
+import { applyConfiguration, failsElsewhere, fixCause, fixError, withSameCause } from "./causes.ts";
 import { buildContext, type RecoveryContext } from "./context.ts";
 import { hasEffect } from "./effects.ts";
 import { hasFailed, without, type History, type Intent } from "./history.ts";
 import { memberStep } from "./member-step.ts";
 import { isMissing, namesOf, runsWithData, unsealedVoters, type RecoveryNode, type RecoveryState } from "./state.ts";
-import { isFinal, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
+import { fixesCause, isFinal, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
 
 type Rule = (context: RecoveryContext) => RecoveryStep | undefined;
 
@@ -17,6 +18,7 @@ const RULES: readonly Rule[] = [
   stopOldData,
   fixKms,
   continueRecovery,
+  applyConfiguration,
   fixProblem("leader"),
   endAtLeader,
   inspectHiddenNodes,
@@ -35,17 +37,20 @@ export function nextStep(state: RecoveryState, intent: Intent, history: History)
   if (step === undefined) return DONE;
   if (needsKmsTest(context, step)) return { kind: "test-kms", nodes: step.nodes };
   const { failed } = history;
-  return failed === undefined || isFinal(step) || isQuestion(step) || hasEffect(state, failed)
+  return failed === undefined || isFinal(step) || isQuestion(step) || fixesCause(step) || hasEffect(state, failed)
     ? step
     : { kind: "ask-continue", nodes: failed.nodes };
 }
 
 /**
  * SAFETY: without its KMS a node exits at startup and only looks lost, and one that is stopped loses the key in its
- * memory. Vault tests the KMS only every 10 minutes, and only on a leader, so a person has to.
+ * memory. Vault tests the KMS only every 10 minutes, and only on a leader, so a person has to. A node that reports another
+ * reason does not merely look lost.
  */
-function needsKmsTest({ seal, history }: RecoveryContext, { kind, nodes }: RecoveryStep): boolean {
-  if (seal !== "auto" || history.kms !== undefined) return false;
+function needsKmsTest(context: RecoveryContext, { kind, nodes, subject }: RecoveryStep): boolean {
+  const { seal, history } = context;
+  if (seal !== "auto" || history.kms !== undefined || subject === "error") return false;
+  if (kind !== "copy-data" && nodes.length > 0 && nodes.every((node) => failsElsewhere(context, node))) return false;
   if (kind === "restart" || kind === "copy-data") return true;
   if (kind === "restore") return history.gone.length > 0;
   const starts: readonly StepKind[] = ["start", "restart", "rejoin", "peers-json", "ask-lost"];
@@ -60,9 +65,14 @@ function respectDecisions({ seals, history }: RecoveryContext): RecoveryStep | u
 }
 
 function fixProblem(order: RecoveryState["problems"][number]["order"]): Rule {
-  return ({ problems }) => {
-    const problem = problems.find((each) => each.order === order);
-    return problem && { kind: "fix", nodes: [], subject: "problem", problem: problem.name };
+  return (context) => {
+    const problem = context.problems.find((each) => each.order === order);
+    if (problem === undefined) return undefined;
+    const step = { kind: "fix", nodes: [], subject: "problem", problem: problem.name } as const;
+    // The others are causes themselves, or have nothing to do with a node's errors.
+    if (order !== "leader") return step;
+    const suspects = problem.node === undefined ? unsealedVoters(context) : [problem.node];
+    return fixError(context, step, suspects) ?? step;
   };
 }
 
@@ -129,7 +139,7 @@ const MEMBER_ORDER: readonly StepKind[] = [
 
 /** A node that only needs a start comes before one that needs a fix too. */
 function rankOf({ kind, subject }: RecoveryStep): number {
-  return MEMBER_ORDER.indexOf(kind) + (subject === "exit" ? 0.5 : 0);
+  return fixesCause({ subject }) ? MEMBER_ORDER.indexOf("start") + 0.5 : MEMBER_ORDER.indexOf(kind);
 }
 
 /** Steps that people can do on several nodes at once. */
@@ -138,12 +148,23 @@ const SHARED: ReadonlySet<StepKind> = new Set(["unseal", "start", "inspect", "wa
 function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
   const steps = context.members
     .filter(({ name }) => !context.untouchable.includes(name))
-    .flatMap((node) => {
-      const step = memberStep(context, node);
-      return step === undefined ? [] : { ...step, nodes: [node.name] };
+    .flatMap((node): RecoveryStep | readonly [] => {
+      const own = memberStep(context, node);
+      const step = own && { ...own, nodes: [node.name] };
+      return fixCause(context, node, step) ?? step ?? [];
     })
     .toSorted((left, right) => rankOf(left) - rankOf(right));
   const [first] = steps;
+  if (first?.errorSince !== undefined) {
+    const alike = steps.filter(({ subject, following }) => subject === first.subject && following === first.following);
+    return {
+      ...first,
+      nodes: withSameCause(
+        context,
+        alike.flatMap(({ nodes }) => nodes),
+      ),
+    };
+  }
   if (first === undefined || !SHARED.has(first.kind)) return first;
   const same = steps.filter(({ kind, subject }) => kind === first.kind && subject === first.subject);
   return { ...first, nodes: same.flatMap(({ nodes }) => nodes) };
@@ -163,10 +184,12 @@ function restoreLeader(context: RecoveryContext): RecoveryStep | undefined {
 }
 
 /** A `peers.json` that was wrong, or never written, is corrected by another recovery. */
-function awaitElection({ history, members }: RecoveryContext): RecoveryStep {
+function awaitElection(context: RecoveryContext): RecoveryStep {
+  const { history, members } = context;
   if (history.peers !== undefined && hasFailed(history, "fix"))
     return { kind: "copy-data", nodes: namesOf(members.filter(runsWithData)) };
-  return { kind: hasFailed(history, "wait") ? "fix" : "wait", nodes: [], subject: "election" };
+  const step = { kind: hasFailed(history, "wait") ? "fix" : "wait", nodes: [], subject: "election" } as const;
+  return fixError(context, step, unsealedVoters(context)) ?? step;
 }
 
 /** One at a time: `repairMembers` waits for each to get its vote. */

@@ -12,6 +12,9 @@ export function progressOf(state: RecoveryState, intent: Intent, history: Histor
   const { pending } = history;
   if (pending === undefined || hasEffect(state, pending)) return "done";
   const next = nextStep(withoutOwnWork(state, pending), intent, history);
+  // One error often reaches the nodes one after the other, which is no reason for a new task.
+  if (pending.subject === "error")
+    return next.subject === "error" && stillStands(state, pending) ? "pending" : "superseded";
   const remaining = remainingNodes(state, pending);
   const isSame =
     next.kind === pending.kind &&
@@ -20,6 +23,10 @@ export function progressOf(state: RecoveryState, intent: Intent, history: Histor
     without(remaining, next.nodes).length + without(next.nodes, pending.nodes).length === 0;
   if (pending.kind === "wait") return isSame ? "pending" : "done";
   return isSame || (state.leader !== undefined && isPassingDoubt(pending, next)) ? "pending" : "superseded";
+}
+
+function stillStands({ nodes }: RecoveryState, { nodes: [first], errorSince }: PendingStep): boolean {
+  return nodes.some(({ name, error }) => name === first && error?.since === errorSince);
 }
 
 /** Autopilot doubts a healthy node now and then, which is no reason to take away a task on another. */

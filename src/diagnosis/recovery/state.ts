@@ -1,8 +1,10 @@
+import { innermostCause } from "../../server-log/message.ts";
 import type { Evaluation, FoundProblem } from "../evaluation.ts";
 import { LAST_CONTACT_MS, type Member } from "../facts/members.ts";
 import { objectToInstruction } from "../instructions.ts";
 import { sealsInForce } from "../intentional-seal.ts";
 import { hasConfirmedLeader, viewOf } from "../leader-status.ts";
+import type { StandingError } from "../logs/log-quote.ts";
 import { withoutRole } from "../node-state.ts";
 import { isLocalFailure, type NodeView } from "../observation.ts";
 import { objectToOldData } from "../old-data.ts";
@@ -13,11 +15,21 @@ import type { Topology, TopologyMember } from "../topology.ts";
 
 /**
  * Refines `NodeState`. `migrating` is sealed in a seal migration. `hanging` accepts connections but times out.
- * `unknown` may well run, but not for sealwatch. `hidden` is unhealthy behind a load balancer.
+ * `starting` runs, but has not opened its port. `unknown` may well run, but not for sealwatch. `hidden` is unhealthy behind a load balancer.
  * `restarting` and `rejoining` stand for any state while people do that step.
  */
 export type RecoveryNodeState =
-  TopologyMember["state"] | "migrating" | "hanging" | "unknown" | "hidden" | "restarting" | "rejoining";
+  TopologyMember["state"] | "migrating" | "hanging" | "starting" | "unknown" | "hidden" | "restarting" | "rejoining";
+
+/** What the choice of a step may know of a standing error. No text of the log chooses a command (P18). */
+export type ReportedError = Pick<StandingError, "since" | "isOfKms"> & {
+  /** The node has exited with it, and another start would meet it again. */
+  readonly isExit: boolean;
+  /** The same on all nodes that fail for one reason. */
+  readonly cause: string;
+  /** When the node's process began; 0 if its log does not say. */
+  readonly startedAt: number;
+};
 
 export type RecoveryNode = {
   readonly name: string;
@@ -27,8 +39,7 @@ export type RecoveryNode = {
   readonly isHealthy: boolean;
   /** Its problem is unlikely to pass by itself. */
   readonly isStuck?: boolean;
-  /** Its log ends with an error that another start would meet again. */
-  readonly failsToStart?: boolean;
+  readonly error?: ReportedError | undefined;
   /** The leader has had contact with it in the last seconds. */
   readonly isInContact?: boolean;
   /** False for a raft member that matches no node. */
@@ -51,7 +62,11 @@ export type RecoveryState = {
   /** The only address is a load balancer's. */
   readonly hidesNodes: boolean;
   readonly nodes: readonly RecoveryNode[];
-  readonly problems: readonly { readonly name: string; readonly order: NonNullable<ProblemTraits["recovery"]> }[];
+  readonly problems: readonly {
+    readonly name: string;
+    readonly node?: string | undefined;
+    readonly order: NonNullable<ProblemTraits["recovery"]>;
+  }[];
   /** Without `node`, the whole cluster was sealed on purpose. */
   readonly seals: readonly { readonly node: string | undefined; readonly isReopening: boolean }[];
 };
@@ -71,13 +86,13 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     membership: topology.isAssumed ? "assumed" : isCurrent ? "current" : "remembered",
     hidesNodes: topology.entry?.hidesNodes === true,
     nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
-    problems: evaluation.problems.flatMap(({ name, node = "", traits: { recovery } = {}, isWithheld, since }) => {
-      if (recovery === undefined || hangs(evaluation, node)) return [];
+    problems: evaluation.problems.flatMap(({ name, node, traits: { recovery } = {}, isWithheld, since }) => {
+      if (recovery === undefined || hangs(evaluation, node ?? "")) return [];
       // A recovery causes elections, and one that succeeds also moves raft's index before a node is active.
       const mayBeElection = name === failingTakeovers.name && evaluation.at - since < ELECTION_MS;
       if (mayBeElection && operations?.recovery?.status === "open") return [];
       // The fix of a leader may need a standby that can take over.
-      return { name, order: recovery === "leader" && isWithheld === true ? "last" : recovery };
+      return { name, node, order: recovery === "leader" && isWithheld === true ? "last" : recovery };
     }),
     seals: sealsInForce(operations).map(({ node, reopening }) => ({ node, isReopening: reopening !== undefined })),
   };
@@ -106,12 +121,21 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     role,
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
     isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
-    failsToStart: evaluation.logs?.failingStarts.includes(name) === true,
+    error: errorOf(evaluation, name),
     isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     isConfigured: view !== undefined,
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
   };
+}
+
+function errorOf({ logs }: Evaluation, name: string): ReportedError | undefined {
+  const error = logs?.standing.find(({ node }) => node === name);
+  if (error === undefined) return undefined;
+  const { since, isOfKms, quote } = error;
+  const { launchedAt = 0, startedAt = 0 } = logs?.sources.get(name)?.summary ?? {};
+  const isExit = quote.relevance === "exit";
+  return { since, isOfKms, isExit, cause: innermostCause(quote.text), startedAt: Math.max(launchedAt, startedAt) };
 }
 
 function roleOf({ topology, nodes }: Evaluation, name: string, member?: TopologyMember): RecoveryNode["role"] {
@@ -140,7 +164,7 @@ function stateOf(evaluation: Evaluation, name: string, member?: TopologyMember):
 }
 
 function stateWithoutResponse(evaluation: Evaluation, view: NodeView): RecoveryNodeState {
-  if (view.contact === "closed") return "stopped";
+  if (view.contact === "closed") return evaluation.logs?.starting.includes(view.name) === true ? "starting" : "stopped";
   if (hangs(evaluation, view.name)) return "hanging";
   const mayRun = view.contact !== "unreached" || isLocalFailure(view) || isHeard(evaluation, view.name);
   return mayRun ? "unknown" : "unreachable";

@@ -31,11 +31,24 @@ export type StepKind = (typeof STEP_KINDS)[number];
 /**
  * What a step is about, where its kind leaves that open:
  * - `wait` and `fix`: an `election`, a node's `startup`, `join` or `health`, the leader's test of the `kms`, or a `problem`.
+ * - `fix`: also the `error` that the nodes report, or the `relapse` after a step that did not last.
  * - `start` and `ask-lost`: `quorum`, if the alternative is to go on without these nodes and their writes.
  * - `start`: `exit`, if the node's log shows that a start fails until its cause is fixed.
  * - `ask-continue`: `retry`, if no stronger step is left.
  */
-export const SUBJECTS = ["election", "startup", "join", "health", "kms", "problem", "quorum", "exit", "retry"] as const;
+export const SUBJECTS = [
+  "election",
+  "startup",
+  "join",
+  "health",
+  "kms",
+  "problem",
+  "quorum",
+  "exit",
+  "retry",
+  "error",
+  "relapse",
+] as const;
 
 export const RecoveryStep = z.object({
   kind: z.enum(STEP_KINDS),
@@ -44,6 +57,12 @@ export const RecoveryStep = z.object({
   subject: z.enum(SUBJECTS).optional(),
   /** The name of the problem to fix. */
   problem: z.string().optional(),
+  /** For an `error` or a `relapse`: the step that can help only after the fix. */
+  following: z.enum(STEP_KINDS).optional(),
+  /** For an `error` or an `exit`: when the first node's error began. */
+  errorSince: z.number().optional(),
+  /** For the `restart` of a node that may be unsealed: when the process to replace began. */
+  startedAt: z.number().optional(),
 });
 
 export type RecoveryStep = Readonly<z.infer<typeof RecoveryStep>>;
@@ -55,4 +74,9 @@ export function isQuestion({ kind }: RecoveryStep): boolean {
 /** No further step follows it. */
 export function isFinal({ kind }: RecoveryStep): boolean {
   return kind === "done" || kind === "stay-sealed" || kind === "restore";
+}
+
+/** It has people remove the reason why another step would not help. */
+export function fixesCause({ subject }: Pick<RecoveryStep, "subject">): boolean {
+  return subject === "error" || subject === "exit" || subject === "relapse";
 }

@@ -10,6 +10,7 @@ import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedAudit } from "./audit-log.ts";
 import { simulatedDelivery, simulatedRefresh } from "./delivery.ts";
 import { simulatedKms } from "./kms.ts";
+import { simulatedLogs } from "./server-logs.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
 /** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
@@ -40,6 +41,7 @@ export function simulatedDiagnosis(
     backups: () => [],
     delivery: simulatedDelivery(cluster.delivery(), time.clock.now()),
     keys: async (deadline) => await request(name, deadline),
+    logs: async () => await Promise.resolve(simulatedLogs(cluster.loggedErrors, time.clock.now())),
     runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
   }));
   const poll: typeof diagnosis.poll = async (reads) => {

@@ -9,6 +9,7 @@ import { NODE_CHANGES, type CertificateKind, type Change, type KeySetting, type 
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { FIRST_OWN_TOKEN } from "./read-access.ts";
 import type { SimulatedSeals } from "./seals.ts";
+import type { RepeatedError } from "./server-logs.ts";
 
 /** How many entries a lagging node is behind: far more than `vault.caught-up` tolerates. */
 const LAG = 1000;
@@ -25,6 +26,7 @@ export type ExtraFaults = {
   readonly isolated: Set<string>;
   readonly migrating: Set<string>;
   readonly certificates: Map<string, CertificateKind>;
+  readonly errors: Map<string, RepeatedError>;
   readonly seals: SimulatedSeals;
   readonly audit: SimulatedAudit;
   kmsKey: KeySetting | undefined;
@@ -41,6 +43,8 @@ export async function applyChange(simulation: Simulation, change: Change, extra:
   for (const [name, kind] of Object.entries(change.certificate ?? {}))
     extra.certificates.set(nodeOf(simulation.state, name).name, kind);
   for (const [name, type] of Object.entries(change.reseal ?? {})) await extra.seals.reseal(name, type);
+  for (const [name, text] of Object.entries(change.logs ?? {}))
+    extra.errors.set(nodeOf(simulation.state, name).name, { text, since: simulation.clock.now() });
   changeCredentials(simulation, change);
   changeServices(simulation, change, extra);
   changeTokens(simulation, change, extra);

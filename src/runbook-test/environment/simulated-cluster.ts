@@ -39,6 +39,7 @@ export type InProcessCluster = {
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
   readonly certificateOf: (node: string) => CertificateKind;
   readonly delivery: () => ExtraFaults["delivery"];
+  readonly loggedErrors: ExtraFaults["errors"];
   /** The key's state as the KMS reports it; undefined if no key is configured. */
   readonly kmsKey: () => KeySetting | undefined;
   readonly kubernetes: TestKubernetes | undefined;
@@ -60,6 +61,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     certificates: new Map(),
     seals: createSimulatedSeals(simulation),
     audit: createSimulatedAudit(),
+    errors: new Map(),
     kmsKey: setting.kmsKey,
   };
   const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, simulation);
@@ -94,6 +96,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     state,
     kubernetes,
     delivery: () => extra.delivery,
+    loggedErrors: extra.errors,
     kmsKey: () => extra.kmsKey,
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},

@@ -3,6 +3,7 @@ import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
+import { quotesAbove } from "../../lib/select-quotes.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
 import { logTopicsOf, quotesFor } from "./own-quotes.ts";
@@ -37,7 +38,7 @@ export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, no
 
 function describeView(run: AnyRun, view: ClusterStatusView): Situation {
   const { condition, problems, doNot, gaps, firingNames = [] } = view;
-  const logQuotes = quotesFor(view, logTopicsOf(run));
+  const logQuotes = quotesAbove({ logQuotes: quotesFor(view, logTopicsOf(run)), advice: taskText(run) });
   const quoted = logQuotes.length > 0 && { logQuotes };
   if (condition === "Healthy") return { condition, sentences: [], ...quoted };
   // An outage matters more than the one node that the run began with.
@@ -51,6 +52,10 @@ function describeView(run: AnyRun, view: ClusterStatusView): Situation {
     worst?.hasProhibition === true || (condition === "Degraded" && hasOwnWarning(run)) ? undefined : doNot[0];
   const sentences = [wrong, prohibition].filter((sentence) => sentence !== undefined);
   return { condition, sentences, ...quoted };
+}
+
+function taskText(run: AnyRun): string {
+  return run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
 }
 
 /** A screen has one warning at most. "Not working?" lists all of the cluster's. */

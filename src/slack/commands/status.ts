@@ -1,7 +1,7 @@
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { clientQuotes } from "../../lib/select-quotes.ts";
+import { clientQuotes, quotesAbove } from "../../lib/select-quotes.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
 import { changesButton, CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
@@ -123,7 +123,7 @@ function clusterLines(
     `${bold(name)} ${clusterState(view)}`,
     ...noticeLines(view),
     ...(lead === undefined ? [] : [datedLine(lead)]),
-    ...quoteLines(next?.logQuotes).map((quote) => ({ lines: [quote], isWhole: true })),
+    ...quoteLines(quotesAbove(next)).map((quote) => ({ lines: [quote], isWhole: true })),
     ...(next
       ? [
           {

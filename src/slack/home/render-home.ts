@@ -1,7 +1,7 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { briefQuotes } from "../../lib/select-quotes.ts";
+import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { usualRunbooks } from "../../runbook/request/search.ts";
@@ -212,7 +212,7 @@ function clusterBlocks({ state: { clusters }, actor, catalog, externalUrl }: Hom
     const [text, fix] = [nextActionText(view.next, externalUrl), nextFix({ catalog }, view)];
     return [
       summary,
-      ...quoteBlocks(briefQuotes(view.next.logQuotes)),
+      ...quoteBlocks(briefQuotes(quotesAbove(view.next))),
       fix && covers(actor.role, "responder") ? startRow(text, fix, "Runbook…") : section(text),
     ];
   });

@@ -1,6 +1,7 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { silenceStatusOf, type SilenceStatus } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { quotesAbove } from "../../lib/select-quotes.ts";
 import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
 import { openButtons } from "./alert-buttons.ts";
@@ -231,7 +232,7 @@ function adviceTexts(card: AlertCard): readonly string[] {
   if (next === undefined) return descriptions(card);
   return runs.some(({ id }) => id === next.run)
     ? []
-    : [...quoteLines(next.logQuotes), nextActionText(next, externalUrl)];
+    : [...quoteLines(quotesAbove(next)), nextActionText(next, externalUrl)];
 }
 
 /** One description for each name of a firing alert; that of the first node stands for the others. */

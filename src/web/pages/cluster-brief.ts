@@ -1,5 +1,5 @@
 import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
-import { briefQuotes } from "../../lib/select-quotes.ts";
+import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
 import { replacesRunbook } from "../../diagnosis/charge-view.ts";
 import type { NextAction } from "../../diagnosis/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
@@ -48,7 +48,7 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Read
 
 function briefAction(next: NextAction, subject: Subject): Html {
   const hasButton = !startsHere(next, subject) && next.run !== subject.run;
-  return html`${logQuotes(briefQuotes(next.logQuotes))}${!isLong(next) && actionText(next)}${hasButton && actionButton(next)}`;
+  return html`${logQuotes(briefQuotes(quotesAbove(next)))}${!isLong(next) && actionText(next)}${hasButton && actionButton(next)}`;
 }
 
 /** Such advice goes below Start, which it would push off a phone's screen. */

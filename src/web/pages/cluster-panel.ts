@@ -7,6 +7,7 @@ import {
   type ProblemView,
 } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { quotesAbove } from "../../lib/select-quotes.ts";
 import type { Measures } from "../sources.ts";
 import { changesLink } from "./changes-page.ts";
 import { conditionChip } from "./condition.ts";
@@ -31,7 +32,7 @@ export function leadAdvice(view: ClusterStatusView): Html {
   const { cluster, next } = view;
   const lead = leadProblem(view);
   return html`${lead && problemText(lead, cluster)}
-    ${logQuotes(next?.logQuotes, view.logQuotes, cluster)}${next && html`${actionText(next)}${actionButton(next)}`}`;
+    ${logQuotes(quotesAbove(next), view.logQuotes, cluster)}${next && html`${actionText(next)}${actionButton(next)}`}`;
 }
 
 export function otherProblems(view: ClusterStatusView): Html {

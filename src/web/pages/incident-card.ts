@@ -1,6 +1,7 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { quotesAbove } from "../../lib/select-quotes.ts";
 import { covers } from "../../people/access/person.ts";
 import { isOnRun } from "../../runs/engine/decide-join.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
@@ -52,7 +53,7 @@ function finding(view: ClusterStatusView, incident: Incident | undefined, reader
 }
 
 function evidence({ cluster, next, logQuotes: all }: ClusterStatusView, incident: Incident | undefined): Html {
-  const live = next?.logQuotes ?? [];
+  const live = quotesAbove(next);
   return html`${live.length === 0 && incident && causeText(incident)}${logQuotes(live, all, cluster)}`;
 }
 

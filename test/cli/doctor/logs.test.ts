@@ -31,7 +31,8 @@ it.each([
 ])("says of a node whose log %s", (_name, log, level) => {
   const evidence = {
     quotes: [],
-    failingStarts: [],
+    standing: [],
+    starting: [],
     sources: new Map([log ? ["vault-0", log] : ["vault-1", { source: "pod" }]]),
   };
 

@@ -86,7 +86,7 @@ describe("what `sealwatch status` says of a cluster", () => {
 
   it.each([
     { sketch: "silent", word: "timed out" },
-    { sketch: "closed", word: "not running" },
+    { sketch: "closed", word: "not listening" },
     { sketch: "unreached", word: "unreachable" },
     { sketch: "refuses-us", word: "request failed" },
     { sketch: { state: "removed" }, word: "removed" },

@@ -39,7 +39,7 @@ describe("sealwatch status", () => {
     // One of three is no majority: it leads nobody.
     expect(out).toMatch(/^ {2}vault-0\s+standby /mu);
     expect(out).toMatch(/^ {2}vault-1\s+sealed\s+\S+\s+seal shamir: 1 of 2 key shares entered$/mu);
-    expect(out).toMatch(/^ {2}vault-2\s+not running\s.*connection refused/mu);
+    expect(out).toMatch(/^ {2}vault-2\s+not listening\s.*connection refused/mu);
   });
 
   it("calls a single server without high availability well, and not when it is sealed", async () => {

@@ -22,10 +22,12 @@ const repeated = (message: string, forMs: number, everyMs = 1000) =>
 function diagnose(
   nodes: Sketch["nodes"],
   logs: Record<string, readonly string[]>,
-  { hints = [], source = "file", watchedMs = HOUR } = {},
+  { hints = [], source = "file", wasWatched = true } = {},
 ) {
   const summaries = Object.entries(logs).map(([node, lines]) => [node, { source, summary: summarize(lines, NOW) }]);
-  const state = buildClusterState({ nodes, facts: { members, watchedSince: NOW - watchedMs } });
+  const healthy = Object.fromEntries(members.map(({ id }) => [id, { healthyAt: NOW - 5000 }]));
+  const last = wasWatched ? { healthyTimes: { value: healthy, at: NOW - 5000 } } : {};
+  const state = buildClusterState({ nodes, facts: { members }, last });
   const { evaluation } = evaluateCluster(PROBLEMS, { ...state, logs: { nodes: new Map(summaries), hints } }, undefined);
   const view = buildStatusView(evaluation);
   return { evaluation, view, texts: view.next?.logQuotes?.map(({ text }) => text) };
@@ -70,14 +72,16 @@ describe("the first screen of a node that is down", () => {
     const { evaluation, view } = diagnose(STOPPED, { "vault-2": [...RUNNING, ...lines] });
 
     expect([view.next.step, view.next.title.startsWith("Start")]).toEqual(["start", !needsFix]);
-    expect(evaluation.logs.failingStarts).toEqual(needsFix ? ["vault-2"] : []);
+    expect(evaluation.logs.standing.map(({ node }) => node)).toEqual(needsFix ? ["vault-2"] : []);
   });
 
   it.each([
     [PANIC, ["vault-2"]],
     [[...RUNNING, ...PANIC], []],
   ])("takes a pod's only crash for one at startup unless the server had started: %#", (lines, failing) => {
-    expect(diagnose(STOPPED, { "vault-2": lines }, { source: "pod" }).evaluation.logs.failingStarts).toEqual(failing);
+    const { standing } = diagnose(STOPPED, { "vault-2": lines }, { source: "pod" }).evaluation.logs;
+
+    expect(standing.map(({ node }) => node)).toEqual(failing);
   });
 
   it("starts a node that can start before it has another fixed", () => {
@@ -113,7 +117,7 @@ describe("a sealed node", () => {
       ...["core: a: no key", "seal: b: no key"].flatMap((text) => repeated(text, HOUR / 2, 30_000)),
     ];
 
-    expect(diagnose(SEALED, { "vault-2": lines }, { watchedMs: 0 }).texts).toHaveLength(1);
+    expect(diagnose(SEALED, { "vault-2": lines }, { wasWatched: false }).texts).toHaveLength(1);
   });
 
   it.each([

@@ -5,6 +5,7 @@ describe.each(["shamir", "auto"] as const)("the next step with a %s seal (P17)",
   it.each([
     { voters: 3, faults: 2 },
     { voters: 3, faults: 1, diagnosed: true },
+    { voters: 3, faults: 1, hasLogs: true },
     { voters: 5, faults: 1 },
     { voters: 5, faults: 0, diagnosed: true },
     { voters: 3, faults: 2, storage: "consul" },

@@ -13,6 +13,7 @@ import {
   healthyModel,
   indexOf,
   isRaft,
+  LOGGED_FAULTS,
   nameOf,
   NODE_FAULTS,
   type Model,
@@ -99,6 +100,8 @@ export function explore(search: Search): { readonly states: number; readonly kin
     const step = history.pending;
     kinds.add(step.kind);
     if (isEnd(model, step, path.includes("new run"))) return;
+    if (progressOf(known.state, intent, history) !== "pending") throw new Error("over at once");
+    checkCauseFirst(model, step, history);
     if (evaluation) checkGuard(model, evaluation, step);
     const work = (): Position => {
       if (search.knowsLosses && startsLostNode(model, step)) return react({ known, history }, "no");
@@ -133,8 +136,8 @@ function kmsFaults({ seal }: Setup): readonly Fault[] {
   return states.map((kms) => [`KMS fails, ${kms}`, (model) => Object.assign(model, { kms })]);
 }
 
-function nodeFaults(index: number): readonly Fault[] {
-  return Object.entries(NODE_FAULTS).map(([name, fault]) => [
+function nodeFaults({ hasLogs }: Setup, index: number): readonly Fault[] {
+  return Object.entries({ ...(hasLogs && LOGGED_FAULTS), ...NODE_FAULTS }).map(([name, fault]) => [
     `${nameOf(index)} ${name}`,
     (model) => fault(model, index),
   ]);
@@ -145,19 +148,29 @@ function everyFault({ setup, nodes, leader, writes }: Model): readonly Fault[] {
   const keys = nodes.map((node, index) =>
     JSON.stringify([node, index === leader, [node.members, node.voters, ...writes].map((mask) => has(mask, index))]),
   );
-  return [...keys.flatMap((key, index) => (keys.indexOf(key) === index ? nodeFaults(index) : [])), ...kmsFaults(setup)];
+  return [
+    ...keys.flatMap((key, index) => (keys.indexOf(key) === index ? nodeFaults(setup, index) : [])),
+    ...kmsFaults(setup),
+  ];
 }
 
 /**
  * One fault or none on each node, with writes in between, so the nodes' data differ. Beyond three nodes, only one order
  * of each combination: the removals first, because they need a leader.
  */
-function everyState({ voters, nonVoters, seal, storage, platform }: Setup): readonly (readonly [string, Model])[] {
-  const healthy = healthyModel({ voters, nonVoters, seal, storage, platform });
+function everyState({
+  voters,
+  nonVoters,
+  seal,
+  storage,
+  platform,
+  hasLogs,
+}: Setup): readonly (readonly [string, Model])[] {
+  const healthy = healthyModel({ voters, nonVoters, seal, storage, platform, hasLogs });
   let states = [{ name: "", model: healthy, from: 0 }];
   for (const index of [...healthy.nodes.keys()].toReversed())
     states = states.flatMap(({ name, model, from }) =>
-      nodeFaults(index)
+      nodeFaults(model.setup, index)
         .toReversed()
         .map(([fault, change], at) => ({ name: `${name}${fault}; `, model: changed(model, change), from: at }))
         .slice(voters > 3 ? from : 0),
@@ -181,6 +194,19 @@ function isEnd(model: Model, { kind, subject, nodes }: RecoveryStep, isNewRun: b
   // Only a person can replace a machine that has no raft data, or look behind a load balancer.
   const isForPeople = isHidden ? subject === "retry" || nodes.length === 0 : subject === "retry" && !isRaft(model);
   return kind === "done" || kind === "restore" || (kind === "ask-continue" && isForPeople);
+}
+
+/** These cannot help a node while its error stands. */
+const FUTILE: readonly StepKind[] = ["wait", "start", "unseal", "restart", "test-kms", "ask-lost"];
+
+function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: History): void {
+  const stands = (name: string): boolean =>
+    nodes[indexOf(name)].hasError === true &&
+    nodes[indexOf(name)].disk === "intact" &&
+    errors.every(({ node }) => node !== name);
+  const isCopy = step.kind === "test-kms" && step.nodes.every((name) => nodes[indexOf(name)].process !== "stopped");
+  if (FUTILE.includes(step.kind) && step.subject !== "exit" && !isCopy && step.nodes.some(stands))
+    throw new Error(`${step.kind} ${step.nodes.join(",")} ignores an error`);
 }
 
 /** The remedies that the tasks of recovery-loop.part.yaml declare. */

@@ -6,6 +6,8 @@ export type Setup = {
   readonly seal: "shamir" | "auto";
   readonly storage?: "raft" | "consul";
   readonly platform?: "hosts" | "kubernetes" | "balancer";
+  /** The logs are connected, and nodes can break in a way that only their log names. */
+  readonly hasLogs?: boolean;
 };
 
 export type ModelNode = {
@@ -13,6 +15,8 @@ export type ModelNode = {
   /** `dead`: nobody can start it, but its data is intact, and it may return. `partial`: it joined, and got no data. */
   disk: "intact" | "empty" | "dead" | "partial";
   isCutOff: boolean;
+  /** Until people fix it, a stopped node exits at every start, a sealed one stays sealed, and another takes no part. */
+  hasError?: boolean;
   /** The members, and the voters among them, according to its own data. */
   members: number;
   voters: number;
@@ -67,7 +71,7 @@ export function changed(before: Model, change: (model: Model) => void): Model {
   return model;
 }
 
-const takesPart = (node: ModelNode): boolean => node.process === "unsealed" && !node.isCutOff;
+const takesPart = (node: ModelNode): boolean => node.process === "unsealed" && !node.isCutOff && !node.hasError;
 
 function wouldWin(model: Model, candidate: number): boolean {
   const own = model.nodes[candidate];
@@ -102,7 +106,7 @@ function replicate(model: Model): void {
 export function start(model: Model, index: number): void {
   const node = model.nodes[index];
   const isAuto = model.setup.seal === "auto";
-  if (node.process !== "stopped" || node.disk === "dead" || (isAuto && model.kms !== "works")) return;
+  if (node.process !== "stopped" || node.disk === "dead" || node.hasError || (isAuto && model.kms !== "works")) return;
   if (node.file !== 0) {
     Object.assign(node, { members: node.file, voters: node.file, file: 0, lineage: model.recoveries });
     model.hasSnapshot = false;
@@ -116,11 +120,13 @@ export function stop(model: Model, index: number): void {
 
 export function unseal(model: Model, index: number): void {
   const node = model.nodes[index];
-  if (node.process === "sealed" && node.disk === "intact" && model.setup.seal === "shamir") node.process = "unsealed";
+  if (node.process === "sealed" && node.disk === "intact" && model.setup.seal === "shamir" && !node.hasError)
+    node.process = "unsealed";
 }
 
 export function wipe(model: Model, index: number): void {
   Object.assign(model.nodes[index], { process: "stopped", disk: "empty", members: 0, voters: 0, lineage: 0, file: 0 });
+  delete model.nodes[index].hasError;
   model.writes = model.writes.map((mask) => mask & ~bit(index));
 }
 
@@ -142,6 +148,18 @@ export function remove(model: Model, index: number): void {
     model.nodes[follower].voters &= ~bit(index);
   }
 }
+
+const breaks =
+  (process: ModelNode["process"]) =>
+  ({ nodes }: Model, index: number): void => {
+    if (nodes[index].process === "unsealed") Object.assign(nodes[index], { process, hasError: true });
+  };
+
+export const LOGGED_FAULTS: typeof NODE_FAULTS = {
+  "exits with an error": breaks("stopped"),
+  "seals itself with an error": breaks("sealed"),
+  "keeps logging an error": breaks("unsealed"),
+};
 
 /** Each leaves the model as it is where it cannot happen. */
 export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) => void>> = {

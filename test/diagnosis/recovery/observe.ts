@@ -26,6 +26,10 @@ export function observe(model: Model): RecoveryState {
       isConfigured: !hidesNodes,
       mayStop: !kmsFails || node.process === "sealed",
       mayBeStale: false,
+      ...(node.hasError &&
+        node.disk === "intact" && {
+          error: { since: 0, isOfKms: false, isExit: node.process === "stopped", cause: "broken", startedAt: 0 },
+        }),
     };
   });
   return {

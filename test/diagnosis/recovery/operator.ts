@@ -1,5 +1,5 @@
 import type { Outcome } from "../../../src/diagnosis/recovery/advance.ts";
-import type { RecoveryStep, StepKind } from "../../../src/diagnosis/recovery/step.ts";
+import { fixesCause, type RecoveryStep, type StepKind } from "../../../src/diagnosis/recovery/step.ts";
 import { has, indexOf, join, maskOf, remove, start, stop, unseal, where, wipe, type Model } from "./model.ts";
 
 /** Returns the answer, or nothing for a task that is judged by its effect. */
@@ -30,10 +30,16 @@ function hasBrokenData({ nodes, leader }: Model, index: number): boolean {
   return nodes[index].disk === "partial" || (leader !== -1 && nodes[index].lineage !== nodes[leader].lineage);
 }
 
+function repair({ nodes }: Model, index: number): void {
+  delete nodes[index].hasError;
+}
+
 const WORK: Partial<Record<StepKind, Work>> = {
-  start: onEach(revive, start),
+  start: (model, nodes, step) =>
+    onEach(...(step.subject === "exit" ? [repair] : []), revive, start)(model, nodes, step),
   unseal: onEach(unseal),
-  restart: onEach(stop, start, unseal),
+  restart: (model, nodes, step) =>
+    onEach(stop, ...(step.startedAt === undefined ? [] : [repair]), start, unseal)(model, nodes, step),
   stop: onEach(stop),
   remove: onEach(remove),
   rejoin: onEach(wipe, start, join),
@@ -41,8 +47,14 @@ const WORK: Partial<Record<StepKind, Work>> = {
     const members = where(model, (_node, index) => has(model.listed.members, index));
     onEach(start, unseal)(model, nodes.length > 0 ? nodes : members, step);
   },
-  fix: (model, nodes) => {
+  fix: (model, nodes, step) => {
+    // On the last node, the error is in the configuration, and so lasts until a restart.
+    if (step.subject === "error" && nodes.includes(2)) return "no";
+    if (step.subject === "error") onEach(repair)(model, nodes, step);
+    // What has undone a step here is a single event, unless the node is lost.
+    if (fixesCause(step)) return nodes.every((index) => model.nodes[index].disk === "intact") ? "yes" : undefined;
     for (const index of nodes.length > 0 ? nodes : model.nodes.keys()) model.nodes[index].isCutOff = false;
+    return undefined;
   },
   "test-kms": ({ kms }) => (kms === "works" ? "yes" : "no"),
   "fix-kms": (model) => {

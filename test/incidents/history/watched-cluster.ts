@@ -46,7 +46,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
   const running = Array.from({ length: replicas }, startReplica);
   const poll = async ({ extra = [], unknown = [], logs, audit, leader = "vault-0", ...sketch }) => {
     const members = ["vault-0", "vault-1", "vault-2"].map((name) => member(name, { leader: name === leader }));
-    const facts = { members, watchedSince: NOW - DAY, ...sketch.facts };
+    const facts = { members, ...sketch.facts };
     const observed = { ...buildClusterState({ ...sketch, at: state.now, facts }), logs, audit };
     const { evaluation, memory } = evaluateCluster([...PROBLEMS, ...extra], observed, state.memory);
     state.memory = memory;

@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { SEVERITIES, THRESHOLD } from "../../../src/alerting/rule-files.ts";
 import { metricsSections } from "../../../src/app/metric-sections.ts";
+import { fill } from "../../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { tailor } from "../../../src/lib/cluster-setup.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
@@ -79,9 +79,9 @@ describe("the alerts", () => {
     const unsaid = PROBLEMS.filter(({ alert, says, helps, hasOwnRule }) => {
       const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
       const plain = text.replaceAll(/\{\{ \S+[._](cluster|node|mount) \}\}/gu, "{$1}");
-      return (
-        alert !== undefined && hasOwnRule !== true && !(plain.includes(tailor(says)) && plain.includes(tailor(helps)))
-      );
+      const isSaid = (own: string) =>
+        plain.includes(fill(own, { cluster: "{cluster}", node: "{node}", mount: "{mount}" }));
+      return alert !== undefined && hasOwnRule !== true && !(isSaid(says) && isSaid(helps));
     });
 
     expect(unsaid.map(({ name }) => name)).toEqual([]);

@@ -37,7 +37,7 @@ const INCIDENTS = [
     problem: "non-member",
     beside: ["too-few-voters"],
     harmful: ["start"],
-    finding: "are not running, and outside raft",
+    finding: "are not listening, and outside raft",
     advice: "can only join with an empty data directory",
     unwatched: true,
     make: async ({ cluster }) => {

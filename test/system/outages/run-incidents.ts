@@ -100,7 +100,10 @@ async function seeDiagnosis(fixture: IncidentFixture, incident: Incident, node: 
   const texts = [JSON.stringify(line(summary)).slice(1, -1)];
   const { opened, seeEnd } = await seeCard(fixture, fired, { texts, inputs: node === undefined ? {} : { node } });
   expect(oneLine(opened.said)).toContain(incident.finding ?? sentence);
-  expect(oneLine(opened.said)).toContain(incident.advice ?? fill(problem.helps, { cluster: "prod", node, setup }));
+  const advice = fill(problem.helps, { cluster: "prod", node, setup, clusterPort: "PORTS" });
+  expect(oneLine(opened.said).replaceAll(/(?<=cluster port \()[\d, ]+/gu, "PORTS")).toContain(
+    incident.advice ?? advice,
+  );
   expect(harmfulOffers(opened, harmful)).toEqual([]);
 
   for (const command of ["status", "doctor"])

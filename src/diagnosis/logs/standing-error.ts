@@ -1,0 +1,119 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { hostAndPort } from "../../lib/raft.ts";
+import { hintFor, isWellKnown } from "../../server-log/hints.ts";
+import type { ClusterLogs } from "../../server-log/node-log.ts";
+import { subjectOf } from "../../server-log/subject.ts";
+import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
+import { hasConfirmedLeader } from "../leader-status.ts";
+import { isUnsealed } from "../node-state.ts";
+import type { NodeView } from "../observation.ts";
+import type { ClusterState } from "../problem.ts";
+import { hasEnded, isUsual, USUAL_MS } from "./healthy-times.ts";
+import { failedStart, isLeveled, isStillLogging, lastExit } from "./last-exit.ts";
+import { inOrderOfCause, isRepeating, MIN_REPEATS_MS } from "./repetition.ts";
+import { isConsequence } from "./secondary.ts";
+import { sharedErrors } from "./shared-errors.ts";
+
+/** A message in the log of `writer`. */
+export type LoggedMessage = { readonly writer: string; readonly group: LogGroup };
+
+export type StateWithLogs = ClusterState & { readonly logs: ClusterLogs };
+
+/** An error this long before a change of state may have caused it. */
+const CAUSE_MS = 5000;
+
+/**
+ * The error that explains why a node is in trouble. The node did not log it while it was healthy, and it has not ended.
+ * It keeps repeating, or it was the last thing before an exit, a seal or a lost lead. Another node may have written it.
+ */
+export function findStandingError(state: StateWithLogs, view: NodeView): LoggedMessage | undefined {
+  const exit = failedStart(state, view);
+  if (exit !== undefined) return { writer: view.name, group: exit };
+  const own = ownErrors(state, view).map((group) => ({ writer: view.name, group }));
+  const rankOf = ({ group: { text, kind } }: LoggedMessage): number => {
+    if (hintFor(text, state.logs.hints) !== "") return 0;
+    return subjectOf(text) === "peer" ? 3 : kind === "error" ? 1 : 2;
+  };
+  return [...own, ...errorsOfOthers(state, view)].toSorted((left, right) => rankOf(left) - rankOf(right))[0];
+}
+
+function ownErrors(state: StateWithLogs, view: NodeView): readonly LogGroup[] {
+  const summary = state.logs.nodes.get(view.name)?.summary;
+  if (summary === undefined) return [];
+  // What every client of a leader gets is an error of the leader, whichever mount logs it.
+  const isActive = view.status?.state === "active";
+  const shared = isActive ? sharedErrors(summary, state.at) : [];
+  const standing = newErrors(state, view.name).filter((group) => {
+    if (isWellKnown(group.text, state.logs.hints) && isLastWord(state, view, group)) return true;
+    if (subjectOf(group.text) === "peer")
+      return !isActive && mayRun(state, view) && standsBetweenNodes(state, view.name, group);
+    const goesOn = mayRun(state, view) && isRepeating(group, state.at) && group.lastAt > summary.sealedAt + 1000;
+    return goesOn || (group.kind === "error" && precedes(group, changeOfState(view, summary)));
+  });
+  return [...standing, ...shared];
+}
+
+/** A leader says why it cannot reach a standby, which itself may log nothing. */
+function errorsOfOthers(state: StateWithLogs, { name }: NodeView): readonly LoggedMessage[] {
+  return state.nodes
+    .filter((writer) => writer.name !== name && isUnsealed(writer.status?.state))
+    .flatMap(({ name: writer }) =>
+      newErrors(state, writer)
+        .filter((group) => peerOf(state, group)?.name === name && standsBetweenNodes(state, writer, group))
+        .map((group) => ({ writer, group })),
+    );
+}
+
+/** Warnings count if they have a cause or a hint. Raft's warnings about elections and lag have neither. */
+function newErrors({ logs, last }: StateWithLogs, node: string): readonly LogGroup[] {
+  const summary = logs.nodes.get(node)?.summary;
+  if (summary === undefined) return [];
+  const { healthyAt } = last.healthyTimes?.value[node] ?? {};
+  const hasCause = ({ text }: LogGroup): boolean =>
+    isWellKnown(text, logs.hints) || (subjectOf(text) !== "peer" && /\s[^:]+: \S/u.test(text));
+  return summary.groups
+    .filter((group) => isLeveled(group) && !isUsual(group, healthyAt) && !hasEnded(group, summary, healthyAt))
+    .filter((group) => !isConsequence(group) && subjectOf(group.text) !== "mount")
+    .filter((group) => group.kind === "error" || hasCause(group))
+    .toSorted(inOrderOfCause);
+}
+
+function mayRun(state: StateWithLogs, view: NodeView): boolean {
+  return view.contact !== "closed" || isStillLogging(state, view);
+}
+
+/** When it crashed, sealed itself or lost the lead, if it still is in that state. Somebody has asked for an orderly stop. */
+function changeOfState({ contact, status }: NodeView, summary: LogSummary): Timestamp {
+  if (isUnsealed(status?.state)) return status?.state === "active" ? 0 : summary.leadLostAt;
+  if (status !== undefined) return summary.sealedAt;
+  const exit = contact === "silent" ? undefined : lastExit(summary);
+  return exit === undefined || exit.kind === "stop" ? 0 : exit.lastAt;
+}
+
+function precedes({ burstAt, lastAt }: LogGroup, changedAt: Timestamp): boolean {
+  return burstAt <= changedAt && burstAt > changedAt - USUAL_MS && lastAt >= changedAt - CAUSE_MS;
+}
+
+/** A node that has given up logs its reason once, and then nothing. With a leader, an unsealed node has not given up. */
+function isLastWord({ logs, leaderStatus }: StateWithLogs, { name, status }: NodeView, group: LogGroup): boolean {
+  const mayHaveGivenUp = isUnsealed(status?.state) && !hasConfirmedLeader(leaderStatus);
+  const lastLeveledAt = logs.nodes.get(name)?.summary?.lastLeveledAt ?? Infinity;
+  return mayHaveGivenUp && group.peer === undefined && lastLeveledAt - group.lastAt < CAUSE_MS;
+}
+
+/** An error about a peer says nothing new while that is down, or has only just come back. If it names none, any may be meant. */
+function standsBetweenNodes(state: StateWithLogs, writer: string, group: LogGroup): boolean {
+  const peer = peerOf(state, group);
+  const suspects = peer === undefined ? state.nodes.filter(({ name }) => name !== writer) : [peer];
+  const wasUp = ({ name, status }: NodeView): boolean =>
+    isUnsealed(status?.state) &&
+    group.lastAt >= (state.logs.nodes.get(name)?.summary?.unsealedAt ?? Infinity) + MIN_REPEATS_MS;
+  return isRepeating(group, state.at) && suspects.every(wasUp);
+}
+
+function peerOf({ nodes, last }: ClusterState, { peer }: LogGroup): NodeView | undefined {
+  if (peer === undefined) return undefined;
+  const members = [...(last.members?.value ?? []), ...(last.layout?.value.members ?? [])];
+  const member = members.find(({ address }) => address === peer);
+  return nodes.find(({ name, address }) => name === member?.node || hostAndPort(address) === peer);
+}

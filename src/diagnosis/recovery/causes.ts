@@ -1,0 +1,82 @@
+/* What people must fix before a step can help. A log decides only that, and on which node: never a command (P18). */
+import type { RecoveryContext } from "./context.ts";
+import { needsAgain, type History } from "./history.ts";
+import { isDown, isMissing, type RecoveryNode, type ReportedError } from "./state.ts";
+import type { RecoveryStep, StepKind } from "./step.ts";
+
+/** The steps that leave a node's configuration, disk and services as they are, and so meet its error again. */
+const MECHANICAL: ReadonlySet<StepKind> = new Set(["wait", "fix", "start", "unseal", "restart", "ask-continue"]);
+
+function verdictOn(
+  { errors }: History,
+  { name, error }: RecoveryNode,
+): History["errors"][number]["verdict"] | undefined {
+  return errors.find(({ node, since }) => node === name && since === error?.since)?.verdict;
+}
+
+/** The node's standing error, until people have answered it. One about the KMS may be from before they restored that. */
+export function openError({ history }: RecoveryContext, node: RecoveryNode): ReportedError | undefined {
+  const isOutdated = node.error?.isOfKms === true && history.kms === "restored";
+  return isOutdated || verdictOn(history, node) !== undefined ? undefined : node.error;
+}
+
+/** The fix that comes before `step`, which is the member's own. Old data and a foreign node have their own advice. */
+export function fixCause(
+  context: RecoveryContext,
+  node: RecoveryNode,
+  step: RecoveryStep | undefined,
+): RecoveryStep | undefined {
+  const { history } = context;
+  const isDecided = [...history.gone, ...history.suspected, ...history.returning].includes(node.name);
+  if (isDecided || node.mayBeStale || node.state === "foreign" || step?.subject === "exit") return undefined;
+  const undone = history.attempts.find(
+    (attempt) => attempt.node === node.name && attempt.isUndone === true && needsAgain(attempt.kind, node),
+  );
+  const following = undone === undefined ? step : { kind: undone.kind, nodes: [node.name] };
+  if (following === undefined || !MECHANICAL.has(following.kind)) return undefined;
+  return (
+    fixError(context, following, [node.name]) ??
+    (undone && { kind: "fix", nodes: [node.name], subject: "relapse", following: undone.kind })
+  );
+}
+
+/** Has people fix the error of the first suspect that reports one, on all that share it. `step` comes after that. */
+export function fixError(
+  context: RecoveryContext,
+  step: RecoveryStep,
+  suspects: readonly string[],
+): RecoveryStep | undefined {
+  const reporting = context.nodes.filter((node) => suspects.includes(node.name) && openError(context, node));
+  const nodes = withSameCause(
+    context,
+    reporting.map(({ name }) => name),
+  );
+  const errorSince = reporting[0]?.error?.since;
+  return errorSince === undefined
+    ? undefined
+    : { kind: "fix", nodes, subject: "error", problem: step.problem, following: step.kind, errorSince };
+}
+
+/** A server reads most of its configuration only at startup. One node at a time, and never against a prohibition. */
+export function applyConfiguration({ members, history, untouchable }: RecoveryContext): RecoveryStep | undefined {
+  const isReconfigured = (name: string): boolean =>
+    history.errors.some(({ node, verdict }) => node === name && verdict === "reconfigured");
+  const node = members.find(
+    (each) => isReconfigured(each.name) && each.mayStop && !isMissing(each) && !untouchable.includes(each.name),
+  );
+  return node && { kind: "restart", nodes: [node.name], startedAt: node.error?.startedAt };
+}
+
+/** The first of these nodes, and those that report the same cause. */
+export function withSameCause({ nodes }: RecoveryContext, names: readonly string[]): readonly string[] {
+  const causeOf = (name: string | undefined): string | undefined =>
+    nodes.find((node) => node.name === name)?.error?.cause;
+  return names.filter((name) => causeOf(name) === causeOf(names[0]));
+}
+
+/** Whether a node that has no key in its memory reports a reason other than its KMS, and nobody has doubted that. */
+export function failsElsewhere({ nodes, history }: RecoveryContext, name: string): boolean {
+  const node = nodes.find((each) => each.name === name);
+  if (node?.error === undefined || node.error.isOfKms || verdictOn(history, node) === "unrelated") return false;
+  return isDown(node) || ["sealed", "starting", "restarting"].includes(node.state);
+}

@@ -1,0 +1,98 @@
+import type { NodeCommand } from "../../lib/node-command.ts";
+import type { Remedy } from "../../lib/remedy.ts";
+import type { RecoveryStep, StepKind } from "./step.ts";
+
+type Wording = {
+  /** An order or a question, without a full stop. `nodes` is empty for the whole cluster. */
+  readonly title: (nodes: string, cluster: string) => string;
+  /** For screens that show the step without its task. */
+  readonly note?: string;
+  /** Only a command that needs no confirmation. A pod cannot stay stopped, and its restart has a gate. */
+  readonly command?: { readonly hosts: NodeCommand; readonly pods?: NodeCommand };
+  /** The remedy that it orders in spite of a general prohibition. */
+  readonly overrides?: Remedy;
+};
+
+const READ_LOG = { hosts: "log", pods: "log" } as const;
+
+/** How every surface words each kind of step. */
+export const WORDING: Readonly<Record<StepKind, Wording>> = {
+  done: { title: () => "Nothing more to recover" },
+  "stay-sealed": { title: (nodes, cluster) => `Leave ${nodes || cluster} sealed` },
+  wait: { title: (nodes) => `Wait for ${nodes || "the leader's list of members"}` },
+  fix: { title: (nodes) => (nodes === "" ? "Fix the cause" : `Check ${nodes}`), command: READ_LOG },
+  "test-kms": { title: () => "Test the KMS", note: "No node unseals without it.", command: READ_LOG },
+  "fix-kms": { title: () => "Restore KMS access" },
+  inspect: {
+    title: (nodes) => `Start and unseal ${nodes || "the nodes that are down"}`,
+    note: "`vault status` on each machine shows which of the two it needs.",
+    command: { hosts: "start" },
+  },
+  start: { title: (nodes) => `Start ${nodes}`, command: { hosts: "start" } },
+  unseal: { title: (nodes) => `Unseal ${nodes}`, command: { hosts: "unseal", pods: "unseal" } },
+  migrate: {
+    title: (nodes) => `Finish the seal migration on ${nodes}`,
+    note: "First ask the person who began it.",
+    command: { hosts: "migrate", pods: "migrate" },
+  },
+  stop: { title: (nodes) => `Stop ${nodes}`, command: { hosts: "stop" } },
+  restart: { title: (nodes) => `Restart ${nodes}`, command: { hosts: "restart" }, overrides: "restart" },
+  remove: { title: (nodes) => `Remove ${nodes} from raft`, overrides: "remove" },
+  rejoin: { title: (nodes) => `Rejoin ${nodes} with empty data` },
+  "copy-data": { title: (nodes) => `Copy the data of ${nodes}`, overrides: "peers.json" },
+  "stop-survivors": { title: (nodes) => `Stop ${nodes}`, overrides: "peers.json" },
+  "peers-json": { title: (nodes) => `Recover ${nodes} with peers.json`, overrides: "peers.json" },
+  snapshot: { title: () => "Take a snapshot" },
+  restore: { title: (_nodes, cluster) => `Find the data of ${cluster}, or restore a snapshot` },
+  "ask-lost": { title: (nodes) => `Can ${nodes} come back with the same data?` },
+  "ask-rejoin": { title: (nodes) => `Rejoin ${nodes} with empty data` },
+  "ask-continue": { title: () => "Go on with the recovery?" },
+  "ask-recovery": { title: () => "Go on with peers.json?" },
+};
+
+export function titleOf({ kind, nodes, subject, following }: RecoveryStep, cluster: string): string {
+  const names = nodes.join(", ");
+  const verb = (plural: string): string => (nodes.length === 1 ? `${plural}s` : plural);
+  switch (subject) {
+    case "kms":
+      return "Wait for the active node's KMS test";
+    case "exit":
+      return `Fix why ${names} ${verb("exit")} at startup`;
+    case "error":
+      return errorTitle(nodes);
+    case "relapse":
+      return `Find out why ${names} does not stay ${following === "start" ? "up" : "unsealed"}`;
+    case "join":
+      return `Find out why ${names} gets no data`;
+    case "election":
+      return kind === "fix" ? "Fix what prevents an election" : "Wait for an election";
+    default:
+      return WORDING[kind].title(names, cluster);
+  }
+}
+
+/** `about` are the nodes in trouble, if another node has logged their error. */
+export function errorTitle(writers: readonly string[], about: readonly string[] = []): string {
+  const title = `Fix the error that ${writers.join(", ")} ${writers.length === 1 ? "reports" : "report"}`;
+  return about.length === 0 ? title : `${title} about ${about.join(", ")}`;
+}
+
+/** The step that helps only after this one's fix; undefined if people have nothing more to do then. */
+export function followingKind({ kind, subject, following }: RecoveryStep): StepKind | undefined {
+  if (subject === "exit") return kind;
+  return following === "fix" || following === "ask-continue" ? undefined : following;
+}
+
+/** The step whose command people get, now or after a fix. */
+export function orderedKind(step: RecoveryStep): StepKind {
+  return followingKind(step) ?? step.kind;
+}
+
+/** Such as "Only then unseal vault-1."; empty if nothing follows. */
+export function describeFollowing(step: RecoveryStep): string {
+  const kind = followingKind(step);
+  if (kind === undefined) return "";
+  if (kind === "wait") return `Only then wait for the ${step.nodes.length === 1 ? "node" : "nodes"} to recover.`;
+  const title = WORDING[kind].title(step.nodes.join(", "), "");
+  return `Only then ${title.charAt(0).toLowerCase()}${title.slice(1)}.`;
+}
