@@ -69,10 +69,11 @@ export async function startEtcdStorage(quotaBytes: number): Promise<AsyncDisposa
   };
 }
 
-async function startConsulStorage(): Promise<SharedStorage> {
+/** `extraSettings` is HCL that begins with a comma. */
+export async function startConsulStorage(extraSettings = ""): Promise<SharedStorage & { readonly address: string }> {
   const directory = await temporaryDirectory();
   const [rpc, lan] = await findFreePorts(2, portsOfWorker());
-  const settings = `disable_update_check = true, performance { raft_multiplier = 1 }`;
+  const settings = `disable_update_check = true, performance { raft_multiplier = 1 }${extraSettings}`;
   let server = await startLoopbackServer({
     name: "consul",
     command: requireBinary("consul"),
@@ -94,6 +95,7 @@ async function startConsulStorage(): Promise<SharedStorage> {
     await server.process.kill();
   };
   return {
+    address: server.address,
     stanza: `storage "consul" {
       address = "127.0.0.1:${link.port}"
       disable_registration = "true"

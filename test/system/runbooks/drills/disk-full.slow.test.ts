@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { AUDIT_DEVICES, dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
+import { AUDIT_DEVICES } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { briefingOf } from "../../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../../support/real.ts";
@@ -17,7 +17,7 @@ import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { waitForProgress } from "./wait-for-progress.ts";
 import { standbysOf } from "./inspect.ts";
-import { mountSmallDisk, type SmallDisk } from "./small-disk.ts";
+import { mountSmallDisk, moveDataToSmallDisk, type SmallDisk } from "./small-disk.ts";
 
 jest.setTimeout(400_000);
 
@@ -225,24 +225,6 @@ function readFrom(disk: SmallDisk): StepHandler {
 
 function alertFor(alert: string, { name }: OpenBaoNode, { path }: SmallDisk) {
   return { alert, labels: { vault_node: name, mountpoint: path } };
-}
-
-/** Restarts a standby with its data, or `only` one file of it, on a small disk. */
-async function moveDataToSmallDisk(
-  cluster: OpenBaoCluster,
-  node: OpenBaoNode,
-  { mebibytes = 64, only = "", type }: { mebibytes?: number; only?: string; type?: SmallDisk["type"] } = {},
-): Promise<SmallDisk> {
-  await node.kill("SIGTERM");
-  const disk = await mountSmallDisk(join(node.directory, "disk"), mebibytes, type);
-  const [from, to] = [join(dataDirectory(node.directory), only), join(disk.path, only)];
-  await promisify(execFile)("cp", ["-aT", "--sparse=always", from, to]);
-  await rm(from, { recursive: true });
-  await symlink(to, from);
-  await node.start();
-  await node.unseal();
-  await waitUntilSettled(cluster);
-  return disk;
 }
 
 /** Gives the files' new paths. */

@@ -38,7 +38,7 @@ export async function reconfigureFromInit(
   const { code, err } = await call(["init", ...options], connected);
   if (code !== 0) throw new Error(err);
   // `init` may hold up the raft links of this process, and so cause an election.
-  await waitUntilSettled(cluster);
+  if (cluster.nodes.some(({ link }) => link !== undefined)) await waitUntilSettled(cluster);
   await runLine("sh vault-setup.sh", { cwd: directory, env: connected });
   await writeFile(
     configFile,

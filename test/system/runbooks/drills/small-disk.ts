@@ -1,6 +1,10 @@
 import { execFile } from "node:child_process";
-import { appendFile, mkdir, statfs, truncate, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, rm, statfs, symlink, truncate, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { promisify } from "node:util";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
+import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
+import { waitUntilSettled } from "../../../support/settled.ts";
 
 const run = promisify(execFile);
 const MIB = 2 ** 20;
@@ -34,6 +38,24 @@ export async function mountSmallDisk(path: string, mebibytes: number, wanted: Ty
     grow: async () => void (await run("mount", ["-o", `remount,size=${8 * mebibytes}m`, path])),
     [Symbol.asyncDispose]: async () => void (await run("umount", ["-l", path])),
   };
+}
+
+/** Restarts a standby with its data, or `only` one file of it, on a small disk. */
+export async function moveDataToSmallDisk(
+  cluster: OpenBaoCluster,
+  node: OpenBaoNode,
+  { mebibytes = 64, only = "", type }: { mebibytes?: number; only?: string; type?: SmallDisk["type"] } = {},
+): Promise<SmallDisk> {
+  await node.kill("SIGTERM");
+  const disk = await mountSmallDisk(join(node.directory, "disk"), mebibytes, type);
+  const [from, to] = [join(dataDirectory(node.directory), only), join(disk.path, only)];
+  await run("cp", ["-aT", "--sparse=always", from, to]);
+  await rm(from, { recursive: true });
+  await symlink(to, from);
+  await node.start();
+  await node.unseal();
+  await waitUntilSettled(cluster);
+  return disk;
 }
 
 async function mountImage(path: string, mebibytes: number): Promise<boolean> {

@@ -18,8 +18,11 @@ const PLACEHOLDER = /(?<![\w$%{-])[A-Z][A-Z_]{2,}(?![\w=])|<[^\s<>][^<>]*>/gu;
 const KEY_HOLDER_DELAY_MS = 2000;
 const THRESHOLD = 2;
 
+/** Without raft's ids, `init` names a node by its address. */
+const nameWithoutRaft = (address: string): string => new URL(address).host;
+
 export function nodesIn({ cluster }: Environment, text: string): readonly OpenBaoNode[] {
-  return cluster.nodes.filter(({ name }) => text.includes(name));
+  return cluster.nodes.filter(({ name, address }) => text.includes(name) || text.includes(nameWithoutRaft(address)));
 }
 
 /** The nodes of the title, or else of the first sentence that names any and is no prohibition. */

@@ -13,6 +13,7 @@ import { closedByHand, sealedByTwo } from "../drills/sealed-by-two.ts";
 import { startedNew, VERSIONS } from "../drills/upgrade-steps.ts";
 import { prepareFaults, type Faults } from "./faults.ts";
 import { raftDirectoryOf, startHosts, type Hosts } from "./hosts.ts";
+import type { Repair } from "./outage.ts";
 import { openPhone, type Phone } from "./phone.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Transcript } from "./transcript.ts";
@@ -25,6 +26,8 @@ export type Environment = AsyncDisposable & {
   readonly hosts: Hosts;
   readonly phone: Phone;
   readonly faults: Faults;
+  readonly isRaft: boolean;
+  readonly repair: Repair | undefined;
   readonly writer: Writer;
   readonly transcript: Transcript;
   /** What every node must run at the end. */
@@ -42,6 +45,8 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
   const current = { version: VERSIONS[product].NEW, binary: requireBinary(product) };
   await using stack = new AsyncDisposableStack();
   const kms = scenario.seal === "transit" ? stack.use(await startKms(product)) : undefined;
+  const outage = await scenario.outage?.prepare(stack);
+  const isRaft = outage?.options?.storageStanza === undefined;
   const fixture = stack.use(
     await startDrill({
       binary: (runbook.endsWith("upgrade") ? previous : current).binary,
@@ -54,14 +59,14 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
       // Most faults cause an election. With 1, the links would too: they run in this process, and stall while it is busy.
       multiplier: 2,
       links: scenario.faults.some(({ kind }) => kind === "cut" || kind === "break"),
+      ...outage?.options,
     }),
   );
   const { cluster } = fixture;
   stack.defer(async () => await saveLogs(fixture, transcript));
   transcript.add("the cluster is up", cluster.nodes.map(({ name, address }) => `${name} ${address}`).join("\n"));
-  await post(cluster, "sys/storage/raft/autopilot/configuration", {
-    server_stabilization_time: "1s",
-  });
+  if (isRaft) await post(cluster, "sys/storage/raft/autopilot/configuration", { server_stabilization_time: "1s" });
+  await outage?.setUp?.(cluster, stack);
   const writer = stack.use(await startWriter(cluster));
   await reconfigureFromInit(fixture, (config) => ({
     ...config,
@@ -70,12 +75,13 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
   }));
   const hosts = stack.use(await startHosts(fixture, kms));
   await hosts.logIn();
-  await waitUntilSettled(cluster);
+  if (isRaft) await waitUntilSettled(cluster);
   if (runbook === "rollback-upgrade") await upgradeOneStandby(cluster, hosts);
   await fixture.scrape();
   stack.use(setInterval(() => void fixture.scrape().catch(() => undefined), SCRAPE_INTERVAL_MS));
   const faults = await prepareFaults(scenario, cluster, kms, transcript);
   if (runbook === "reopen-after-seal") await sealOnPurpose(fixture);
+  const repair = await outage?.inject({ cluster, kms, resources: stack });
   const phone = stack.use(
     await openPhone(fixture.slack, transcript, process.env["SEALWATCH_OPERATOR_SCREENSHOTS"] === "1"),
   );
@@ -87,6 +93,8 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
     hosts,
     phone,
     faults,
+    isRaft,
+    repair,
     writer,
     transcript,
     target,

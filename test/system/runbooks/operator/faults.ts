@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createApiClient } from "../../../../src/demo/openbao/api-client.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
@@ -56,6 +56,7 @@ export async function prepareFaults(
   // The marker goes wherever the raft data goes. A node that has rejoined gets a new one.
   const markerOf = (node: OpenBaoNode): string => join(dataDirectory(node.directory), "raft/has-data");
   const hasData = async (node: OpenBaoNode): Promise<boolean> => {
+    if (!existsSync(dirname(markerOf(node))) && (await isUnsealed(node))) return true;
     if (existsSync(markerOf(node))) return !lost.has(node);
     if (!(await isUnsealed(node))) return false;
     await writeFile(markerOf(node), "");

@@ -4,7 +4,7 @@ import { createCommandRunner, hostsOf, instructionsIn, nodesIn, type CommandRunn
 import type { Environment } from "./environment.ts";
 import type { Screen } from "./phone.ts";
 
-type Session = Environment & { readonly runCommands: CommandRunner; hasAcceptedLoss: boolean };
+type Session = Environment & { readonly runCommands: CommandRunner; hasAcceptedLoss: boolean; isRepaired?: boolean };
 
 /** How long the operator waits for the next screen. After a repair, the nodes' retries have backed off. */
 const PATIENCE_MS = { failed: 4000, done: 25_000, repaired: 90_000, nothingToDo: 45_000, noRequest: 130_000 } as const;
@@ -93,6 +93,7 @@ async function doTask(session: Session, screen: Screen): Promise<void> {
   const { phone, faults } = session;
   const done = screen.buttons.find(({ isPrimary, label }) => isPrimary || label === "It works")?.label;
   if (done !== undefined && ABOUT_THE_ATTACKER.test(screen.title)) return void (await phone.press(screen, done));
+  if (done === "It is fixed") return await fixCause(session, screen);
   const named = hostsOf(session, screen);
   const isChange = screen.commands.some((command) => CHANGES_A_NODE.test(command)) || REPAIR_KMS.test(screen.title);
   if (isChange) await faults.inject("before", named);
@@ -113,11 +114,21 @@ async function doTask(session: Session, screen: Screen): Promise<void> {
   else await waitOrSkip(session, screen, patienceMs);
 }
 
+/** A fault that only struck once needs no repair. */
+async function fixCause(session: Session, screen: Screen): Promise<void> {
+  await session.runCommands(screen);
+  const withData = await Promise.all(nodesIn(session, screen.title).map(session.faults.hasData));
+  const wasOnce = screen.title.includes("does not stay") && session.repair === undefined && withData.every(Boolean);
+  const label = session.repair?.needsRestart === true ? /needs a restart/u : /^It is fixed/u;
+  if ((await followText(session, screen)) || wasOnce) await session.phone.press(screen, findLabel(screen, label));
+  else await waitOrSkip(session, screen, PATIENCE_MS.done);
+}
+
 /** Carries out the instructions that have no command. Returns whether that repaired something. */
 async function followText(session: Session, screen: Screen, text = screen.text): Promise<boolean> {
   const { cluster, hosts, faults, target } = session;
   const named = nodesIn(session, screen.title);
-  let hasRepaired = false;
+  let hasRepaired = await repairOutage(session, screen, text);
   for (const sentence of instructionsIn(text)) {
     const name = /\bput\b.*`\.\/(vault|bao)`/iu.exec(sentence)?.[1];
     if (name !== undefined) for (const node of cluster.nodes) await hosts.upload(node, target.binary, name);
@@ -126,6 +137,20 @@ async function followText(session: Session, screen: Screen, text = screen.text):
       hasRepaired = true;
   }
   return hasRepaired;
+}
+
+/** The operator does not know the outage, and repairs it only when a task asks for a fix and the screen names the cause. */
+async function repairOutage(session: Session, screen: Screen, text: string): Promise<boolean> {
+  const { repair, phone, transcript } = session;
+  const isAsked = /^\W*(?:Fix|Check|Find|Restore)\b/u.test(screen.title);
+  if (repair === undefined || session.isRepaired || !isAsked) return false;
+  // The card has the quote as soon as it has read the cluster.
+  const isNamed = async () => repair.named.test(`${phone.readCard(screen)}\n${text}`) || undefined;
+  if (!(await waitFor("the cause", isNamed, { timeoutMs: 10_000, everyMs: 200 }).catch(() => false))) return false;
+  await repair.run();
+  transcript.add("REPAIR what the screen names");
+  session.isRepaired = true;
+  return true;
 }
 
 /** If the screen stays, reads it again with its help, and then takes its way out. */

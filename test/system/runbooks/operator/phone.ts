@@ -29,6 +29,8 @@ export type Phone = AsyncDisposable & {
   readonly read: () => Screen | undefined;
   /** Fills the empty fields of a form with `type`. Returns the text of the form or dialog, or undefined if the button is gone. */
   readonly press: (screen: Screen, label: string, options?: PressOptions) => Promise<string | undefined>;
+  /** The card above the screen's thread. */
+  readonly readCard: (screen: Screen) => string;
   /** Types `/vault runbook` with these words. */
   readonly start: (words: string) => Promise<void>;
   readonly status: () => Promise<string>;
@@ -94,6 +96,7 @@ export async function openPhone(
         .flatMap((message) => screenOf(message) ?? [])
         .at(-1);
     },
+    readCard: (screen) => textOf(slack.messages().find(({ ts }) => ts === find(screen)?.threadTs)?.blocks ?? []),
     press: async (screen, label, { by = "alice", type } = {}) => {
       const button = buttonsIn(find(screen)?.blocks ?? []).find((each) => labelOf(each) === label);
       if (button === undefined) return undefined;

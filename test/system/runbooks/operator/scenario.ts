@@ -1,5 +1,7 @@
 import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { createDice, type Dice } from "../../../support/dice.ts";
+import type { Outage } from "./outage.ts";
+import { PUBLIC_OUTAGES } from "./public-outages.ts";
 
 /** `break` is a `cut` that nobody can repair: the node runs on, and is of no use once it is powered off. */
 export type FaultKind =
@@ -19,9 +21,11 @@ export type Scenario = {
   readonly name: string;
   readonly product: ServerProduct;
   readonly seal: "shamir" | "transit";
-  readonly nodes: 3 | 5;
+  readonly nodes: 1 | 3 | 5;
   readonly runbook: string;
   readonly faults: readonly Fault[];
+  /** It happens before the run, and only a repair by hand ends it. */
+  readonly outage?: Outage;
 };
 
 /** After these, the node's data is of no use to the cluster. */
@@ -70,10 +74,15 @@ export const NAMED: readonly Scenario[] = [
   },
 ];
 
+export const OUTAGES: readonly Scenario[] = Object.entries<Outage>(PUBLIC_OUTAGES).map(([name, outage]) => {
+  const { product, seal = "shamir", nodes = 3 } = outage;
+  return { name, product, seal, nodes, runbook: "recover-cluster", faults: [], outage };
+});
+
 /** Reads a list such as `3,10-12,transit-outage`. */
 export function parseScenarios(list: string): readonly Scenario[] {
   return list.split(",").flatMap((item) => {
-    const named = NAMED.find(({ name }) => name === item.trim());
+    const named = [...NAMED, ...OUTAGES].find(({ name }) => name === item.trim());
     if (named !== undefined) return named;
     const [, first, last = first] = /^(\d+)(?:-(\d+))?$/u.exec(item.trim()) ?? [];
     const length = Number(last) - Number(first) + 1;
@@ -145,8 +154,8 @@ function isPossible({ faults, nodes, seal, product, runbook }: Scenario): boolea
   );
 }
 
-export function describeScenario({ product, seal, nodes, runbook, faults }: Scenario): string {
-  return `${runbook} on ${product}, ${seal}, ${nodes} nodes: ${faults.map(describeFault).join(", ")}`;
+export function describeScenario({ product, seal, nodes, runbook, faults, outage }: Scenario): string {
+  return `${runbook} on ${product}, ${seal}, ${nodes} nodes: ${outage?.title ?? faults.map(describeFault).join(", ")}`;
 }
 
 function describeFault({ kind, node, task, moment }: Fault): string {

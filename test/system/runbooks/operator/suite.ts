@@ -4,6 +4,7 @@ import { describeWith } from "../../../support/real.ts";
 import { readPeers } from "../drills/raft-of.ts";
 import { SNAPSHOT, startEnvironment, type Environment } from "./environment.ts";
 import { operate } from "./operator.ts";
+import type { Outage } from "./outage.ts";
 import { describeScenario, parseScenarios, type Scenario } from "./scenario.ts";
 import { startTranscript, type Transcript } from "./transcript.ts";
 
@@ -12,7 +13,14 @@ const RUN_TIMEOUT_MS = 420_000;
 /** One test for each seed or name in the list. */
 export function describeScenarios(list: string): void {
   describeWith(
-    ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"],
+    [
+      "vault",
+      "vault-previous",
+      "openbao",
+      "openbao-previous",
+      "openssl",
+      ...parseScenarios(list).flatMap(({ outage }) => outage?.needs ?? []),
+    ],
     "an operator who does only what the screens say reaches full strength",
     () => {
       for (const listed of parseScenarios(list)) {
@@ -39,6 +47,7 @@ async function runScenario(scenario: Scenario, transcript: Transcript): Promise<
   await using environment = await startEnvironment(scenario, transcript);
   const { faults, phone, writer } = environment;
   await faults.inject("before");
+  if (scenario.outage !== undefined) await waitForAdvice(environment, scenario.outage);
   await phone.start([scenario.runbook, "prod", ...inputsOf(scenario, environment)].join(" "));
   try {
     await operate(environment, AbortSignal.timeout(RUN_TIMEOUT_MS));
@@ -70,6 +79,16 @@ async function runScenario(scenario: Scenario, transcript: Transcript): Promise<
   return `${writes.acknowledged} writes, ${writes.lostWithConsent} lost with consent`;
 }
 
+/** People come when they are paged, and by then an error has repeated. */
+async function waitForAdvice({ phone }: Environment, { advice }: Outage): Promise<void> {
+  const check = async (): Promise<true> => {
+    const status = await phone.status();
+    if (advice.test(status)) return true;
+    throw new Error(status);
+  };
+  await waitFor("the cause and its fix in the status", check, { timeoutMs: 60_000, everyMs: 5000 });
+}
+
 function inputsOf({ runbook, faults }: Scenario, { faults: { nodes }, target }: Environment): readonly string[] {
   if (runbook === "upgrade") return [`version=${target.version}`, "stable=1s"];
   if (runbook === "rollback-upgrade")
@@ -79,7 +98,7 @@ function inputsOf({ runbook, faults }: Scenario, { faults: { nodes }, target }: 
 }
 
 /** By the servers' own word: all are healthy voters on the right version, and follow one leader. */
-async function checkCluster({ cluster, target }: Environment): Promise<true> {
+async function checkCluster({ cluster, target, isRaft }: Environment): Promise<true> {
   const leaders = new Set<unknown>();
   for (const node of cluster.nodes) {
     if (node.pid === undefined) throw new Error(`${node.name} is stopped`);
@@ -91,6 +110,7 @@ async function checkCluster({ cluster, target }: Environment): Promise<true> {
     leaders.add((await read("sys/leader"))["leader_address"] || `none on ${node.name}`);
   }
   if (leaders.size !== 1) throw new Error(`the nodes follow ${JSON.stringify([...leaders])}`);
+  if (!isRaft) return true;
   const peers = await readPeers(cluster);
   if (peers.length !== cluster.nodes.length || !peers.every(({ voter, healthy }) => voter && healthy))
     throw new Error(`raft has ${JSON.stringify(peers)}`);
