@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { CONDITION_TONES } from "../../../src/web/pages/condition.ts";
-import { headline } from "../../../src/web/pages/headline.ts";
+import { CONDITION_TONES } from "../../src/web/pages/condition.ts";
+import { headline } from "../../src/web/pages/headline.ts";
 
 const HEALTHY = [{ cluster: "prod", condition: "Healthy", serves: true, at: 0 }] as const;
 
