@@ -21,6 +21,8 @@ export type Incident = {
   readonly finding?: string;
   /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */
   readonly advice?: string;
+  /** The card is opened once it says this. Until a restarted node is healthy, it offers the recovery instead. */
+  readonly cardAdvice?: string;
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
   /**

@@ -97,7 +97,10 @@ async function seeDiagnosis(fixture: IncidentFixture, incident: Incident, node: 
   const fired = await seeFiring(fixture, alert, summary);
   await waitForOnly(fixture, [problem], beside.map(problemOf));
 
-  const texts = [JSON.stringify(line(summary)).slice(1, -1)];
+  const texts = [
+    JSON.stringify(line(summary)).slice(1, -1),
+    ...(incident.cardAdvice === undefined ? [] : [incident.cardAdvice]),
+  ];
   const { opened, seeEnd } = await seeCard(fixture, fired, { texts, inputs: node === undefined ? {} : { node } });
   expect(oneLine(opened.said)).toContain(incident.finding ?? sentence);
   const advice = fill(problem.helps, { cluster: "prod", node, setup, clusterPort: "PORTS" });
