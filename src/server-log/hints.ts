@@ -68,7 +68,12 @@ export function hintFor(text: string, own: readonly Hint[]): string {
   const [innermost] = [...findHints(text, BUILT_IN), ...findGeneralHints(text)].toSorted(
     (left, right) => right.end - left.end || left.start - right.start,
   );
-  return (findHints(text, own)[0] ?? innermost)?.advice ?? "";
+  return ownHint(text, own) || (innermost?.advice ?? "");
+}
+
+/** The first of the team's hints that matches; empty if none does. */
+export function ownHint(text: string, own: readonly Hint[]): string {
+  return findHints(text, own)[0]?.advice ?? "";
 }
 
 /** Whether a hint names this very error, and not only its kind. */

@@ -10,10 +10,7 @@ const SUBJECTS: readonly (readonly [ErrorSubject, RegExp])[] = [
     /seal config|auto-?(?:un)?seal|^seal[.:]|stored (?:unseal )?keys|kms|transit\/|key ?vault|pkcs ?#?11|\bhsm\b/iu,
   ],
   ["node", /^[\w.-]*\.fsm:|\blog store\b/u],
-  [
-    "peer",
-    /^(?:[\w.-]*(?:raft|cluster-listener|request-forward)[\w.-]*:|core: [^:]*(?:forward|raft c(?:hallenge|luster)))/u,
-  ],
+  ["peer", /^(?:[\w.-]*(?:raft|cluster-listener|request-forward)[\w.-]*:|core: [^:]*raft c(?:hallenge|luster))/u],
   ["storage", /\b(?:storage|barrier|(?:acquire|HA) lock|consul|etcd\w*|postgres\w*|pq|SQLSTATE|mysql|dynamodb)\b/iu],
 ];
 

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { hintFor } from "../../server-log/hints.ts";
+import { hintFor, ownHint } from "../../server-log/hints.ts";
 import { subjectOf } from "../../server-log/subject.ts";
 import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
 import { hasConfirmedLeader } from "../leader-status.ts";
@@ -12,7 +12,7 @@ import { findTroubledNodes, hasEnded, isUsual, updateHealthyTimes } from "./heal
 import { crashBeforeStart, exitOf, isLeveled, isStillLogging } from "./last-exit.ts";
 import { isClearError, RELEVANCE, type LogEvidence, type LogQuote, type Relevance } from "./log-quote.ts";
 import { inOrderOfCause, isRepeating } from "./repetition.ts";
-import { isSecondary } from "./secondary.ts";
+import { isConsequence, isSecondary } from "./secondary.ts";
 import { sharedErrors } from "./shared-errors.ts";
 import { findStandingError, type LoggedMessage, type StateWithLogs } from "./standing-error.ts";
 
@@ -117,7 +117,7 @@ type RatingContext = {
 function rate(group: LogGroup, { state: { logs, at }, view, summary, healthyAt, shared }: RatingContext): Relevance {
   if (shared.includes(group)) return "shared";
   if (hasEnded(group, summary, healthyAt)) return "usual";
-  if (hintFor(group.text, logs.hints) !== "") return "known";
+  if (hintOf(group, logs) !== "") return "known";
   const isStartupNote = group.kind === "warn" && group.lastAt - summary.startedAt < 1000;
   if (isStartupNote || isUsual(group, healthyAt)) return "usual";
   if (group.kind === "error" && !isSecondary(group)) return "error";
@@ -126,6 +126,11 @@ function rate(group: LogGroup, { state: { logs, at }, view, summary, healthyAt, 
   // Every restart and election leaves a few complaints about peers.
   if (isSecondary(group)) return isRepeating(group, at) ? "secondary" : "usual";
   return isRepeating(group, at) ? "warning" : "isolated";
+}
+
+/** The cause that a consequence names is not worth fixing, such as the certificate of a leader that has just gone. */
+function hintOf(group: LogGroup, { hints }: StateWithLogs["logs"]): string {
+  return isConsequence(group) ? ownHint(group.text, hints) : hintFor(group.text, hints);
 }
 
 const VERBS: Readonly<Record<LogGroup["kind"], string>> = {
@@ -143,5 +148,5 @@ function toQuote({ logs, at: now }: StateWithLogs, { writer: node, group, releva
   const time = `${formatMinute(at).slice(now - at < DAY_MS / 2 ? 11 : 0)} UTC`;
   const isRepeated = relevance !== "exit" && isRepeating(group, now);
   const caption = isRepeated ? `${node} keeps logging since ${time}` : `${node} ${VERBS[kind]} at ${time}`;
-  return { node, at, caption, text: text.replace(/^==> /u, ""), hint: hintFor(text, logs.hints), relevance };
+  return { node, at, caption, text: text.replace(/^==> /u, ""), hint: hintOf(group, logs), relevance };
 }

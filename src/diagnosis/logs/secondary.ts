@@ -1,16 +1,22 @@
 import { subjectOf } from "../../server-log/subject.ts";
 import type { LogGroup } from "../../server-log/summary.ts";
 
-/** Work that was interrupted, or that waits for an unseal or for data, does not say why. */
-const CONSEQUENCE =
-  /(?:context canceled|node is not the leader|leadership lost while committing log|waiting for unseal keys to be supplied)$|stored unseal keys are supported, but none were found/u;
+const CONSEQUENCES: readonly RegExp[] = [
+  // Work that a step-down, a seal or a shutdown has interrupted.
+  /(?:context canceled|node is not the leader|leadership lost while committing log|cannot find peer)$/u,
+  /(?:Raft RPC layer closed|transport shutdown|failed to acquire state lock)$/u,
+  // A node that waits for key shares or for data.
+  /waiting for unseal keys to be supplied$|stored unseal keys are supported, but none were found/u,
+  // Requests that a standby gets. After every change of leader it forwards some in vain.
+  /^core: (?:[^:]*forward|vault cannot seal when in standby mode)/u,
+];
 
 /** Whether a message only says that something else has happened. */
 export function isConsequence({ text }: Pick<LogGroup, "text">): boolean {
-  return CONSEQUENCE.test(text);
+  return CONSEQUENCES.some((pattern) => pattern.test(text));
 }
 
-/** Also true of complaints about a peer: raft, joins and request forwarding log them at length for any node that is down. */
+/** Also true of complaints about a peer: raft and joins log them at length for any node that is down. */
 export function isSecondary(group: Pick<LogGroup, "text">): boolean {
   return isConsequence(group) || subjectOf(group.text) === "peer";
 }

@@ -3,7 +3,7 @@ import { hostAndPort } from "../../lib/raft.ts";
 import { hintFor, isWellKnown } from "../../server-log/hints.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 import { subjectOf } from "../../server-log/subject.ts";
-import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
+import { countSince, type LogGroup, type LogSummary } from "../../server-log/summary.ts";
 import { hasConfirmedLeader } from "../leader-status.ts";
 import { isUnsealed } from "../node-state.ts";
 import type { NodeView } from "../observation.ts";
@@ -21,6 +21,9 @@ export type StateWithLogs = ClusterState & { readonly logs: ClusterLogs };
 
 /** An error this long before a change of state may have caused it. */
 const CAUSE_MS = 5000;
+
+/** A seal has errors of its own for this long. */
+const TEARDOWN_MS = 1000;
 
 /**
  * The error that explains why a node is in trouble. The node did not log it while it was healthy, and it has not ended.
@@ -45,9 +48,8 @@ function ownErrors(state: StateWithLogs, view: NodeView): readonly LogGroup[] {
   const shared = isActive ? sharedErrors(summary, state.at) : [];
   const standing = newErrors(state, view.name).filter((group) => {
     if (isWellKnown(group.text, state.logs.hints) && isLastWord(state, view, group)) return true;
-    if (subjectOf(group.text) === "peer")
-      return !isActive && mayRun(state, view) && standsBetweenNodes(state, view.name, group);
-    const goesOn = mayRun(state, view) && isRepeating(group, state.at) && group.lastAt > summary.sealedAt + 1000;
+    const goesOn = mayRun(state, view) && keepsRepeating(state, group) && group.lastAt > summary.sealedAt + TEARDOWN_MS;
+    if (subjectOf(group.text) === "peer") return goesOn && !isActive && standsBetweenNodes(state, view.name, group);
     return goesOn || (group.kind === "error" && precedes(group, changeOfState(view, summary)));
   });
   return [...standing, ...shared];
@@ -78,6 +80,11 @@ function newErrors({ logs, last }: StateWithLogs, node: string): readonly LogGro
     .toSorted(inOrderOfCause);
 }
 
+/** Two lines may come from two separate events, so an error without a hint needs a third. */
+function keepsRepeating({ logs, at }: StateWithLogs, group: LogGroup): boolean {
+  return isRepeating(group, at) && (countSince(group, group.burstAt) > 2 || hintFor(group.text, logs.hints) !== "");
+}
+
 function mayRun(state: StateWithLogs, view: NodeView): boolean {
   return view.contact !== "closed" || isStillLogging(state, view);
 }
@@ -91,7 +98,8 @@ function changeOfState({ contact, status }: NodeView, summary: LogSummary): Time
 }
 
 function precedes({ burstAt, lastAt }: LogGroup, changedAt: Timestamp): boolean {
-  return burstAt <= changedAt && burstAt > changedAt - USUAL_MS && lastAt >= changedAt - CAUSE_MS;
+  const isJustBefore = (at: Timestamp): boolean => at <= changedAt && at >= changedAt - CAUSE_MS;
+  return isJustBefore(burstAt) || (isJustBefore(lastAt) && burstAt > changedAt - USUAL_MS);
 }
 
 /** A node that has given up logs its reason once, and then nothing. With a leader, an unsealed node has not given up. */
@@ -108,7 +116,7 @@ function standsBetweenNodes(state: StateWithLogs, writer: string, group: LogGrou
   const wasUp = ({ name, status }: NodeView): boolean =>
     isUnsealed(status?.state) &&
     group.lastAt >= (state.logs.nodes.get(name)?.summary?.unsealedAt ?? Infinity) + MIN_REPEATS_MS;
-  return isRepeating(group, state.at) && suspects.every(wasUp);
+  return keepsRepeating(state, group) && suspects.every(wasUp);
 }
 
 function peerOf({ nodes, last }: ClusterState, { peer }: LogGroup): NodeView | undefined {

@@ -161,6 +161,20 @@ describe("no error stands", () => {
       ],
     ],
     ["that came up to an orderly stop", CLOSED, [...RUNNING, ...repeated(UNKNOWN), ...STOPPED(NOW)]],
+    [
+      "that a step-down caused, and later the seal",
+      SEALED,
+      [...RUNNING, logged(NOW - 40_000, "ERROR", UNKNOWN), sealed(NOW - 9000), logged(NOW - 8990, "ERROR", UNKNOWN)],
+    ],
+    ["that came only twice", {}, [...RUNNING, ...repeated(UNKNOWN, { from: NOW - 20_000, everyMs: 10_000 })]],
+    [
+      "about forwarding, which fails after every change of leader",
+      {},
+      [
+        ...RUNNING,
+        ...repeated('core: error during forwarded RPC request: error="x509: certificate is valid for a, not b"'),
+      ],
+    ],
     ["that came up to SIGKILL", CLOSED, [...RUNNING, ...repeated(UNKNOWN)]],
     ["that has stopped repeating", {}, [...RUNNING, ...repeated(UNKNOWN, { from: NOW - 90_000, to: NOW - 30_000 })]],
     [
