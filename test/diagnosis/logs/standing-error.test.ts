@@ -6,6 +6,7 @@ import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
 import { hintFor } from "../../../src/server-log/hints.ts";
 import { logged, started, summarize } from "../../server-log/samples.ts";
 import { buildClusterState, member, NOW, type Sketch } from "../cluster-state.ts";
+import { surfaces, where } from "../surfaces.ts";
 
 const HOUR = 3_600_000;
 const NAMES = ["vault-0", "vault-1", "vault-2"];
@@ -44,7 +45,7 @@ function poll(nodes: Sketch["nodes"], logs: Logs, { members = MEMBERS, at = NOW,
     before,
   );
   const view = buildStatusView(evaluation);
-  return { view, next: view.next, memory, standing: evaluation.logs.standing.map(({ node }) => node) };
+  return { evaluation, view, next: view.next, memory, standing: evaluation.logs.standing.map(({ node }) => node) };
 }
 
 const DENIED = 'core: failed to acquire lock: error="Unexpected response code: 403 (Permission denied)"';
@@ -130,6 +131,17 @@ describe("the next step is the fix of an error", () => {
     expect(withoutLogs(view).next.advice).toContain("log of vault-2");
     expect(JSON.stringify(withoutLogs(view))).not.toContain("no list has");
   });
+});
+
+it("every surface gives the same fix, with its hint once and no command that reads the log", async () => {
+  const lines = [...RUNNING, logged(NOW - 9010, "ERROR", FULL), sealed(NOW - 9000)];
+  const { evaluation, next } = poll(SEALED, { "vault-2": lines }, { members: LAGGING });
+  const texts = await surfaces(evaluation);
+  const { json: _json, assistant: _assistant, ...screens } = texts;
+
+  expect(where(texts, (text) => !text.includes(next.title) || !text.includes(next.command))).toEqual([]);
+  expect(where(screens, (text) => text.split(next.logQuotes[0].hint).length !== 2)).toEqual([]);
+  expect(where(texts, (text) => text.includes("journalctl"))).toEqual([]);
 });
 
 describe("no error stands", () => {
