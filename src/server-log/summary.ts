@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import type { LogEntry } from "./entry-reader.ts";
 import { fingerprintOf, toQuote } from "./message.ts";
+import { subjectOf } from "./subject.ts";
 
 const KINDS = ["warn", "error", "crash", "exit", "stop", "output"] as const;
 
@@ -77,6 +78,11 @@ function eventOf({ kind, module, text }: LogEntry): EventTime | undefined {
   return module === "core" || module === "" ? STATE_CHANGES.get(text) : undefined;
 }
 
+/** It is not redacted, so it is kept only where raft has written it. */
+function peerOf({ module, text, peer }: LogEntry): Pick<LogGroup, "peer"> {
+  return peer !== undefined && subjectOf(`${module}: ${text}`) === "peer" ? { peer } : {};
+}
+
 export function emptySummary(coveredFrom: Timestamp): LogSummary {
   const changes = { launchedAt: 0, startedAt: 0, unsealedAt: 0, sealedAt: 0, leadLostAt: 0 };
   return { coveredFrom, lastLineAt: 0, lastLeveledAt: 0, ...changes, droppedAt: 0, unreadableAt: 0, groups: [] };
@@ -95,7 +101,7 @@ export function createSummarizer(now: () => Timestamp): Summarizer {
   let quoted = { message: "", text: "" };
   return {
     add: (entry) => {
-      const { kind, module, text, peer } = entry;
+      const { kind, module, text } = entry;
       // A node's clock may be ahead.
       const at = Math.min(entry.at, now() + 1000);
       times.coveredFrom = Math.min(times.coveredFrom, at);
@@ -110,7 +116,7 @@ export function createSummarizer(now: () => Timestamp): Summarizer {
       const group = {
         kind,
         text: quoted.text,
-        ...(peer !== undefined && { peer }),
+        ...peerOf(entry),
         episodeAt: at,
         burstAt: at,
         lastAt: at,

@@ -50,3 +50,16 @@ it("opens a summary that was stored without the time of unreadable lines", () =>
 
   expect(LogSummary.parse(stored)).toEqual(summary);
 });
+
+it("keeps the peer of raft's errors in text and JSON, and no such field of another message", () => {
+  const json = { "@level": "error", "@module": "storage.raft", "@message": "failed", "@timestamp": new Date(T0) };
+  const lines = [
+    logged(T0, "ERROR", 'storage.raft: failed: peer="{Voter vault-1 vault-1.internal:8201}" error=EOF'),
+    JSON.stringify({ ...json, peer: { Suffrage: 0, ID: "vault-2", Address: "[fd00::2]:8201" }, error: "EOF" }),
+    logged(T0, "ERROR", "secrets.ssh.a: failed: target=alice:12345 error=EOF"),
+  ];
+
+  expect(new Set(summarize(lines, NOW).groups.map(({ peer }) => peer))).toEqual(
+    new Set(["vault-1.internal:8201", "[fd00::2]:8201", undefined]),
+  );
+});

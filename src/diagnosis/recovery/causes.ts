@@ -32,11 +32,14 @@ export function fixCause(
   const undone = history.attempts.find(
     (attempt) => attempt.node === node.name && attempt.isUndone === true && needsAgain(attempt.kind, node),
   );
-  const following = undone === undefined ? step : { kind: undone.kind, nodes: [node.name] };
-  if (following === undefined || !MECHANICAL.has(following.kind)) return undefined;
+  const usual = undone?.kind ?? step?.kind;
+  if (usual === undefined || !MECHANICAL.has(usual)) return undefined;
+  // SAFETY: a node that times out may still vote and have the key, so its restart is never promised without the checks.
+  const following = node.state === "hanging" ? "fix" : usual;
+  const nodes = [node.name];
   return (
-    fixError(context, following, [node.name]) ??
-    (undone && { kind: "fix", nodes: [node.name], subject: "relapse", following: undone.kind })
+    fixError(context, { kind: following, nodes }, nodes) ??
+    (undone && { kind: "fix", nodes, subject: "relapse", following })
   );
 }
 

@@ -61,7 +61,7 @@ export function titleOf({ kind, nodes, subject, following }: RecoveryStep, clust
     case "error":
       return errorTitle(nodes);
     case "relapse":
-      return `Find out why ${names} does not stay ${following === "start" ? "up" : "unsealed"}`;
+      return `Find out why ${names} does not stay ${following === "unseal" || following === "restart" ? "unsealed" : "up"}`;
     case "join":
       return `Find out why ${names} gets no data`;
     case "election":

@@ -200,6 +200,8 @@ function isEnd(model: Model, { kind, subject, nodes }: RecoveryStep, isNewRun: b
 const FUTILE: readonly StepKind[] = ["wait", "start", "unseal", "restart", "test-kms", "ask-lost"];
 
 function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: History): void {
+  if (step.following === "restart" && step.nodes.some((name) => nodes[indexOf(name)].process === "frozen"))
+    throw new Error("promises an unchecked restart");
   const stands = (name: string): boolean =>
     nodes[indexOf(name)].hasError === true &&
     nodes[indexOf(name)].disk === "intact" &&
