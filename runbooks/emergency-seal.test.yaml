@@ -648,6 +648,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
+      failures: [{ step: restarted, reason: timeout }]
       reaches: [stop_open, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, outcome: agreed }]
@@ -1097,4 +1098,9 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
-    expect: { outcome: resolved, reaches: [restarted], says: ["Unreachable: vault-2."] }
+    expect:
+      reaches: [restarted]
+      calls: [vault.seal-cluster on vault-0]
+      gates: [{ step: seal_all, outcome: agreed }]
+      outcome: resolved
+      says: ["Unreachable: vault-2."]

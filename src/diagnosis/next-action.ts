@@ -5,7 +5,7 @@ import { clientQuotes } from "../lib/select-quotes.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { viewOf } from "./leader-status.ts";
-import { firstQuotes, type LogQuote } from "./logs/log-quote.ts";
+import { firstQuotes, type LogQuote, type StandingError } from "./logs/log-quote.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import type { Prohibition } from "./prohibitions.ts";
 import { commandOf } from "./recovery/command.ts";
@@ -112,7 +112,11 @@ function followAction(
   };
 }
 
-export function withLogQuotes(action: NextAction, quotes: readonly LogQuote[] | undefined): NextAction {
+export function withLogQuotes(
+  action: NextAction,
+  quotes: readonly LogQuote[] | undefined,
+  standing?: readonly StandingError[],
+): NextAction {
   if (quotes === undefined) return action;
   const ofClients = clientQuotes(quotes, action.problem, action.runbook?.inputs["mount"]);
   // An error that the leader repeats since the same moment may be the one that the audit log has hashed.
@@ -120,7 +124,7 @@ export function withLogQuotes(action: NextAction, quotes: readonly LogQuote[] | 
     ({ relevance, at }) => relevance === "shared" && Math.abs(at - (ofClients[0]?.at ?? 0)) < SAME_ONSET_MS,
   );
   if (ofClients.length > 0) return { ...action, logQuotes: [...ofClients, ...shared.slice(0, 1)] };
-  const logQuotes = firstQuotes(quotes, action.nodes, action.logQuotes);
+  const logQuotes = firstQuotes(quotes, action.nodes, standing);
   const [first] = logQuotes;
   // A problem's advice was written without the error that the leader keeps logging.
   if (action.step !== "advice" || first?.relevance !== "shared") return { ...action, logQuotes };
@@ -174,7 +178,7 @@ export function adviceAction(
 
 function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: readonly Prohibition[]): NextAction {
   const { cluster, problems } = evaluation;
-  const { kind, nodes, title, advice, afterwards, quotes } = step;
+  const { kind, nodes, title, advice, afterwards } = step;
   const following = followingKind(step);
   const { where, command } = commandOf(evaluation, step);
   const note = tailor(noteOf(evaluation, step), evaluation.setup);
@@ -189,7 +193,6 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     advice: [note, advice, command === "" && afterwards].filter(Boolean).join(" "),
     where: command === "" ? "" : `${afterwards} ${where}`.trim(),
     command,
-    ...(quotes.length > 0 && { logQuotes: quotes }),
     warning: warningOf(step, prohibitions),
     run: null,
     runbook: own && own.id !== "diagnose" ? own : { id: RECOVERY_RUNBOOK, inputs: { cluster } },

@@ -159,7 +159,7 @@ function buildAdvice(
   const logQuotes = evaluation.logs && [...ofClients, ...evaluation.logs.quotes];
   return {
     problems: views.map((view) => (view === lead ? { ...view, isLead: true } : view)),
-    next: next && withLogQuotes(next, logQuotes),
+    next: next && withLogQuotes(next, logQuotes, evaluation.logs?.standing),
     ...(logQuotes && { logQuotes }),
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),

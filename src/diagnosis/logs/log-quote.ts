@@ -61,25 +61,30 @@ const FIRST = 2;
 const MORE = 6;
 
 /**
- * For a first screen: one or two lines on these nodes, or on any if none is given. A standing error comes first, and
- * an error that clients share is always one.
+ * For a first screen: one or two lines on these nodes, or on any if none is given. Their standing error comes first.
+ * An error that clients share is always one, and so is another node's standing error.
  */
 export function firstQuotes(
   quotes: readonly LogQuote[] = [],
   nodes: readonly string[] = [],
-  standing: readonly LogQuote[] = [],
+  standing: readonly StandingError[] = [],
 ): readonly LogQuote[] {
   const own = quotes.filter(
     ({ node, relevance }) =>
       relevance !== "usual" && relevance !== "client" && (nodes.length === 0 || nodes.includes(node)),
   );
-  const [best, ...rest] = [...standing, ...own];
+  const [best, ...rest] = [...standing.filter(({ node }) => nodes.includes(node)).map(({ quote }) => quote), ...own];
   // Warnings and consequences add little to a clearer line.
   const others = rest.filter(
     ({ relevance }) => relevance === best?.relevance || !["warning", "secondary", "isolated"].includes(relevance),
   );
   const shared = quotes.filter(({ relevance }) => relevance === "shared");
-  return distinct([...(best === undefined ? [] : [best]), ...shared, ...others]).slice(0, FIRST);
+  return distinct([
+    ...(best === undefined ? [] : [best]),
+    ...shared,
+    ...standing.map(({ quote }) => quote),
+    ...others,
+  ]).slice(0, FIRST);
 }
 
 /** Unlike a warning or a consequence, it leaves no need to read the log. */

@@ -1,7 +1,7 @@
 import { clusterPorts } from "../../lib/raft.ts";
 import type { Evaluation, FoundProblem } from "../evaluation.ts";
 import { SEALED_ON_PURPOSE } from "../intentional-seal.ts";
-import { isLogQuoted, type LogQuote } from "../logs/log-quote.ts";
+import { isLogQuoted } from "../logs/log-quote.ts";
 import { objectToOldData } from "../old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
 import { namesOf, problemOf, raftMemberOf, type RecoveryNode, type RecoveryNodeState } from "./state.ts";
@@ -18,8 +18,6 @@ export type DescribedStep = RecoveryStep & {
   readonly advice: string;
   /** For the fix of a cause, a sentence that begins with "Only then". Otherwise empty. */
   readonly afterwards: string;
-  /** The errors that it is about. Only people who may read logs may see them. */
-  readonly quotes: readonly LogQuote[];
   /** The one prohibition that matters most; may be empty. */
   readonly warning: string;
   /** The version to install before a start, because an older one must not run again. */
@@ -57,7 +55,6 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
     advice: problem?.helps ?? generalAdvice(evaluation, context, step),
     afterwards: describeFollowing(step),
-    quotes: [],
     warning: warningOf(context, step),
     version: isRequired(evaluation, step, version) ? version : undefined,
   };
@@ -72,8 +69,7 @@ function describeCause(
   usual: DescribedStep,
 ): DescribedStep {
   const errors = subject === "relapse" ? [] : (logs?.standing ?? []);
-  const quotes = errors.filter(({ node }) => nodes.includes(node)).map(({ quote }) => quote);
-  const [first] = quotes;
+  const first = errors.find(({ node }) => node === nodes[0])?.quote;
   const hint = first?.hint ?? "";
   const keepsAdvice = problem !== undefined || (hint === "" && (following === "fix" || following === "wait"));
   const undone = history.attempts.find(({ node, isUndone }) => isUndone === true && nodes.includes(node));
@@ -82,7 +78,6 @@ function describeCause(
     ...usual,
     ...(first !== undefined && !nodes.includes(first.node) && { title: errorTitle([first.node], nodes) }),
     advice: [relapse, hint, keepsAdvice && usual.advice].filter(Boolean).join(" "),
-    quotes,
   };
 }
 

@@ -137,9 +137,11 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "rejoin",
 ];
 
-/** A node that only needs a start comes before one that needs a fix too. */
-function rankOf({ kind, subject }: RecoveryStep): number {
-  return fixesCause({ subject }) ? MEMBER_ORDER.indexOf("start") + 0.5 : MEMBER_ORDER.indexOf(kind);
+/** A node that only needs a start comes before one that needs a fix too. But it would meet an error that several have. */
+function rankOf(context: RecoveryContext, step: RecoveryStep): number {
+  if (!fixesCause(step)) return MEMBER_ORDER.indexOf(step.kind);
+  const sharing = withSameCause(context, [...step.nodes, ...without(namesOf(context.members), step.nodes)]);
+  return step.errorSince !== undefined && sharing.length > 1 ? -1 : MEMBER_ORDER.indexOf("start") + 0.5;
 }
 
 /** Steps that people can do on several nodes at once. */
@@ -153,7 +155,7 @@ function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
       const step = own && { ...own, nodes: [node.name] };
       return fixCause(context, node, step) ?? step ?? [];
     })
-    .toSorted((left, right) => rankOf(left) - rankOf(right));
+    .toSorted((left, right) => rankOf(context, left) - rankOf(context, right));
   const [first] = steps;
   if (first?.errorSince !== undefined) {
     const alike = steps.filter(({ subject, following }) => subject === first.subject && following === first.following);

@@ -85,6 +85,22 @@ describe("the next step is the fix of an error", () => {
     });
   });
 
+  it.each([
+    ["first if two nodes have it", ["vault-1", "vault-2"], "fix"],
+    ["after a start if one has it, and is quoted all the same", ["vault-2"], "start"],
+  ])("%s", (_title, failing, step) => {
+    const lines = [...RUNNING, logged(NOW - 9003, "ERROR", UNKNOWN), sealed(NOW - 9000)];
+    const nodes = { "vault-0": "closed", ...Object.fromEntries(failing.map((name) => [name, { state: "sealed" }])) };
+    const logs = {
+      "vault-0": [...RUNNING, ...STOPPED(NOW - 20_000)],
+      ...Object.fromEntries(failing.map((name) => [name, lines])),
+    };
+    const { next } = poll(nodes, logs);
+
+    expect(next.step).toBe(step);
+    expect(next.logQuotes.map(({ text }) => text).join()).toContain("no list has");
+  });
+
   it("that the leader logs about a standby, which is filed under that standby", () => {
     const lines = [...RUNNING, ...repeated(toPeer("remote error: tls: unrecognized name"))];
     const { next } = poll({}, { "vault-0": lines }, { members: LAGGING });

@@ -206,8 +206,12 @@ function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: Histo
     nodes[indexOf(name)].hasError === true &&
     nodes[indexOf(name)].disk === "intact" &&
     errors.every(({ node }) => node !== name);
-  const isCopy = step.kind === "test-kms" && step.nodes.every((name) => nodes[indexOf(name)].process !== "stopped");
-  if (FUTILE.includes(step.kind) && step.subject !== "exit" && !isCopy && step.nodes.some(stands))
+  // Another node of the step may still need the KMS tested, and so does one that runs.
+  const isIgnored =
+    step.kind === "test-kms"
+      ? step.nodes.length > 0 && step.nodes.every((name) => stands(name) && nodes[indexOf(name)].process === "stopped")
+      : step.nodes.some(stands);
+  if (FUTILE.includes(step.kind) && step.subject !== "exit" && isIgnored)
     throw new Error(`${step.kind} ${step.nodes.join(",")} ignores an error`);
 }
 
