@@ -541,3 +541,14 @@ tests:
       - when: "restart[0].again"
         do: [{ logs: { vault-2: "" } }, { stop: vault-2 }, { start: vault-2 }, { unseal: vault-2 }]
     expect: { outcome: resolved, reaches: [reported, restart], neverReaches: [each, left_over] }
+
+  - name: if nobody can fix why a start does not last, the next stronger step follows
+    cluster: { faults: *one_stopped }
+    people:
+      - { at: relapsed, skip: its log says nothing }
+      - { at: gone, skip: its data is intact }
+      - { at: go_on, answer: false }
+    changes:
+      - { when: start_node, do: [{ start: vault-2 }] }
+      - { when: "each[0].key_shares", do: [{ stop: vault-2 }] }
+    expect: { outcome: resolved, reaches: [relapsed, gone, left_over], neverReaches: [remove] }
