@@ -81,5 +81,5 @@ export function withSameCause({ nodes }: RecoveryContext, names: readonly string
 export function failsElsewhere({ nodes, history }: RecoveryContext, name: string): boolean {
   const node = nodes.find((each) => each.name === name);
   if (node?.error === undefined || node.error.isOfKms || verdictOn(history, node) === "unrelated") return false;
-  return isDown(node) || ["sealed", "starting", "restarting"].includes(node.state);
+  return isDown(node) || ["sealed", "starting", "restarting", "rejoining"].includes(node.state);
 }
