@@ -8,6 +8,9 @@ const MAX_MOUNTS = 20;
 /** A streak is confirmed after 45 s at the earliest. */
 const WATCHED_ENOUGH_MS = 60_000;
 
+/** A failure is the difference of two counters. A request in flight, such as sealwatch's own, is in only one of them. */
+const MIN_FAILURES = 10;
+
 /** Keeps the findings that began first. */
 export function limitFindings(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MAX_MOUNTS);
@@ -16,7 +19,10 @@ export function limitFindings(findings: readonly Finding[]): readonly Finding[] 
 /** Failures that began before sealwatch did cannot be distinguished from chance yet. */
 export function explainTooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
   if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
-  const isFailing = baselines.some(({ streak }) => streak?.since === outcomes.watchedSince && streak.failed >= 3);
+  const isFailing = baselines.some(
+    ({ streak, usual }) =>
+      streak?.since === outcomes.watchedSince && streak.failed >= 3 && streak.failed + usual.failed >= MIN_FAILURES,
+  );
   return isFailing ? "requests fail right now, and it takes a minute to rule out a brief spike" : undefined;
 }
 
