@@ -123,9 +123,8 @@ steps:
             title: ${next.title}
             when: next.subject == "error"
             manual:
-              - &advice { when: next.advice != "", say: "${next.advice}" }
-              - else: ${next.reason}
-              - &afterwards { when: next.afterwards != "", say: "${next.afterwards}" }
+              - { when: next.advice != "", say: "${next.advice} ${next.afterwards}" }
+              - else: ${next.reason} ${next.afterwards}
               - &warning { when: next.warning != "", warning: "${next.warning}" }
             labels: { done: It is fixed, skip: That is not it }
             instead: { restart: The fix needs a restart }
@@ -134,7 +133,7 @@ steps:
           - id: relapsed
             title: ${next.title}
             when: next.subject == "relapse"
-            manual: [*advice, "Read the log of `${next.node}`, and fix the cause.", *afterwards, *warning]
+            manual: ["${next.advice} Read the log of `${next.node}`, and fix the cause. ${next.afterwards}", *warning]
             textFirst: true
             commands: ["${logCommand(next.node)}"]
             labels: { done: It is fixed, skip: Cannot fix it }
@@ -144,9 +143,8 @@ steps:
             when: kind == "fix" && !has_cause
             # The advice changes with the cluster, so it is in the progress.
             manual:
-              - { when: next.is_log_quoted, say: "If the quoted error is not the cause, look for another." }
-              - { elseWhen: next.node != "", say: "Read the log of `${next.node}`." }
-              - else: Read the logs of the nodes.
+              - { when: next.node != "", say: "Look for the cause on `${next.node}`." }
+              - else: Look for the cause on each node.
               - when: next.node_state == "uninitialized"
                 say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
                 warning: Do not initialize any node.
@@ -223,8 +221,8 @@ steps:
             remedy: &unseals { kind: unseal, node: "${next.nodes}" }
             manual: &how_to_start
               - { when: next.kms_works, say: The KMS works. }
-              - { when: exits_at_start, say: Every start fails until the cause in its log is fixed. Do that first. }
-              - { when: exits_at_start && next.advice != "", say: "${next.advice}" }
+              - when: exits_at_start
+                say: Every start fails until the cause in its log is fixed. Do that first. ${next.advice}
               - when: host_is_down
                 say: &disconnected >-
                   Its host may only be disconnected. With network storage, the pod starts elsewhere with its data once the
@@ -355,8 +353,7 @@ steps:
                 warning: "Do not initialize it: that creates a second cluster."
               - { elseWhen: host_is_down, say: *disconnected }
               - { elseWhen: in_pods, say: A crashing or pending pod is not lost while its volume is intact. }
-              - { elseWhen: next.was_started && next.is_log_quoted, say: It did not start. }
-              - { elseWhen: next.was_started, say: "It did not start. Its log on `${next.node}` says why." }
+              - { elseWhen: next.was_started, say: It did not start. }
               - else: A node that is only stopped is not lost.
               - when: next.auto_unseal && !next.was_started && !next.is_log_quoted
                 say: "Read its log: a server that cannot reach its KMS exits at startup, and only looks lost."
@@ -487,7 +484,7 @@ steps:
             ask:
               - ${next.reason} Can ${next.quorum - next.voters_left} of them come back with the same data and address?
               - That loses nothing, and is worth hours of trying.
-              - *advice
+              - &advice { when: next.advice != "", say: "${next.advice}" }
               - when: next.survivor_names.size() > 0
                 warning: "Do not wipe, initialize, remove or upgrade ${next.survivor_names}: that may be the only copy."
             answer: { type: enum, options: ["yes", "no"] }
