@@ -115,7 +115,7 @@ function textBlock({ label, isCommand, parts }: FlowText): Html {
     const body = isCommand
       ? html`<pre class="preview">${cleanText(text)}</pre>`
       : prose(formatFilled(text, [template]));
-    return when === undefined ? body : html`<p class="branch">${inline(when)}:</p><div class="chosen">${body}</div>`;
+    return when === undefined ? body : html`<p class="branch">${inline(when)}:</p><div>${body}</div>`;
   });
   return html`<p class="soft">${inline(label)}:</p><blockquote>${rendered}</blockquote>`;
 }

@@ -52,7 +52,7 @@ dt{color:var(--soft)}dd{margin:0}dd ul{margin:0}
 .flow>li{display:grid;grid-template-columns:auto minmax(0,1fr);gap:.6rem}.flow .flow{margin-top:.3rem}
 .flow>li>span{min-width:1.3rem;color:var(--soft);white-space:nowrap}
 .flow p{margin:.15rem 0}.flow summary{font-size:.9rem}.flow .branch{color:var(--warn);font-size:.9rem}
-.flow blockquote{margin:.15rem 0 .4rem;padding-left:.7rem;border-left:3px solid var(--line)}.flow .chosen{margin-left:1rem}
+.flow blockquote{margin:.15rem 0 .4rem;padding-left:.7rem;border-left:3px solid var(--line)}.flow blockquote .branch+div{margin-left:1rem}
 details summary{cursor:pointer;color:var(--soft)}
 #lost{position:sticky;z-index:1;top:0;margin:0;padding:.5rem 1rem;background:var(--bad);color:var(--page);text-align:center}
 [hidden]{display:none}
