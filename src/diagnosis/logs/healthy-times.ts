@@ -11,6 +11,8 @@ type NodeTimes = {
   readonly healthyAt?: Timestamp | undefined;
   /** Undefined unless it is healthy now. */
   readonly healthySince?: Timestamp | undefined;
+  /** The poll that saw it come back, or 0 if it was unsealed at the first. Undefined unless it is unsealed now. */
+  readonly unsealedSince?: Timestamp | undefined;
 };
 
 /** By node. They tell what a node has logged while it was healthy from what came with a fault. */
@@ -54,10 +56,11 @@ export function updateHealthyTimes(
 ): HealthyTimes {
   const known = before !== undefined && Math.abs(at - before.at) <= MAX_PAUSE_MS ? before.value : {};
   return Object.fromEntries(
-    nodes.map(({ name }): [string, NodeTimes] => {
-      const { healthyAt, healthySince = at } = known[name] ?? {};
-      if (troubled.includes(name)) return [name, { healthyAt }];
-      return [name, { healthySince, healthyAt: at - healthySince >= MIN_HEALTHY_MS ? at : healthyAt }];
+    nodes.map(({ name, status }): [string, NodeTimes] => {
+      const { healthyAt, healthySince = at, unsealedSince = at } = known[name] ?? { unsealedSince: 0 };
+      const times = { healthyAt, unsealedSince: isUnsealed(status?.state) ? unsealedSince : undefined };
+      if (troubled.includes(name)) return [name, times];
+      return [name, { ...times, healthySince, healthyAt: at - healthySince >= MIN_HEALTHY_MS ? at : healthyAt }];
     }),
   );
 }

@@ -113,9 +113,12 @@ function isLastWord({ logs, leaderStatus }: StateWithLogs, { name, status }: Nod
 function standsBetweenNodes(state: StateWithLogs, writer: string, group: LogGroup): boolean {
   const peer = peerOf(state, group);
   const suspects = peer === undefined ? state.nodes.filter(({ name }) => name !== writer) : [peer];
-  const wasUp = ({ name, status }: NodeView): boolean =>
-    isUnsealed(status?.state) &&
-    group.lastAt >= (state.logs.nodes.get(name)?.summary?.unsealedAt ?? Infinity) + MIN_REPEATS_MS;
+  const wasUp = ({ name }: NodeView): boolean => {
+    // A node answers before the line about its unseal has arrived.
+    const seenAt = state.last.healthyTimes?.value[name]?.unsealedSince ?? Infinity;
+    const loggedAt = state.logs.nodes.get(name)?.summary?.unsealedAt ?? Infinity;
+    return group.lastAt >= Math.max(seenAt, loggedAt) + MIN_REPEATS_MS;
+  };
   return keepsRepeating(state, group) && suspects.every(wasUp);
 }
 

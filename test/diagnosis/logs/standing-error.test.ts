@@ -231,6 +231,15 @@ describe("no error stands", () => {
     expect(poll(nodes, logs, { members: LAGGING }).standing).toEqual([]);
   });
 
+  it.each([CLOSED, SEALED])("about a peer that was %j, and answers before its log says so", (nodes) => {
+    const refused = (to: number) => ({ "vault-0": [...RUNNING, ...repeated(toPeer("connection refused"), { to })] });
+    const { memory: before } = poll(nodes, refused(NOW - 2000), { members: LAGGING, at: NOW - 2000 });
+    const back = poll({}, refused(NOW), { members: LAGGING, before });
+    const later = poll({}, refused(NOW + 10_000), { members: LAGGING, at: NOW + 10_000, before: back.memory });
+
+    expect([back.standing, later.standing]).toEqual([[], ["vault-2"]]);
+  });
+
   describe("that the node also logged while it was healthy", () => {
     const lines = [...RUNNING, ...repeated(UNKNOWN, { from: NOW - HOUR / 2, everyMs: 10_000 })];
     const afterPolls = (secondsAgo: readonly number[]) => {
