@@ -168,7 +168,7 @@ steps:
       - A file that the server holds open frees no space until SIGHUP.
     watch: *until_all_answer
   - id: slow
-    title: Find the slow audit device on ${answer.node}
+    title: Look for a slow audit device on ${answer.node}
     when: "!blocks && !none_writes"
     commands: [df -h AUDIT_DIRECTORY, iostat -x 1 5]
     manual:

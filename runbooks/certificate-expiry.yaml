@@ -58,7 +58,7 @@ steps:
       - { when: result.plain_names.size() > 0, say: "Configured without TLS: ${result.plain_names}." }
   - id: prepare
     phase: Renew
-    title: Get and check the new certificates
+    title: Renew the certificates, and check the new files
     when: due.size() > 0
     manual:
       - |

@@ -54,6 +54,7 @@ names:
   again: steps.again
   has_history: has(steps.requests_before) && steps.requests_before.found
   on_backend: cause == "storage" && nodes.ha == "lock"
+  port_filter: '"( " + measured.cluster_ports.map(port, "sport = :" + port + " or dport = :" + port).join(" or ") + " )"'
   on_disk: cause == "storage" && !on_backend
   # What a fix that was interrupted leaves to the next round.
   earlier: steps.attempt
@@ -217,21 +218,18 @@ steps:
                       - { when: 'cause in ["memory", "unknown"]', run: vmstat 1 5 }
                       - { when: 'cause in ["memory", "unknown"]', run: top -b -n 1 }
                       - when: cause in ["network", "unknown"]
-                        run: ss -tin state established '( sport = :8201 or dport = :8201 )'
+                        run: ss -tin state established ${port_filter}
                     manual:
                       - when: on_backend
                         say: "Check the storage backend, ${nodes.storage}: its load and locks, the network to it, and its disk."
-                      - elseWhen: on_disk && !measured.local && nodes.expected > 1
-                        say: Run this on every node.
-                      - when: cause == "storage"
-                        say: Look for a full disk, another heavy writer, exhausted burst credits or a volume rebuild.
-                      - elseWhen: cause == "network"
-                        say: Check packet loss and round trips to each peer on the cluster port. Has a firewall, zone or route changed?
+                      - elseWhen: measured.advice != ""
+                        say: ${measured.advice}
                       - elseWhen: cause == "memory"
                         say: Look for other large processes, a container memory limit, or swapping.
                       - elseWhen: cause == "backend"
                         say: Check the backend of `${measured.client_mount}`. Do not step down, or every request would hang.
                       - else: "Check the host, and the backends of secrets engines and auth methods: databases, directories, cloud APIs."
+                      - { when: on_disk && !measured.local && nodes.expected > 1, say: Run this on every node. }
                       - Do not restart any node.
                     help:
                       - >
@@ -318,7 +316,7 @@ steps:
     title: Fix the audit device
     when: cause == "audit"
     say: >-
-      Start the runbook audit-device-failure. Do not step down or restart: the next leader may write to the same device,
+      ${measured.advice} Start the runbook audit-device-failure. Do not step down or restart: the next leader may write to the same device,
       and a node that cannot write its audit log may not come back.
     offer: audit-device-failure
     finish: stopped

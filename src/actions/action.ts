@@ -4,7 +4,7 @@ import type { Danger } from "../lib/danger.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
 import type { KubernetesNeed } from "../lib/kubernetes-role.ts";
-import type { Remedy } from "../lib/remedy.ts";
+import type { ForbiddableRemedy } from "../lib/remedy.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { ActionServices } from "./services.ts";
@@ -100,7 +100,7 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   readonly danger: Exclude<Danger, "observe">;
   readonly effect: "idempotent" | "once";
   /** What it does to nodes. A page withholds the outline of its runbook while the diagnosis forbids that. */
-  readonly remedy?: Remedy;
+  readonly remedy?: ForbiddableRemedy;
   /**
    * Interrupting the call does no harm, so its signal aborts when the run is aborted or taken over, or sealwatch stops.
    * Any other call runs to completion.

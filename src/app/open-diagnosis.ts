@@ -3,6 +3,7 @@ import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
 import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../diagnosis/evaluation.ts";
+import { isNodeUnsealed } from "../diagnosis/facts/operations.ts";
 import type { FiringAlerts } from "../diagnosis/firing.ts";
 import type { Reads, Sources } from "../diagnosis/reads.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
@@ -13,10 +14,11 @@ import { abortable, finishesInTime } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
-import { siteOf } from "../lib/site.ts";
+import { siteOf, withOperator } from "../lib/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { hasLogSource } from "./log-targets.ts";
+import { createOperatorReader } from "./read-operator.ts";
 import { createDeliverySources } from "./secret-delivery.ts";
 import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -70,6 +72,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory),
   );
   const [runsOf, keysOf, logsOf] = [runSource(options), keySource(options), logSource(options)];
+  const operatorOf = createOperatorReader(config, options.env);
   const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
     withSources({ ...diagnosis, refreshDelivery: delivery.refresh }, ({ cluster, cluster: { name }, collectors }) => ({
       logs: logsOf(cluster),
@@ -87,7 +90,9 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     const [evaluation, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
     const settings = config().clusters.find(({ name }) => name === reads.cluster.name);
     const placement = { nodes: evaluation.nodes, entry: evaluation.topology.entry, kubernetes: settings?.kubernetes };
-    return { ...evaluation, alerts, site: siteOf(settings, placement) };
+    const site = siteOf(settings, placement);
+    const needsPods = settings?.kubernetes !== undefined && !evaluation.nodes.every(isNodeUnsealed);
+    return { ...evaluation, alerts, site: needsPods ? withOperator(site, await operatorOf(settings.name)) : site };
   };
   return {
     forScrapes: create(SCRAPE_STORE_MS, () => false),

@@ -19,7 +19,7 @@ import {
   type Finding,
   type Names,
   type Problem,
-  type Remedy,
+  type ForbiddableRemedy,
   type ClusterState,
 } from "./problem.ts";
 import { updateRaftHistory } from "./raft-history.ts";
@@ -188,7 +188,10 @@ function toFound(problem: Problem, finding: Finding, { state, since: known, logs
     helps: fill(helps, names),
     ...(isReworded && { general: { says: fill(problem.says, names), helps: fill(problem.helps, names) } }),
     detail,
-    forbids: Object.entries(forbids).map(([remedy, why]) => ({ remedy: remedy as Remedy, why: fill(why, names) })),
+    forbids: Object.entries(forbids).map(([remedy, why]) => ({
+      remedy: remedy as ForbiddableRemedy,
+      why: fill(why, names),
+    })),
     ...(forbidsAt === undefined ? {} : { forbidsAt }),
   };
 }

@@ -9,7 +9,7 @@ import type { FiringAlerts } from "./firing.ts";
 import type { LeaderStatus } from "./leader-status.ts";
 import type { LogEvidence } from "./logs/log-quote.ts";
 import type { NodeView } from "./observation.ts";
-import type { Problem, Remedy, ClusterState } from "./problem.ts";
+import type { Problem, ForbiddableRemedy, ClusterState } from "./problem.ts";
 import type { RaftHistory } from "./raft-history.ts";
 import type { Topology } from "./topology.ts";
 
@@ -27,7 +27,7 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   readonly helps: string;
   readonly detail: string | undefined;
   /** The remedies that would do harm now, each with the reason. */
-  readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
+  readonly forbids: readonly { readonly remedy: ForbiddableRemedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
   /** The nodes that another problem's fix stops in spite of this one's ban on restarts. */
   readonly exempt?: readonly string[];

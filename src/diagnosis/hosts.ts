@@ -16,6 +16,16 @@ export type HostReading = {
   readonly failure?: Failure;
 };
 
+/** A machine's load in percent; undefined where the server does not report it. */
+export type Host = {
+  /** Processor time spent working, and spent with nothing to do but wait for a disk. */
+  readonly busyPercent: number | undefined;
+  readonly ioWaitPercent: number | undefined;
+  readonly availableMemoryPercent: number | undefined;
+  readonly usedSwapPercent: number | undefined;
+  readonly fullestDisk: { readonly path: string; readonly usedPercent: number } | undefined;
+};
+
 /** Reads each node's own machine. Mask the nodes of other clusters first, or they get the token. Never throws. */
 export async function readHosts(targets: readonly Target[], call: CallOptions): Promise<readonly HostReading[]> {
   const readings = await Promise.all(targets.map(async (target) => await readHost(target, call)));

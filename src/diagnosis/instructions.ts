@@ -7,7 +7,7 @@ import { isUnsealed } from "./node-state.ts";
 import { objectionsTo, type Objection } from "./objections.ts";
 import { mayBeJoining, objectToOldData } from "./old-data.ts";
 import { SEALED_ON_PURPOSE } from "./intentional-seal.ts";
-import type { Remedy } from "./problem.ts";
+import type { ForbiddableRemedy } from "./problem.ts";
 import { objectToPeersJson, tally, type TopologyMember } from "./topology.ts";
 
 /** `begun`: people have seen the instruction, and may be carrying it out. */
@@ -68,7 +68,11 @@ function objectToUnseal(evaluation: Evaluation, { nodes, outage }: InstructionQu
   return describeWorst(objectionsForNodes(relevant, "unseal", nodes));
 }
 
-function objectionsForNodes(evaluation: Evaluation, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
+function objectionsForNodes(
+  evaluation: Evaluation,
+  remedy: ForbiddableRemedy,
+  nodes: readonly string[],
+): readonly Objection[] {
   return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(evaluation, remedy, node));
 }
 

@@ -1,4 +1,5 @@
 import { tailor } from "../lib/cluster-setup.ts";
+import { operatorNotes } from "../lib/kubernetes-operators.ts";
 import { NODES_DOWN } from "../lib/procedure.ts";
 import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../lib/recovery-runbook.ts";
 import { clientQuotes } from "../lib/select-quotes.ts";
@@ -183,6 +184,7 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
   const { where, command } = commandOf(evaluation, step);
   const note = tailor(noteOf(evaluation, step), evaluation.setup);
   const problem = problems.find(({ name }) => name === step.problem);
+  const pods = evaluation.site?.placement?.kubernetes;
   const own = problem && adviceAction({ cluster, prohibitions }, problem).runbook;
   return {
     step: kind,
@@ -190,7 +192,9 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     nodes,
     problem: step.problem ?? null,
     title: title.endsWith("?") ? title : `${title}.`,
-    advice: [note, advice, command === "" && afterwards].filter(Boolean).join(" "),
+    advice: [note, advice, ...(pods ? operatorNotes([command], pods) : []), command === "" && afterwards]
+      .filter(Boolean)
+      .join(" "),
     where: command === "" ? "" : `${afterwards} ${where}`.trim(),
     command,
     warning: warningOf(step, prohibitions),

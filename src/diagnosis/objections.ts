@@ -1,12 +1,12 @@
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
-import type { Remedy } from "./problem.ts";
+import type { ForbiddableRemedy } from "./problem.ts";
 
 export type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };
 
 /** The problems that forbid a remedy on this node; without a node, on any. */
 export function objectionsTo(
   { problems, consequences }: Pick<Evaluation, "problems" | "consequences">,
-  remedy: Remedy,
+  remedy: ForbiddableRemedy,
   node: string | undefined,
 ): readonly Objection[] {
   return [...problems, ...consequences]

@@ -3,7 +3,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { tailor, type ClusterSetup } from "../lib/cluster-setup.ts";
 import type { Failure } from "../lib/failure.ts";
 import { DEFAULT_CLUSTER_PORT } from "../lib/raft.ts";
-import { REMEDIES, type Remedy } from "../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy, type Remedy } from "../lib/remedy.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
 import type { AuditEvidence } from "./audit/audit-evidence.ts";
 import type { Dated, Reading } from "./fact.ts";
@@ -15,10 +15,10 @@ import type { Observation } from "./observation.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "./raft-history.ts";
 
-export { REMEDIES, type Remedy };
+export { FORBIDDABLE_REMEDIES, type ForbiddableRemedy };
 
 /** Each remedy as it appears in a sentence such as "no restart now". */
-export const REMEDY_LABELS: Readonly<Record<Remedy, string>> = {
+export const REMEDY_LABELS: Readonly<Record<ForbiddableRemedy, string>> = {
   "step-down": "step-down",
   restart: "restart",
   remove: "removal from raft",
@@ -30,8 +30,8 @@ export const REMEDY_LABELS: Readonly<Record<Remedy, string>> = {
 
 /** Advice that has a person do something to nodes. The diagnosis withholds it while that would do harm. */
 export type RemedyAdvice = {
-  /** Of several things, the most dangerous. Starting a node with its data counts as `unseal`, and an empty one as `join`. */
-  readonly orders: "wipe" | "restart" | "stop" | "unseal" | "join" | "remove" | "step-down" | "sighup";
+  /** Of several things, the most dangerous. */
+  readonly orders: Remedy;
   /** Default: the problem's node. `closed-nodes` are those that are not unsealed; `chosen-nodes` a person must pick. */
   readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
   /** Whole sentences, which the rest of the advice can do without. */
@@ -107,7 +107,7 @@ export type Problem = {
   /** The parts of `helps` that order a remedy. */
   readonly orders: readonly RemedyAdvice[];
   /** The remedies that would do harm while the problem lasts, each with the reason. */
-  readonly forbids?: { readonly [R in Remedy]?: string };
+  readonly forbids?: { readonly [R in ForbiddableRemedy]?: string };
   /** Where they are forbidden: on the affected node (default), on all others, or on every node. */
   readonly forbidsAt?: "node" | "others" | "every-node";
   /** Problems that merely follow from this one. They are not reported beside it. */

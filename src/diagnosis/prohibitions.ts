@@ -1,25 +1,17 @@
+import { REMEDIES, type ForbiddableRemedy } from "../lib/remedy.ts";
 import type { FoundProblem } from "./evaluation.ts";
-import type { Remedy } from "./problem.ts";
 
 type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
 
-const REMEDY_PHRASES: Readonly<Record<Remedy, (target: string) => string>> = {
-  "step-down": () => "force a step-down",
-  restart: (target) => `restart ${target}`,
-  remove: (target) => `remove ${target} from raft`,
-  "peers.json": () => "use `peers.json`",
-  sighup: (target) => `send SIGHUP to ${target}`,
-  unseal: (target) => `unseal ${target}`,
-  start: (target) => `start ${target} with old data`,
-};
-
 /** "restart vault-0" */
-export function describeRemedy(remedy: Remedy, target: string): string {
-  return REMEDY_PHRASES[remedy](target);
+function describeRemedy(remedy: ForbiddableRemedy, target: string): string {
+  return REMEDIES[remedy].act(target) + (remedy === "start" ? " with old data" : "");
 }
 
 /** A problem's prohibitions. `except` is empty, or names the nodes whose own fix is a restart. */
-export function bansOf(problem: ProblemProhibitions): readonly { remedy: Remedy; why: string; except: string }[] {
+export function bansOf(
+  problem: ProblemProhibitions,
+): readonly { remedy: ForbiddableRemedy; why: string; except: string }[] {
   const { forbids, exempt = [], node } = problem;
   return forbids.flatMap((ban) => {
     if (ban.remedy !== "restart" || exempt.length === 0) return [{ ...ban, except: "" }];
@@ -28,7 +20,7 @@ export function bansOf(problem: ProblemProhibitions): readonly { remedy: Remedy;
 }
 
 export type Prohibition = {
-  readonly remedies: readonly Remedy[];
+  readonly remedies: readonly ForbiddableRemedy[];
   /** "restart another node" */
   readonly acts: string;
   readonly why: string;

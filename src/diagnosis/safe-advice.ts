@@ -1,12 +1,12 @@
 import { tailor } from "../lib/cluster-setup.ts";
+import { keepsData, REMEDIES } from "../lib/remedy.ts";
 import { isNodeUnsealed } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Evaluation } from "./evaluation.ts";
 import { hasConfirmedLeader } from "./leader-status.ts";
 import { objectionsTo } from "./objections.ts";
 import { objectToOldData } from "./old-data.ts";
-import { fill, followsFrom, type RemedyAdvice, type Problem, type Remedy } from "./problem.ts";
-import { describeRemedy } from "./prohibitions.ts";
+import { fill, followsFrom, type RemedyAdvice, type Problem } from "./problem.ts";
 import { initialHistory } from "./recovery/current-step.ts";
 import type { TopologyMember } from "./topology.ts";
 
@@ -23,18 +23,6 @@ type Refusal = {
 
 /** `instead` is undefined if the order stands as it is. `why` is set if it is withheld from all its nodes. */
 type Decision = { readonly allowed: readonly string[]; readonly instead?: string; readonly why?: string };
-
-/** The prohibitions that block each advised remedy. */
-const BANS: Readonly<Record<RemedyAdvice["orders"], readonly Remedy[]>> = {
-  wipe: ["restart", "remove", "unseal"],
-  restart: ["restart", "unseal"],
-  stop: ["restart"],
-  unseal: ["unseal"],
-  join: ["unseal"],
-  remove: ["remove"],
-  "step-down": ["step-down"],
-  sighup: ["sighup"],
-};
 
 /**
  * Replaces each remedy in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
@@ -88,10 +76,11 @@ function swap(text: string, order: string, { instead = "", why }: Decision): str
 const MID_RECOVERY = "Do not start or unseal a node unless the `peers.json` recovery asks for it.";
 
 function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
-  if (keepsData(order) && isMidRecovery(evaluation)) return { allowed: [], why: MID_RECOVERY, instead: MID_RECOVERY };
+  if (keepsData(order.orders) && isMidRecovery(evaluation))
+    return { allowed: [], why: MID_RECOVERY, instead: MID_RECOVERY };
   const targets = targetsOf(evaluation, order);
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
-    const stale = node !== undefined && keepsData(order) ? objectToOldData(evaluation, node) : undefined;
+    const stale = node !== undefined && keepsData(order.orders) ? objectToOldData(evaluation, node) : undefined;
     if (stale !== undefined)
       return [
         { node, why: stale, text: `Do not start or unseal ${node} with old data: ${tailor(stale, evaluation.setup)}` },
@@ -116,10 +105,6 @@ export function isMidRecovery(evaluation: Evaluation): boolean {
   return !hasConfirmedLeader(evaluation.leaderStatus) && initialHistory(evaluation).peers !== undefined;
 }
 
-function keepsData({ orders }: RemedyAdvice): boolean {
-  return orders === "unseal" || orders === "restart";
-}
-
 function targetsOf({ nodes }: Evaluation, { at, found }: ProblemRemedy): readonly string[] {
   if (at === undefined) return found.node === undefined ? [] : [found.node];
   return nodes
@@ -128,8 +113,7 @@ function targetsOf({ nodes }: Evaluation, { at, found }: ProblemRemedy): readonl
 }
 
 function refusal({ orders }: ProblemRemedy, node: string | undefined, why: string): string {
-  const target = node ?? "any node";
-  return `Do not ${orders === "stop" || orders === "wipe" || orders === "join" ? `${orders} ${target}` : describeRemedy(orders, target)} now: ${why}`;
+  return `Do not ${REMEDIES[orders].act(node ?? "any node")} now: ${why}`;
 }
 
 /** Without a node, only what is forbidden for the whole cluster counts. */
@@ -137,7 +121,10 @@ function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | u
   const { cluster, leaderStatus } = evaluation;
   const isChosen = order.at === "chosen-nodes";
   const costsVote =
-    BANS[order.orders].includes("restart") && !isChosen && node !== undefined && mayVote(evaluation, node);
+    REMEDIES[order.orders].blockedBy.includes("restart") &&
+    !isChosen &&
+    node !== undefined &&
+    mayVote(evaluation, node);
   const problems = allProblems(evaluation).filter(
     (other) =>
       !isOwn(evaluation, order, other) &&
@@ -145,7 +132,7 @@ function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | u
       (node !== undefined || other.node === undefined),
   );
   // Which of several clusters or leaders goes is for a person to say, so "it has its data" is no reason there.
-  const bans = isChosen ? BANS.stop : BANS[order.orders];
+  const bans = isChosen ? REMEDIES.stop.blockedBy : REMEDIES[order.orders].blockedBy;
   const [ban] = bans.flatMap((remedy) => objectionsTo({ problems, consequences: [] }, remedy, node));
   if (ban !== undefined) return `${ban.why}.`;
   if (order.orders === "wipe" && !isChosen && !hasConfirmedLeader(leaderStatus))
@@ -182,7 +169,7 @@ function objectToAbsence(evaluation: Evaluation, node: string): string | undefin
 
 /** The nodes that a remedy stops although `other` forbids their restart. */
 function exemptions(order: ProblemRemedy, allowed: readonly string[], other: FoundProblem): readonly string[] {
-  if (!BANS[order.orders].includes("restart") || other.name === order.found.name) return [];
+  if (!REMEDIES[order.orders].blockedBy.includes("restart") || other.name === order.found.name) return [];
   if (order.at === "chosen-nodes" || order.at === "every-node") return [];
   return allowed.filter((node) => objectionsTo({ problems: [other], consequences: [] }, "restart", node).length > 0);
 }

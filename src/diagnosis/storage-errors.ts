@@ -47,12 +47,17 @@ export function waitingForSlowStorage({ last: { storageWaits } }: ClusterState):
   return storageWaits?.value.isOnlySlow === true ? storageWaits.value.nodes : [];
 }
 
+/** How long a storage other than raft has lately taken; undefined unless that is slow. */
+export function slowStorageMs(state: ClusterState, wait: "write" | "read"): number | undefined {
+  const { latency } = state.facts;
+  const ms = "value" in latency ? (latency.value.waits[wait].recent?.ms ?? 0) : 0;
+  return ms >= SLOW_WRITE_MS.withoutRaft && (topologyOf(state).storage ?? "raft") !== "raft" ? ms : undefined;
+}
+
 /** Every request with a token reads the storage, so it is then slow whatever the audit devices do. */
 export function hasSlowReads(state: ClusterState): boolean {
-  const { storageSpeed } = state.facts;
-  const readMs = "value" in storageSpeed ? (storageSpeed.value?.read.recent?.ms ?? 0) : 0;
   const { isOnlySlow = false, isLockSlow = false } = state.last.storageWaits?.value ?? {};
-  return readMs >= SLOW_WRITE_MS.withoutRaft || isOnlySlow || isLockSlow;
+  return slowStorageMs(state, "read") !== undefined || isOnlySlow || isLockSlow;
 }
 
 /** The nodes whose failures the storage does not explain. */

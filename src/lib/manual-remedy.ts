@@ -1,5 +1,14 @@
-/** The actions that a runbook may ask a person to take. `discard` gives up data without touching a node. */
-export const MANUAL_REMEDIES = ["restart", "stop", "wipe", "unseal", "peers.json", "discard"] as const;
+import { REMEDIES, type Remedy } from "./remedy.ts";
+
+/** The remedies that a runbook's task may declare. A start is guarded as an `unseal`. */
+export const MANUAL_REMEDIES = [
+  "restart",
+  "stop",
+  "wipe",
+  "unseal",
+  "peers.json",
+  "discard",
+] as const satisfies readonly Remedy[];
 export type ManualRemedy = (typeof MANUAL_REMEDIES)[number];
 
 export type Instruction = {
@@ -24,10 +33,5 @@ export const NEXT_STEP_CHECK = "cluster.next-step";
 /** "Do not stop vault-0" */
 export function prohibitionOf({ kind, nodes }: Instruction): string {
   if (kind === "peers.json") return "Do not recover with peers.json";
-  if (kind === "discard") return "Do not discard data";
-  return `Do not ${kind} ${nodes.length === 0 ? "any node" : nodes.join(", ")}`;
-}
-
-export function losesData(kind: ManualRemedy): boolean {
-  return kind === "wipe" || kind === "peers.json" || kind === "discard";
+  return `Do not ${REMEDIES[kind].act(nodes.length === 0 ? "any node" : nodes.join(", "))}`;
 }

@@ -1,4 +1,47 @@
-/** What a person or a runbook may do to a node, and a problem may forbid. `start` keeps the node's data. */
-export const REMEDIES = ["step-down", "restart", "remove", "peers.json", "sighup", "unseal", "start"] as const;
+/** The remedies that a problem can forbid. Runbooks and JSON name them. `start` keeps the node's data. */
+export const FORBIDDABLE_REMEDIES = [
+  "step-down",
+  "restart",
+  "remove",
+  "peers.json",
+  "sighup",
+  "unseal",
+  "start",
+] as const;
 
-export type Remedy = (typeof REMEDIES)[number];
+export type ForbiddableRemedy = (typeof FORBIDDABLE_REMEDIES)[number];
+
+/** What a person or a runbook may do to nodes. `join` starts an empty node. `discard` gives up data, and touches no node. */
+export type Remedy = ForbiddableRemedy | "stop" | "wipe" | "join" | "discard";
+
+type RemedyTraits = {
+  /** Follows "Do not". */
+  readonly act: (target: string) => string;
+  /** The prohibitions that withhold it. */
+  readonly blockedBy: readonly ForbiddableRemedy[];
+  /** It brings a node back with the data that the node has, or it gives data up. */
+  readonly data?: "keeps" | "loses";
+};
+
+export const REMEDIES: Readonly<Record<Remedy, RemedyTraits>> = {
+  // With auto-unseal, a start unseals.
+  start: { act: (target) => `start ${target}`, blockedBy: ["unseal"], data: "keeps" },
+  restart: { act: (target) => `restart ${target}`, blockedBy: ["restart", "unseal"], data: "keeps" },
+  unseal: { act: (target) => `unseal ${target}`, blockedBy: ["unseal"], data: "keeps" },
+  stop: { act: (target) => `stop ${target}`, blockedBy: ["restart"] },
+  join: { act: (target) => `join ${target}`, blockedBy: ["unseal"] },
+  remove: { act: (target) => `remove ${target} from raft`, blockedBy: ["remove"] },
+  wipe: { act: (target) => `wipe ${target}`, blockedBy: ["restart", "remove", "unseal"], data: "loses" },
+  "peers.json": { act: () => "use `peers.json`", blockedBy: ["peers.json"], data: "loses" },
+  discard: { act: () => "discard data", blockedBy: [], data: "loses" },
+  "step-down": { act: () => "force a step-down", blockedBy: ["step-down"] },
+  sighup: { act: (target) => `send SIGHUP to ${target}`, blockedBy: ["sighup"] },
+};
+
+export function keepsData(remedy: Remedy): boolean {
+  return REMEDIES[remedy].data === "keeps";
+}
+
+export function losesData(remedy: Remedy): boolean {
+  return REMEDIES[remedy].data === "loses";
+}

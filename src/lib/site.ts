@@ -41,6 +41,12 @@ export function siteOf({ commands, keyHolders, raftPath }: Site = {}, source?: P
   return Object.keys(site).length === 0 ? undefined : site;
 }
 
+/** Adds what was read from the StatefulSet. A site without one stays as it is. */
+export function withOperator(site: Site | undefined, facts: OperatorFacts): Site | undefined {
+  if (site?.placement?.kubernetes === undefined) return site;
+  return { ...site, placement: { ...site.placement, kubernetes: { ...site.placement.kubernetes, ...facts } } };
+}
+
 function placementOf({ nodes, entry, kubernetes: set }: PlacementSource): Placement {
   return {
     nodes: nodes.map(({ name, address, pod = set?.pods?.get(name) }) => ({ name, address, ...(pod && { pod }) })),

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { SETUP_TRAITS } from "../lib/cluster-setup.ts";
 import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
-import { REMEDIES } from "../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES } from "../lib/remedy.ts";
 import { Template } from "./text.ts";
 
 const Condition = z.string().min(1);
@@ -17,7 +17,10 @@ export const ByHandLine = z.union([
       .optional()
       .describe("Leaves the line out for a cluster that is known to be of another kind."),
     remedy: z
-      .union([z.enum(REMEDIES), z.array(z.enum(REMEDIES))], `one of ${REMEDIES.join(", ")}, or a list of them`)
+      .union(
+        [z.enum(FORBIDDABLE_REMEDIES), z.array(z.enum(FORBIDDABLE_REMEDIES))],
+        `one of ${FORBIDDABLE_REMEDIES.join(", ")}, or a list of them`,
+      )
       .optional()
       .describe("What the line has a person do to nodes; default: nothing."),
   }),

@@ -1,4 +1,4 @@
-import { REMEDIES, type Remedy } from "../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../lib/remedy.ts";
 import { SELF, type Annotations } from "./annotations.ts";
 import type { MaskedText } from "./expression/mask-values.ts";
 import { splitTemplate } from "./expression/split-template.ts";
@@ -65,7 +65,7 @@ function withSentenceEnds(masked: string): string {
   return masked.replaceAll(/_(?=\s\W?[A-Z][a-z])|[a-z](?=\n[A-Z][a-z])/gu, ".");
 }
 
-const REMEDY_PATTERNS: Readonly<Record<Remedy, RegExp>> = {
+const REMEDY_PATTERNS: Readonly<Record<ForbiddableRemedy, RegExp>> = {
   "step-down": /step.down/iu,
   restart: /\bre(?:start|boot)\b/iu,
   remove: /\bremove\b/iu,
@@ -76,13 +76,13 @@ const REMEDY_PATTERNS: Readonly<Record<Remedy, RegExp>> = {
 };
 
 /** A plain `byHand` line is read in an explicit file too, so that a forgotten declaration removes no guard. */
-export function inferRemedies(text: string): readonly Remedy[] {
+export function inferRemedies(text: string): readonly ForbiddableRemedy[] {
   const instructions = text.replaceAll(/\bDo not .*?(?:[.] |$)/gu, "");
-  return REMEDIES.filter((remedy) => REMEDY_PATTERNS[remedy].test(instructions));
+  return FORBIDDABLE_REMEDIES.filter((remedy) => REMEDY_PATTERNS[remedy].test(instructions));
 }
 
 /** Of an expression only the author's words count: its strings and the functions that write commands. */
-export function inferTemplateRemedies(template: string): readonly Remedy[] {
+export function inferTemplateRemedies(template: string): readonly ForbiddableRemedy[] {
   const parts = splitTemplate(template).map((part) => {
     if (part.kind === "text") return part.text;
     const tree = part.kind === "expression" ? parseTree(part.text) : undefined;

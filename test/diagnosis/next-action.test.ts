@@ -3,7 +3,7 @@ import { renderStatus } from "../../src/cli/subcommands/status.ts";
 import type { Evaluation } from "../../src/diagnosis/evaluate.ts";
 import type { Operations } from "../../src/diagnosis/facts/operations.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
-import { siteOf, type Site } from "../../src/lib/site.ts";
+import { siteOf, withOperator, type Site } from "../../src/lib/site.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
 import { certificate, evaluateSketch, member, NOW, type Sketch } from "./cluster-state.ts";
 import { card, pages, surfaces, where } from "./surfaces.ts";
@@ -23,6 +23,13 @@ function evaluate(sketch: Sketch, site: Site = {}, kubernetes?: typeof PODS): Ev
 }
 
 describe("every surface", () => {
+  it("names the sidecar that normally unseals the pod, as a run does", async () => {
+    const evaluation = evaluate(ONE_SEALED, {}, PODS);
+    const texts = await surfaces({ ...evaluation, site: withOperator(evaluation.site, { unsealer: "bank-vaults" }) });
+
+    expect(where(texts, (text) => !text.includes("bank-vaults"))).toEqual([]);
+  });
+
   it.each([
     ["unseal", "vault operator unseal -address=https://vault-2:8200", evaluate(ONE_SEALED)],
     [

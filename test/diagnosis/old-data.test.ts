@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
 import { evaluateCluster } from "../../src/diagnosis/evaluate.ts";
+import { keepsData } from "../../src/lib/remedy.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
@@ -58,7 +59,7 @@ function bringingBack(node, { problems, consequences }) {
     .filter((found) => (found.node ?? node) === node)
     .filter((found) =>
       PROBLEMS.find(({ name }) => name === found.name)
-        .orders.filter(({ orders }) => orders === "unseal" || orders === "restart")
+        .orders.filter(({ orders }) => keepsData(orders))
         .some(({ text }) => found.helps.includes(fill(text, { cluster: "prod", node }))),
     )
     .filter(({ helps }) => /Only ([^:]*):/u.exec(helps)?.[1].includes(node) ?? true)

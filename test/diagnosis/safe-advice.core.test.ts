@@ -14,8 +14,9 @@ const ORDERS = {
   restart: /(?:^|[.?:;,] |\b(?:then|and|or) )(?:restart|reboot)\b|\bfinish the upgrade/iu,
   stop: /SIGKILL|\bkill\b|\bend (?:its|the) process|\bshut\b|\bstop (?:it|them|that one|the (?:others|node|server)|\{node\}|vault-)/iu,
   join: /\blet a node join\b/iu,
-  unseal:
-    /\bbring (?:it back|them back|back the node)|reattach|continue unsealing|(?:^|[.?:;,] |\b(?:then|and|or) )(?:unseal|start (?!the runbook))|holders enter/iu,
+  start:
+    /\bbring (?:it back|them back|back the node)|reattach|(?:^|[.?:;,] |\b(?:then|and|or) )start (?!the runbook)/iu,
+  unseal: /continue unsealing|(?:^|[.?:;,] |\b(?:then|and|or) )unseal|holders enter/iu,
   remove: /\bremoves? (?:it|them|\{node\}|vault-\d)/iu,
   "step-down": /step.down|fail over to/iu,
   sighup: /SIGHUP/u,

@@ -4,7 +4,7 @@ import { adviceAction } from "../../src/diagnosis/next-action.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
-import { REMEDIES, type Remedy } from "../../src/lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../../src/lib/remedy.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { wordingHints } from "../../src/runbook/wording-hints.ts";
@@ -25,10 +25,10 @@ function own(fields: object): Entry {
 }
 
 /** The remedies whose prohibition withholds the procedure. */
-function withheldBy(entry: Entry, inputs: Readonly<Record<string, string>> = {}): readonly Remedy[] {
+function withheldBy(entry: Entry, inputs: Readonly<Record<string, string>> = {}): readonly ForbiddableRemedy[] {
   const flow = flowOf(entry, declarations, inputs);
   const start = { entry, prepared: { inputs } } as Start;
-  return REMEDIES.filter((remedy) => !shortProcedure(start, flow, [remedy]).text.includes("<li>"));
+  return FORBIDDABLE_REMEDIES.filter((remedy) => !shortProcedure(start, flow, [remedy]).text.includes("<li>"));
 }
 
 it.each([
@@ -44,7 +44,7 @@ it.each([
 });
 
 it.each([
-  [{ title: "Reboot it", manual: "-", remedy: { kind: "restart", node: "vault-0" } }, ["restart"]],
+  [{ title: "Reboot it", manual: "-", remedy: { kind: "restart", node: "vault-0" } }, ["restart", "unseal"]],
   [{ title: "Hand over", do: "vault.step-down" }, ["step-down"]],
   [{ title: "Patch it", manual: "-", commands: ["systemctl restart vault"] }, ["restart"]],
   [{ title: '${"Unseal " + inputs.host}', manual: "-" }, ["unseal"]],

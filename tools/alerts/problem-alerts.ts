@@ -1,6 +1,6 @@
 import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
 import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/intentional-seal.ts";
-import { fill, REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/problem.ts";
 import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "../docs/markdown.ts";
@@ -69,7 +69,9 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
 
 /** `labels` is the template's variable for the labels of the problem's series. */
 function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$labels"): string {
-  const not = Object.entries(forbids).map(([remedy, why]) => `No ${REMEDY_LABELS[remedy as Remedy]} now: ${why}.`);
+  const not = Object.entries(forbids).map(
+    ([remedy, why]) => `No ${REMEDY_LABELS[remedy as ForbiddableRemedy]} now: ${why}.`,
+  );
   const series = `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='${name}'}`;
   const rest = orders.reduce((left, { text }) => left.replace(text, ""), helps);
   const safe = `${rest} ${WITHHELD}`.replaceAll(/ +/gu, " ").trim();

@@ -1,4 +1,4 @@
-import { fill, REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/problem.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
@@ -22,7 +22,7 @@ function section(problem: Problem): string {
   const { name, severity, says, helps, forbids = {}, explains = [], runbook, alert, settlesMs } = problem;
   const plain = (text: string): string => fill(text, { cluster: "*cluster*", node: "*node*", mount: "*mount*" });
   const not = Object.entries(forbids).map(
-    ([remedy, why]) => `${REMEDY_LABELS[remedy as Remedy]}, because ${plain(why)}`,
+    ([remedy, why]) => `${REMEDY_LABELS[remedy as ForbiddableRemedy]}, because ${plain(why)}`,
   );
   return [
     `## ${name}`,

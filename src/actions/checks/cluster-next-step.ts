@@ -9,7 +9,7 @@ import { initialHistory } from "../../diagnosis/recovery/current-step.ts";
 import { describeNodes, describeStep, portsOf } from "../../diagnosis/recovery/describe.ts";
 import { remainingNodes } from "../../diagnosis/recovery/effects.ts";
 import { hasFailed, Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
-import { nextStep } from "../../diagnosis/recovery/next-step.ts";
+import { nextStep, restartNeedsKmsTest } from "../../diagnosis/recovery/next-step.ts";
 import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
 import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
@@ -32,7 +32,7 @@ const Input = z.strictObject({
       "How that reading's step ended; `no` at a start says that the nodes may be lost, and at the fix of an error that they need a restart. Without it, the step stays, and `progress` says whether it still applies.",
     ),
   goal: Intent.shape.goal.describe("`leader` is content with an active node; default: `full-strength`."),
-  node: z.string().default("").describe("The node that goes first."),
+  node: z.string().default("").describe("The node that goes first in a step on several nodes."),
   suspects: z
     .enum(["node", "quorum", "nothing"])
     .default("nothing")
@@ -90,6 +90,7 @@ const Output = z.object({
   seal: z.string().describe("`shamir`, the type of the KMS, or `unknown`."),
   auto_unseal: z.boolean().describe("The nodes are known to unseal themselves."),
   kms_works: z.boolean().describe("The KMS was tested or restored, and no step has failed since."),
+  needs_kms_test: z.boolean().describe("A person must test the KMS before a running node is stopped."),
   peers_json: z
     .string()
     .describe("From `copy-data` on, the survivors' `raft/peers.json`. `<…>` is a blank to fill in."),
@@ -255,6 +256,7 @@ function aboutCluster({ cluster, nodes, layout, topology }: Evaluation, context:
     seal: layout?.seal?.type ?? "unknown",
     auto_unseal: context.seal === "auto",
     kms_works: context.history.kms === "works" || context.history.kms === "restored",
+    needs_kms_test: restartNeedsKmsTest(context),
     addresses: nodes
       .filter(({ name }) => name !== topology.entry?.name || topology.entry.kind === "node")
       .map(({ name, address, pod = "" }) => ({ name, address, pod })),

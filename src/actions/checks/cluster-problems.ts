@@ -1,13 +1,19 @@
 import { z } from "zod";
+import { alertActionSelector } from "../../diagnosis/alert-action.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { isAlertOfProblem } from "../../diagnosis/firing.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
 import { SEALED_ON_PURPOSE, upgradeSentence } from "../../diagnosis/intentional-seal.ts";
-import { REMEDIES } from "../../diagnosis/problem.ts";
+import { FORBIDDABLE_REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { asSeenBy, deferToRunInCharge, followSentences } from "../../diagnosis/run-in-charge.ts";
-import { describeForbiddenRemedies, onThisStorage, problemSentence } from "../../diagnosis/status-view.ts";
+import {
+  buildStatusView,
+  describeForbiddenRemedies,
+  onThisStorage,
+  problemSentence,
+} from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { inSentences } from "../shared/preconditions.ts";
@@ -49,9 +55,14 @@ export const clusterProblems = defineCheck({
     helps: z.string().describe("What helps against these problems, one line each; empty if there is none."),
     first_says: z.string().describe("The first line of `says`: the worst problem."),
     first_helps: z.string().describe("What helps against that one."),
+    next: z
+      .string()
+      .describe(
+        "The one thing to do now, as `sealwatch status` gives it. Without a critical problem, it is that of `alert`. May be empty.",
+      ),
     forbidden: z.string().describe("What must not be done now, with the reasons; empty when nothing is forbidden."),
     forbids: z
-      .object(Object.fromEntries(REMEDIES.map((remedy) => [keyOf(remedy), z.string()])))
+      .object(Object.fromEntries(FORBIDDABLE_REMEDIES.map((remedy) => [keyOf(remedy), z.string()])))
       .describe("Why this remedy would do harm now; empty if no known problem forbids it."),
     is: z
       .object(Object.fromEntries(KEYS.map(({ key }) => [key, Verdict])))
@@ -91,11 +102,23 @@ export const clusterProblems = defineCheck({
     const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
     return {
       ...toOutput(evaluation, node, alert.trim()),
+      next: describeNext(evaluation, alert.trim()),
       ...aboutAlert(evaluation, alert.trim()),
       ...aboutOperations(deferToRunInCharge(evaluation), node),
     };
   },
 });
+
+/** Without the command, which only a task with a guard may show in a run. */
+function describeNext(evaluation: Evaluation, alert: string): string {
+  const view = buildStatusView(evaluation);
+  const isCritical = view.problems.some(({ severity }) => severity === "critical");
+  const next = (isCritical ? undefined : alertActionSelector([{ alertname: alert }])?.(view).next) ?? view.next;
+  if (next === undefined) return "";
+  const { title, advice, runbook } = next;
+  const guide = runbook === null || runbook.id === "diagnose" || advice.includes(runbook.id) ? undefined : runbook.id;
+  return [title, advice, guide && `Step by step: the runbook ${guide}.`].filter(Boolean).join(" ");
+}
 
 function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Evaluation, alert: string) {
   const behind = PROBLEMS.filter(
@@ -147,7 +170,7 @@ function toOutput(evaluation: Evaluation, node: string | undefined, ownAlert: st
     first_helps: found[0]?.helps ?? "",
     forbidden: describeForbiddenRemedies(onThisStorage(evaluation, every)),
     forbids: Object.fromEntries(
-      REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(evaluation, remedy, node))]),
+      FORBIDDABLE_REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(evaluation, remedy, node))]),
     ),
     is: Object.fromEntries(KEYS.map(({ name, key }) => [key, verdict(name)])),
     nodes: Object.fromEntries(KEYS.map(({ name, key }) => [key, of(name).flatMap(({ node }) => node ?? [])])),

@@ -5,7 +5,8 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
 import { labeledList } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
-import { hostBetween, openHosts, type Host } from "../shared/host.ts";
+import type { Host } from "../../diagnosis/hosts.ts";
+import { hostBetween, openHosts } from "../shared/host.ts";
 
 const Names = z.array(z.string());
 const SAMPLE_INTERVAL_MS = 2000;

@@ -1,12 +1,20 @@
 import { z } from "zod";
+import type { Host } from "../../diagnosis/hosts.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
-import type { Host } from "../shared/host.ts";
-import { SLOW, formatNumber } from "../shared/latency/causes.ts";
-import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
-import { averageMs, medianMs, metricsBetween, type LatencyFacts, type LeaderMetrics } from "../shared/latency/facts.ts";
-import { measureLatency } from "../shared/latency/measure.ts";
+import { wordCause } from "../../diagnosis/latency/advice.ts";
+import { fill } from "../../diagnosis/problem.ts";
+import { SLOW, formatNumber } from "../../diagnosis/latency/causes.ts";
+import { describeStorage, evaluateLatency, type LatencyVerdict } from "../../diagnosis/latency/verdict.ts";
+import {
+  averageMs,
+  medianMs,
+  metricsBetween,
+  type LatencyFacts,
+  type LeaderMetrics,
+} from "../../diagnosis/latency/measurements.ts";
+import { measureLatency } from "../shared/measure-latency.ts";
 
 /**
  * Measures for a few seconds where a cluster spends its time, and names the likely cause. It reads the server's metrics
@@ -29,6 +37,10 @@ export const latency = defineCheck({
       .describe("From 0 to 1: the share of the request time that the cause explains, or the confidence in it."),
     reason: z.string().describe("Why this is the cause: one sentence with the numbers, without a full stop."),
     finding: z.string().describe("The cause in words and its reason, as a sentence."),
+    advice: z
+      .string()
+      .describe("What to check for `audit`, `storage` and `network`, in the words of `status`; otherwise empty."),
+    cluster_ports: z.array(z.string()).describe("The ports on which the nodes reach each other."),
     others: z
       .string()
       .describe("The other causes with their reasons as text, the likeliest first; empty if there are none."),
@@ -131,13 +143,21 @@ export const latency = defineCheck({
     { path: "sys/storage/raft/configuration", capabilities: ["read"] },
   ],
   read: async (context) => {
-    const { leader, facts } = await measureLatency(context);
-    return resultOf(leader.name, facts, await confirmHealthy(context, leader.name, diagnose(facts)));
+    const { leader, facts, ports } = await measureLatency(context);
+    const verdict = await confirmHealthy(context, leader.name, evaluateLatency(facts));
+    const [likeliest] = verdict.causes;
+    const helps = (likeliest && wordCause(likeliest, leader.name))?.helps ?? "";
+    const advice = fill(helps, { cluster: context.cluster.name, clusterPort: ports.join(", ") });
+    return { ...resultOf(leader.name, facts, verdict), advice, cluster_ports: [...ports] };
   },
 });
 
 /** A leader that is lost after the last probe leaves only fast probes and no metrics, which looks healthy. */
-async function confirmHealthy(context: ActionContext, leader: string, diagnosis: Diagnosis): Promise<Diagnosis> {
+async function confirmHealthy(
+  context: ActionContext,
+  leader: string,
+  diagnosis: LatencyVerdict,
+): Promise<LatencyVerdict> {
   if (diagnosis.cause !== "healthy") return diagnosis;
   const active = await unlessFailed(context, async () => await context.cluster.activeNode(nodeRead(context)));
   if (active?.name === leader) return diagnosis;
@@ -152,7 +172,7 @@ async function confirmHealthy(context: ActionContext, leader: string, diagnosis:
 const QUOTA_SHARE = 0.1;
 const MIN_QUOTA_RATE = 10;
 
-function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
+function resultOf(node: string, facts: LatencyFacts, diagnosis: LatencyVerdict) {
   return {
     node,
     ...diagnosisOutput(diagnosis),
@@ -165,7 +185,7 @@ function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
   };
 }
 
-const HEADLINES: Readonly<Record<Diagnosis["cause"], string>> = {
+const HEADLINES: Readonly<Record<LatencyVerdict["cause"], string>> = {
   healthy: "Normal latency",
   audit: "Audit device",
   storage: "Slow storage",
@@ -178,7 +198,7 @@ const HEADLINES: Readonly<Record<Diagnosis["cause"], string>> = {
   unknown: "Unknown cause",
 };
 
-function diagnosisOutput({ cause, score, reason, causes, local }: Diagnosis) {
+function diagnosisOutput({ cause, score, reason, causes, local }: LatencyVerdict) {
   const rest = causes.slice(1).map((each) => `${each.cause}: ${each.reason}`);
   return {
     cause,
@@ -186,7 +206,7 @@ function diagnosisOutput({ cause, score, reason, causes, local }: Diagnosis) {
     reason,
     finding: `${HEADLINES[cause]}: ${asSentence(reason)}`,
     others: rest.join("; "),
-    causes: causes.map((each) => ({ ...each, score: round(each.score) })),
+    causes: causes.map((each) => ({ cause: each.cause, score: round(each.score), reason: each.reason })),
     local,
   };
 }

@@ -1,4 +1,4 @@
-import { readHosts, type HostReading } from "../../diagnosis/hosts.ts";
+import { readHosts, type Host, type HostReading } from "../../diagnosis/hosts.ts";
 import { maskForeignNodes } from "../../diagnosis/observation.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
@@ -16,16 +16,6 @@ export async function openHosts(context: ActionContext): Promise<() => Promise<r
     return hosts;
   };
 }
-
-/** A machine's load in percent; undefined where the server does not report it. */
-export type Host = {
-  /** Processor time spent working, and spent with nothing to do but wait for a disk. */
-  readonly busyPercent: number | undefined;
-  readonly ioWaitPercent: number | undefined;
-  readonly availableMemoryPercent: number | undefined;
-  readonly usedSwapPercent: number | undefined;
-  readonly fullestDisk: { readonly path: string; readonly usedPercent: number } | undefined;
-};
 
 /** The load between two readings; undefined if both failed. */
 export function hostBetween(before: HostInfo | undefined, after: HostInfo | undefined): Host | undefined {

@@ -1,3 +1,4 @@
+import type { Totals } from "../../diagnosis/latency/measurements.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
@@ -38,9 +39,6 @@ export function parseLabels(text: string): Readonly<Record<string, string>> | un
 function unescape(value: string): string {
   return value.replaceAll(/\\(.)/gu, (_, escaped: string) => (escaped === "n" ? "\n" : escaped));
 }
-
-/** A page of metrics by default name, summed over all labels. */
-export type Totals = ReadonlyMap<string, number>;
 
 const WANTED = /^(?:vault_|process_resident_memory_bytes)/u;
 const REPLICATION = "vault_raft_replication_appendEntries_rpc";

@@ -1,6 +1,6 @@
 import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "../../diagnosis/facts/ceremonies.ts";
 import { objectionsTo, type Objection } from "../../diagnosis/objections.ts";
-import type { Remedy } from "../../diagnosis/problem.ts";
+import type { ForbiddableRemedy } from "../../diagnosis/problem.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";
@@ -157,7 +157,7 @@ function permittedFact(ok: boolean, value: string, text: string): Precondition {
 /** The current problems that forbid a remedy, on this node or in the whole cluster. */
 async function findObjections(
   { cluster, services, signal }: ActionContext,
-  remedy: Remedy,
+  remedy: ForbiddableRemedy,
   node?: string,
 ): Promise<readonly Objection[]> {
   const evaluation = await services.diagnose?.(cluster, { signal });
@@ -168,7 +168,11 @@ async function findObjections(
  * Fails if a current problem forbids the remedy on this node. The value is the sorted names of these problems, so the
  * approval is void if they change.
  */
-export async function remedyPrecondition(context: ActionContext, remedy: Remedy, node: string): Promise<Precondition> {
+export async function remedyPrecondition(
+  context: ActionContext,
+  remedy: ForbiddableRemedy,
+  node: string,
+): Promise<Precondition> {
   const objections = await findObjections(context, remedy, node);
   const names = [...new Set(objections.map(({ name }) => name))].toSorted();
   const text = names.length === 0 ? "no known problem forbids it" : inSentences(objections);

@@ -2,7 +2,7 @@ import { stopwatch, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { FailureError, isTimeout, statusCodeOf, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
-import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
+import { anonymousLookupSelf, tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, updateSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
@@ -21,6 +21,11 @@ export type AuditingStatus = {
    * - `refused`: no device could write the request.
    */
   readonly answer: "answered" | "slow" | "waits" | "late" | "never" | "refused";
+  /**
+   * Set if sealwatch has no token yet, because its login takes seconds. A login writes several times, so `answer` is
+   * that to a read without a token. The first such poll is `new`: by the next, the login has usually ended.
+   */
+  readonly slowLogin?: "new" | "lasting";
 };
 
 const DEADLINE_SHARE = 0.4;
@@ -34,23 +39,45 @@ const RECENT_MS = 60_000;
 export const auditing = defineFact<AuditingStatus>({
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   read: async (reads, before) => {
-    const { cluster, clock, slowly } = reads;
+    const logsIn = reads.cluster.authStats?.().logins === 0;
     const { name: leader } = await reads.active();
-    const result = await reads.auditedRead();
-    const healthMs = (await reads.everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
-    const toAuditing = (read: AuditedRead): AuditingStatus => {
-      const answer = classifyAuditedRead(read);
-      if (answer === "slow") ruleOutSlowNode(leader, read.ms, healthMs);
-      return { leader, answer };
-    };
-    if (result.failure?.reason !== "timeout") return toAuditing(result);
-    const reading = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
-    if (reading !== undefined && "value" in reading) return toAuditing(reading.value);
-    // A terminal command exits before its slow read ends, so it uses the result of the server's.
     const isRecent = before?.value.leader === leader && reads.observation.at - before.at < RECENT_MS;
-    return isRecent && before.value.answer !== "answered" ? before.value : { leader, answer: "waits" };
+    const last = isRecent ? before.value : undefined;
+    const result = await reads.auditedRead();
+    const isLoginSlow = logsIn && (result.failure?.reason === "timeout" || result.ms >= SLOW_REQUEST_MS.page);
+    const node = reads.cluster.node(leader);
+    const read = async (call: CallOptions): Promise<AuditedRead> =>
+      await (isLoginSlow ? readAnonymously : readAudited)(node, reads.clock, call);
+    const first = isLoginSlow ? await read(callBudget(reads, DEADLINE_SHARE)) : result;
+    const answer = await classifyWithSlowRead(reads, { leader, first, read, lastAnswer: last?.answer });
+    return { leader, answer, ...(isLoginSlow && { slowLogin: last?.slowLogin === undefined ? "new" : "lasting" }) };
   },
+  isFirst: ({ slowLogin, answer }) => slowLogin === "new" && answer === "answered",
 });
+
+type AuditedReads = Pick<AuditingStatus, "leader"> & {
+  readonly first: AuditedRead;
+  /** Repeats the first read, if that has timed out. */
+  readonly read: (call: CallOptions) => Promise<AuditedRead>;
+  readonly lastAnswer: AuditingStatus["answer"] | undefined;
+};
+
+async function classifyWithSlowRead(
+  { everyProbe, slowly }: FactReads,
+  { leader, first, read, lastAnswer = "answered" }: AuditedReads,
+): Promise<AuditingStatus["answer"]> {
+  const healthMs = (await everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
+  const classify = (result: AuditedRead): AuditingStatus["answer"] => {
+    const answer = classifyAuditedRead(result);
+    if (answer === "slow") ruleOutSlowNode(leader, result.ms, healthMs);
+    return answer;
+  };
+  if (first.failure?.reason !== "timeout") return classify(first);
+  const reading = slowly("audited read", read);
+  if (reading !== undefined && "value" in reading) return classify(reading.value);
+  // A terminal command exits before its slow read ends, so it uses the result of the server's.
+  return lastAnswer === "answered" ? "waits" : lastAnswer;
+}
 
 /** `sys/health` is not audited. If it takes half as long as the audited read, the delay is not the audit log's. */
 function ruleOutSlowNode(leader: string, auditedMs: number, healthMs: number): void {
@@ -77,8 +104,18 @@ export function classifyAuditError(error: unknown): "refused" | "never" | undefi
 }
 
 export async function readAudited(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
+  return await timeRead(clock, async () => await node.read(tokenLookupSelf, call));
+}
+
+/** The refusal is the response. */
+async function readAnonymously(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
+  const result = await timeRead(clock, async () => await node.read(anonymousLookupSelf, call));
+  return ["denied", "refused"].includes(result.failure?.reason ?? "") ? { ms: result.ms } : result;
+}
+
+async function timeRead(clock: Clock, read: () => Promise<unknown>): Promise<AuditedRead> {
   const elapsed = stopwatch(clock);
-  const result = await node.read(tokenLookupSelf, call).then(
+  const result = await read().then(
     () => ({}),
     (error: unknown) => ({ failure: toFailure(error), sign: classifyAuditError(error) }),
   );

@@ -8,6 +8,7 @@ import { dependencies } from "./dependencies.ts";
 import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
 import { notForwarding } from "./forwarding.ts";
 import { kmsKeys } from "./kms-keys.ts";
+import { latency } from "./latency.ts";
 import { machines } from "./machines.ts";
 import { balancers, layout } from "./layout.ts";
 import { addresses, members } from "./members.ts";
@@ -22,7 +23,6 @@ import { keyService, shares } from "./seal.ts";
 import { secretAges } from "./secret-ages.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
-import { storageSpeed } from "./storage-speed.ts";
 import { storageWaits } from "./storage-waits.ts";
 import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
 import { writes } from "./writes.ts";
@@ -44,6 +44,7 @@ export const FACTS = {
   keyringSince,
   keyService,
   kmsKeys,
+  latency,
   layout,
   leaderless,
   leaseCount,
@@ -65,7 +66,6 @@ export const FACTS = {
   secretAges,
   servedIndex,
   shares,
-  storageSpeed,
   storageWaits,
   writes,
 };

@@ -47,7 +47,7 @@ export function keyFindings(
 ): readonly { detail: string; helps?: string }[] {
   if (keys.length === 0) return [];
   const commands = keys.flatMap(({ command }) => (command === undefined ? [] : [`\`${command}\``]));
-  const helps = `Do not restart any node. Unless the key's owner intended this, run: ${commands.join("; ")}`;
+  const helps = `Do not restart any node. Pause automatic restarts. Unless the key's owner intended this, run: ${commands.join("; ")}`;
   const detail = `${unread === undefined ? "" : "last known: "}${keys.map(({ says }) => says).join(" ")}`;
   return [{ detail: detail.replace(/\.$/u, ""), ...(commands.length > 0 && { helps }) }];
 }

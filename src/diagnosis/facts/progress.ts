@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact, type Dated } from "../fact.ts";
 import { viewOf, type LeaderStatus } from "../leader-status.ts";
+import { FOLLOWER_LAG } from "../limits.ts";
 import type { Observation } from "../observation.ts";
 
 export type Progress = {
@@ -12,11 +13,16 @@ export type Progress = {
 export type NodeProgress = {
   /** The raft index that the node has applied. */
   readonly index: number;
-  /** Since when the index has stood still although the leader was ahead. */
+  /** When the leader was first seen ahead of this very index. */
+  readonly behindSince?: Timestamp | undefined;
+  /** Since when it has stood too long, or too far behind, for entries that are merely on their way. */
   readonly standsSince: Timestamp | undefined;
   /** When it was last seen growing. */
   readonly movedAt?: Timestamp | undefined;
 };
+
+/** A follower learns of a commit only with the leader's next message, and two polls may be a moment apart. */
+const DELIVERY_MS = 4000;
 
 /** Whether each node receives the leader's writes. Needs no token. */
 export const progress = defineFact<Progress>({
@@ -33,11 +39,25 @@ export function updateProgress(
     const index = status?.leader?.raftAppliedIndex;
     if (membership === "stranger" || index === undefined) return [];
     const last = before?.value.nodes[name];
-    const stands = last?.index === index && isBehind(index, leaderIndex) && isBehind(index, before?.value.leaderIndex);
-    const movedAt = lastMove(last, index, at);
-    return [[name, { index, movedAt, standsSince: stands ? (last.standsSince ?? at) : undefined }] as const];
+    const wasBehind = last?.index === index && isBehind(index, before?.value.leaderIndex);
+    const earlier = wasBehind ? { behindSince: before?.at, ...last } : undefined;
+    return [[name, { index, movedAt: lastMove(last, index, at), ...lagOf(index, leaderIndex, earlier, at) }] as const];
   });
   return { leaderIndex, nodes: Object.fromEntries(entries) };
+}
+
+/** `earlier` is the last poll's progress, if the node was behind at the same index then. */
+function lagOf(
+  index: number,
+  leaderIndex: number | undefined,
+  earlier: NodeProgress | undefined,
+  at: Timestamp,
+): Pick<NodeProgress, "behindSince" | "standsSince"> {
+  if (!isBehind(index, leaderIndex)) return { standsSince: undefined };
+  if (earlier === undefined) return { behindSince: at, standsSince: undefined };
+  const { behindSince = at, standsSince } = earlier;
+  const isOverdue = at - behindSince >= DELIVERY_MS || (leaderIndex ?? 0) - index >= FOLLOWER_LAG.alert;
+  return { behindSince, standsSince: standsSince ?? (isOverdue ? at : undefined) };
 }
 
 /** Undefined unless the leader itself reports it. */

@@ -1,7 +1,8 @@
 import { idleDevices, isBlocked } from "../facts/audit.ts";
 import { defineProblem, type ClusterState } from "../problem.ts";
 import { hangsAtHealth } from "../unresponsive-leader.ts";
-import { findStorageErrors, hasSlowReads } from "../storage-errors.ts";
+import { findStorageErrors } from "../storage-errors.ts";
+import { measuredDelay } from "./slow-requests.ts";
 
 /** While one device blocks, the others write little too. */
 const FEW_REQUESTS = 2;
@@ -13,7 +14,7 @@ export const auditDeviceBlocks = defineProblem({
   traits: { recovery: "leader", affectsRequests: true },
   says: "An audit device is blocked on {node}: requests to {cluster} take 10 s or more, or hang.",
   helps: [
-    "Restore the reader of its pipe or socket, or its disk.<vault> On HashiCorp's Vault you can also remove the device with `vault audit disable`, which then takes up to 60 s.</vault>",
+    "Unblock the audit device: restore the reader of its pipe or socket, or its disk.<vault> On HashiCorp's Vault you can also remove the device with `vault audit disable`, which then takes up to 60 s.</vault>",
     {
       orders: "stop",
       text: "If a disk (audit log or data) hangs only on {node} and two other nodes are unsealed, kill the process of {node} with SIGKILL: another node takes over within seconds.",
@@ -30,11 +31,11 @@ export const auditDeviceBlocks = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 60_000,
   needs: ["auditing"],
-  doubt: (state) => (waitsForStorage(state) ? "requests wait for the storage; fix that first" : undefined),
+  doubt: (state) => (hasOtherCause(state) ? "requests are slow or fail for another reason; fix that first" : undefined),
   find: (state) => {
     const { auditing, last, nodes } = state;
     const { leader } = auditing;
-    if (!isBlocked(auditing) || waitsForStorage(state)) return [];
+    if (!isBlocked(auditing) || hasOtherCause(state)) return [];
     // `sys/health` is not audited. If that hangs too, the whole node hangs.
     if (hangsAtHealth(nodes, leader)) return [];
     const devices = last.auditDevices === undefined ? [] : idleDevices(last.auditDevices.value, FEW_REQUESTS);
@@ -42,7 +43,8 @@ export const auditDeviceBlocks = defineProblem({
   },
 });
 
-function waitsForStorage(state: ClusterState): boolean {
+function hasOtherCause(state: ClusterState): boolean {
   const { auditing } = state.facts;
-  return "value" in auditing && isBlocked(auditing.value) && (hasSlowReads(state) || findStorageErrors(state).isOutage);
+  if (!("value" in auditing && isBlocked(auditing.value))) return false;
+  return measuredDelay(state) !== undefined || findStorageErrors(state).isOutage;
 }

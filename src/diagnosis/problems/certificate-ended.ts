@@ -8,7 +8,7 @@ export const certificateEnded = defineProblem({
   traits: { doctorRule: "certificate", affectsRequests: true },
   says: "The certificate of {node} has expired: clients of {cluster} cannot connect to it. The node is still running.",
   helps: [
-    "Renew it, unless a new one is on its disk.",
+    "Renew the certificate, unless a new one is on the disk of {node}.",
     {
       orders: "sighup",
       text: "Then send SIGHUP to the process of {node}: it serves the new one, if certificate and key match.",

@@ -7,7 +7,7 @@ export const emptyNode = defineProblem({
   says: "{node} of {cluster} has no data: it has not joined the cluster.",
   helps: [
     "Do not initialise it: that would make a second cluster.",
-    { orders: "unseal", text: "If it had data before, reattach its volume." },
+    { orders: "start", text: "If it had data before, reattach its volume." },
     "If it is new, it joins by itself when its `retry_join` names a running node.",
   ],
   runbook: "sealed-node",

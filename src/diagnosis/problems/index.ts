@@ -29,6 +29,7 @@ import { forwardingFails } from "./forwarding-fails.ts";
 import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
+import { highLatency } from "./high-latency.ts";
 import { injectorFailing } from "./injector-failing.ts";
 import { irrevocableLeases } from "./irrevocable-leases.ts";
 import { issuerExpires } from "./issuer-expires.ts";
@@ -134,6 +135,7 @@ export const PROBLEMS: readonly Problem[] = [
   gaugesWithHost,
   hangingLeader,
   hangingTakeover,
+  highLatency,
   injectorFailing,
   irrevocableLeases,
   issuerExpires,

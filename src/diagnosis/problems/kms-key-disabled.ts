@@ -6,7 +6,8 @@ export const kmsKeyDisabled = defineProblem({
   severity: "critical",
   traits: { recovery: "kms", doctorRule: "kms-keys", hasDoctorCheck: true },
   says: "The KMS key of {cluster} is disabled or unavailable: a node that restarts cannot unseal.",
-  helps: "Do not restart any node. Have the key's owner restore the same key: a new key of that name decrypts nothing.",
+  helps:
+    "Do not restart any node. Pause automatic restarts. Then have the key's owner restore the same key: a new key of that name decrypts nothing.",
   runbook: "kms-unavailable",
   alert: "VaultKmsKeyDisabled",
   hasOwnRule: true,

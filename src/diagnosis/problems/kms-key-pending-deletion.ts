@@ -6,7 +6,8 @@ export const kmsKeyPendingDeletion = defineProblem({
   severity: "critical",
   traits: { doctorRule: "kms-keys", hasDoctorCheck: true },
   says: "The KMS key of {cluster} is scheduled for deletion: no node can unseal, and data and snapshots are lost with it.",
-  helps: "Do not restart any node. Have the key's owner cancel the deletion and enable the key.",
+  helps:
+    "Do not restart any node. Pause automatic restarts. Then have the key's owner cancel the deletion and enable the key.",
   runbook: "kms-unavailable",
   alert: "VaultKmsKeyPendingDeletion",
   hasOwnRule: true,

@@ -21,6 +21,7 @@ export const leaderWritesNothing = defineProblem({
   },
   explains: [
     "audit-device-blocks",
+    "high-latency",
     "mount-degraded",
     "mount-failing",
     "mount-slow",

@@ -11,7 +11,7 @@ export const majorityLost = defineProblem({
   says: "Too few nodes of {cluster} are available: there is no leader, and all requests fail.",
   helps: [
     {
-      orders: "unseal",
+      orders: "start",
       at: "closed-nodes",
       text: "Start the stopped nodes with their data, and unseal them.",
     },

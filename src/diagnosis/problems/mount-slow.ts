@@ -1,6 +1,7 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
+import { namedCause } from "../latency/advice.ts";
 import { keyOf } from "../outcomes/counters.ts";
 import { MIN_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
 import { limitFindings } from "../outcomes/describe.ts";
@@ -10,6 +11,9 @@ const MIN_MS = 40_000;
 
 /** A leader gives up only when its requests have ended, and lets new ones wait until then. */
 const WHILE_HANGING = { "step-down": "every request would hang until those to {mount} have ended" };
+
+/** A login writes about five times. A request that takes far longer waits for its own backend too. */
+const WAITS_PER_REQUEST = 10;
 
 const NO_NAMESPACE = "the server does not report their namespace";
 
@@ -29,7 +33,10 @@ export const mountSlow = defineProblem({
   find: (state) => {
     const hangs = hanging(state.outcomes, state);
     const keys = new Set(hangs.map(({ mount = "" }) => keyOf(mount)));
-    return limitFindings([...hangs, ...slow(state.outcomes).filter(({ mount = "" }) => !keys.has(keyOf(mount)))]);
+    return limitFindings([
+      ...hangs,
+      ...slow(state.outcomes, state).filter(({ mount = "" }) => !keys.has(keyOf(mount))),
+    ]);
   },
 });
 
@@ -63,13 +70,15 @@ function hanging(outcomes: Outcomes, { last, nodes }: ClusterState): readonly Fi
   ];
 }
 
-function slow(outcomes: Outcomes): readonly Finding[] {
+function slow(outcomes: Outcomes, state: ClusterState): readonly Finding[] {
+  const shared = namedCause(state);
   return Object.entries(outcomes.times).flatMap(([key, { usual, slow: spent }]) => {
     if (spent === undefined) return [];
     if (spent.requests < MIN_WAITING || spent.until - spent.since < MIN_MS) return [];
     const mean = meanMs(spent);
     const detail = `${(mean / 1000).toFixed(1)} s on average, usually ${Math.ceil(meanMs(usual))} ms`;
     const hangsNow = mean >= HANGS_MS && spent.until === outcomes.readAt;
-    return [{ mount: pathOf(outcomes, key), detail, ...(!hangsNow && { forbids: {} }) }];
+    const cause = shared !== undefined && mean <= WAITS_PER_REQUEST * shared.waitMs ? shared.advice : {};
+    return [{ mount: pathOf(outcomes, key), detail, ...cause, ...(!hangsNow && { forbids: {} }) }];
   });
 }

@@ -10,7 +10,7 @@ export const noStandby = defineProblem({
   severity: "warning",
   traits: { protectsQuorum: true },
   says: "{cluster} has no healthy standby to take over from {node}.",
-  helps: [{ orders: "unseal", at: "closed-nodes", text: "Start and unseal a standby." }],
+  helps: [{ orders: "start", at: "closed-nodes", text: "Start and unseal a standby." }],
   forbids: { restart: "no other node can take over" },
   runbook: "diagnose",
   alert: "VaultNoStandby",

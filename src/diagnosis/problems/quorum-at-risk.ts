@@ -9,7 +9,7 @@ export const quorumAtRisk = defineProblem({
   says: "{cluster} is up, but one more failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",
-    { orders: "unseal", text: "Bring back the node that is unavailable, with its data." },
+    { orders: "start", text: "Bring back the node that is unavailable, with its data." },
     { orders: "remove", text: "Remove it from raft only when its machine is gone for good." },
   ],
   forbids: { restart: "{cluster} would lose quorum" },

@@ -1,5 +1,6 @@
 import { isBlocked } from "../facts/audit.ts";
-import { defineProblem } from "../problem.ts";
+import { namedCause } from "../latency/advice.ts";
+import { defineProblem, type ClusterState, type Finding } from "../problem.ts";
 import { hasSlowReads } from "../storage-errors.ts";
 
 const BY_STORAGE = {
@@ -15,14 +16,23 @@ export const slowRequests = defineProblem({
   traits: { affectsRequests: true },
   says: "{node} takes a second or more for even a small audited request to {cluster}.",
   helps:
-    "Check the disk of the audit log, and the reader of each audit pipe or socket. If they are healthy, the runbook high-latency measures where the time goes.",
+    "Look for a slow audit device: check the disk of the audit log, and the reader of each audit pipe or socket. If they are healthy, the runbook high-latency measures where the time goes.",
   runbook: "audit-device-failure",
   alert: "VaultAuditBlocked",
   settlesMs: 120_000,
   needs: ["auditing"],
   find: (state) => {
     const { leader: node, answer } = state.auditing;
-    if (hasSlowReads(state)) return answer === "slow" || isBlocked(state.auditing) ? [{ node, ...BY_STORAGE }] : [];
-    return answer === "slow" ? [{ node }] : [];
+    const cause = measuredDelay(state);
+    const isSlow = answer === "slow" || (isBlocked(state.auditing) && cause !== undefined);
+    return isSlow ? [{ node, ...(cause ?? namedCause(state)?.advice) }] : [];
   },
 });
+
+/** What else delays a read with a token, so that its timeout does not show a blocked audit device. */
+export function measuredDelay(state: ClusterState): Finding | undefined {
+  if (hasSlowReads(state)) return BY_STORAGE;
+  const { auditing } = state.facts;
+  // A read that has waited as long as for a device that blocks is not merely slow.
+  return "value" in auditing && auditing.value.answer === "waits" ? namedCause(state)?.advice : undefined;
+}

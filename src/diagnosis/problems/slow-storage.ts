@@ -1,24 +1,30 @@
-import { SLOW_WRITE_MS } from "../limits.ts";
+import { SLOW_STORAGE } from "../latency/advice.ts";
 import { defineProblem } from "../problem.ts";
-import { waitingForSlowStorage } from "../storage-errors.ts";
+import { slowStorageMs, waitingForSlowStorage } from "../storage-errors.ts";
 import { topologyOf } from "../topology.ts";
 
+/** Only without raft, which has timers of its own. */
 export const slowStorage = defineProblem({
   name: "slow-storage",
   severity: "warning",
   traits: { affectsRequests: true },
-  says: "The storage of {cluster} is slow, and requests wait for it.",
-  helps: "Check the storage's load, locks and disks, and the network to it. Another leader would wait just as long.",
+  ...SLOW_STORAGE,
   runbook: "high-latency",
-  explains: ["mount-slow"],
+  explains: ["mount-slow", "high-latency"],
   alert: "VaultStorageSlow",
   settlesMs: 300_000,
-  doubt: ({ facts: { storageSpeed } }) => ("unknown" in storageSpeed ? storageSpeed.unknown : undefined),
+  doubt: (state) => {
+    const { latency } = state.facts;
+    if ((topologyOf(state).storage ?? "raft") === "raft") return undefined;
+    if ("unknown" in latency) return latency.unknown;
+    return Object.keys(latency.value.totals).some((name) => name.startsWith("vault_barrier_"))
+      ? undefined
+      : `cannot time the storage of ${latency.value.leader}: its metrics have no vault_barrier_get; see that no telemetry prefix_filter hides it`;
+  },
   find: (state) => {
-    const { storageSpeed } = state.facts;
-    const slow = (["write", "read"] as const).flatMap((kind) => {
-      const ms = "value" in storageSpeed ? storageSpeed.value?.[kind].recent?.ms : undefined;
-      return ms !== undefined && ms >= SLOW_WRITE_MS.withoutRaft ? [`a ${kind} takes ${Math.round(ms)} ms`] : [];
+    const slow = (["write", "read"] as const).flatMap((wait) => {
+      const ms = slowStorageMs(state, wait);
+      return ms === undefined ? [] : [`a ${wait} takes ${Math.round(ms)} ms`];
     });
     const waiting = waitingForSlowStorage(state);
     if (waiting.length > 0) slow.push(`status calls take seconds on ${waiting.join(", ")}`);

@@ -19,6 +19,7 @@ export const storageDown = defineProblem({
     "forwarding-fails",
     "hanging-leader",
     "hanging-takeover",
+    "high-latency",
     "majority-sealed",
     "mount-degraded",
     "mount-failing",

@@ -8,7 +8,7 @@ export const unheardMember = defineProblem({
   says: "A member of {cluster} does not answer its leader: it is sealed, stopped or disconnected.",
   helps: [
     "Run `vault status` on its machine.",
-    { orders: "unseal", at: "closed-nodes", text: "Then start or unseal it." },
+    { orders: "start", at: "closed-nodes", text: "Then start or unseal it." },
     "sealwatch has only one address and cannot ask it.",
   ],
   runbook: "diagnose",

@@ -14,7 +14,7 @@ export const unseenLeader = defineProblem({
   helps: [
     "Ask each node from another machine: `vault status -address=…`. If one says that it is active, fix the network between sealwatch and the nodes.",
     {
-      orders: "unseal",
+      orders: "start",
       at: "closed-nodes",
       text: "If none answers there either, bring back the nodes with the data that they have.",
     },

@@ -8,7 +8,7 @@ export const voteWithoutNode = defineProblem({
   says: "Raft of {cluster} counts the vote of a member that does not answer and is not a configured node.",
   helps: [
     { orders: "remove", text: "If its machine is gone for good, the runbook lost-member removes it from raft." },
-    { orders: "unseal", text: "If its machine can return, bring it back, and name it in clusters[].nodes." },
+    { orders: "start", text: "If its machine can return, bring it back, and name it in clusters[].nodes." },
   ],
   runbook: "lost-member",
   alert: "VaultVoteWithoutNode",

@@ -11,7 +11,7 @@ export const votelessNodes = defineProblem({
   says: "The unsealed nodes of {cluster} are non-voters and cannot elect a leader: all requests fail.",
   helps: [
     {
-      orders: "unseal",
+      orders: "start",
       at: "closed-nodes",
       text: "Start and unseal the nodes that have a vote, with the data that they have.",
     },

@@ -57,8 +57,9 @@ function withRole(node: RecoveryNode, { excluded, peers }: History): RecoveryNod
   return peers?.stage === "started" && peers.survivors.includes(node.name) ? { ...node, role: "voter" } : node;
 }
 
+/** The node that people came for changes no step unless it is suspected, or each entrance would begin with another. */
 function rankOf({ name, role }: RecoveryNode, intent: Intent): number {
-  return name === intent.node ? 0 : role === "voter" ? 1 : 2;
+  return name === intent.node && intent.suspects === "node" ? 0 : role === "voter" ? 1 : 2;
 }
 
 /** The nodes that keep the cluster from its full strength. */

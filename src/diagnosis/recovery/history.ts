@@ -16,7 +16,7 @@ const Names = z.array(z.string()).readonly().default([]);
 export const Intent = z.object({
   /** `leader` is content with an active node. */
   goal: z.enum(["full-strength", "leader"]).optional(),
-  /** The node that people came for. It goes first. */
+  /** The node that people came for. It goes first among the nodes of a step. */
   node: z.string().optional(),
   /** People came because `node`, or the quorum, may be lost for good. So they are asked that before a start. */
   suspects: z.enum(["node", "quorum"]).optional(),

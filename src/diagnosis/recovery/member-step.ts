@@ -94,7 +94,7 @@ function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
   // A lone survivor is rarely the only voter, so people who suspect a loss are first asked about the others.
   const asksFirst =
     intent.suspects === "quorum" && history.gone.length === 0 && nodes.filter(runsWithData).length === 1;
-  if (isQuorumLost && (isCertain || asksFirst) && intent.node !== node.name) return undefined;
+  if (isQuorumLost && (isCertain || asksFirst)) return undefined;
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
 }
 

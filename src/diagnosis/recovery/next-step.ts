@@ -59,6 +59,11 @@ function needsKmsTest(context: RecoveryContext, { kind, nodes, subject }: Recove
   );
 }
 
+/** The same guard for a restart that other work plans, such as an upgrade. */
+export function restartNeedsKmsTest(context: RecoveryContext): boolean {
+  return needsKmsTest(context, { kind: "restart", nodes: [] });
+}
+
 function respectDecisions({ seals, history }: RecoveryContext): RecoveryStep | undefined {
   if (seals.some(({ node }) => node === undefined)) return { kind: "stay-sealed", nodes: [] };
   return history.isAbandoned === true ? DONE : undefined;
@@ -69,7 +74,7 @@ function fixProblem(order: RecoveryState["problems"][number]["order"]): Rule {
     const problem = context.problems.find((each) => each.order === order);
     if (problem === undefined) return undefined;
     const step = { kind: "fix", nodes: [], subject: "problem", problem: problem.name } as const;
-    // The others are causes themselves, or have nothing to do with a node's errors.
+    // Problems of another order are causes themselves, or have nothing to do with a node's errors.
     if (order !== "leader") return step;
     const suspects = problem.node === undefined ? unsealedVoters(context) : [problem.node];
     return fixError(context, step, suspects) ?? step;
@@ -137,7 +142,7 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "rejoin",
 ];
 
-/** A node that only needs a start comes before one that needs a fix too. But it would meet an error that several have. */
+/** A node that only needs a start comes first. But an error that several nodes share would stop that node too. */
 function rankOf(context: RecoveryContext, step: RecoveryStep): number {
   if (!fixesCause(step)) return MEMBER_ORDER.indexOf(step.kind);
   const sharing = withSameCause(context, [...step.nodes, ...without(namesOf(context.members), step.nodes)]);
@@ -169,7 +174,11 @@ function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
   }
   if (first === undefined || !SHARED.has(first.kind)) return first;
   const same = steps.filter(({ kind, subject }) => kind === first.kind && subject === first.subject);
-  return { ...first, nodes: same.flatMap(({ nodes }) => nodes) };
+  const isWanted = (name: string): number => Number(name === context.intent.node);
+  return {
+    ...first,
+    nodes: same.flatMap(({ nodes }) => nodes).toSorted((left, right) => isWanted(right) - isWanted(left)),
+  };
 }
 
 /** Every member that can come back has had its steps by now. */

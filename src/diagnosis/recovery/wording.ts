@@ -1,5 +1,5 @@
 import type { NodeCommand } from "../../lib/node-command.ts";
-import type { Remedy } from "../../lib/remedy.ts";
+import type { ForbiddableRemedy } from "../../lib/remedy.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 type Wording = {
@@ -10,7 +10,7 @@ type Wording = {
   /** Only a command that needs no confirmation. A pod cannot stay stopped, and its restart has a gate. */
   readonly command?: { readonly hosts: NodeCommand; readonly pods?: NodeCommand };
   /** The remedy that it orders in spite of a general prohibition. */
-  readonly overrides?: Remedy;
+  readonly overrides?: ForbiddableRemedy;
 };
 
 const READ_LOG = { hosts: "log", pods: "log" } as const;

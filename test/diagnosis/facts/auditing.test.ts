@@ -7,12 +7,21 @@ import type { VaultNode } from "../../../src/vault/node.ts";
 
 /** Polls a leader whose audited read takes so long, and waits 3 s for it. */
 async function resultAfter(tookMs: number, before?: Omit<AuditingStatus, "leader">, healthMs = 5) {
+  return (await poll(tookMs, { before, healthMs })).answer;
+}
+
+/** With `logins`, sealwatch logs in by itself, and has done that so often. */
+async function poll(tookMs: number, { before, healthMs = 5, logins, anonymousMs = 2 }) {
   let now = 0;
-  const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
-    now += Math.min(tookMs, timeoutMs);
-    if (tookMs > timeoutMs) throw new FailureError({ reason: "timeout", retryable: true, message: "no answer" });
+  const read = async ({ token }, { timeoutMs }: { timeoutMs: number }) => {
+    const ms = token === "none" ? anonymousMs : tookMs;
+    now += Math.min(ms, timeoutMs);
+    if (ms > timeoutMs) throw new FailureError({ reason: "timeout", retryable: true, message: "no answer" });
+    if (token === "none") throw new FailureError({ reason: "denied", retryable: false, message: "no token" });
   };
   const reads = {
+    timeoutMs: 7500,
+    cluster: { node: () => ({ read }), authStats: logins === undefined ? undefined : () => ({ logins }) },
     observation: { at: 0 },
     clock: { now: () => now },
     active: async () => ({ name: "vault-0" }),
@@ -21,7 +30,7 @@ async function resultAfter(tookMs: number, before?: Omit<AuditingStatus, "leader
     everyProbe: async () => [{ node: { name: "vault-0" }, healthMs }],
     slowly: () => undefined,
   } as unknown as FactReads;
-  return (await auditing.read(reads, before && { at: 0, value: { leader: "vault-0", ...before } })).answer;
+  return await auditing.read(reads, before && { at: 0, value: { leader: "vault-0", ...before } });
 }
 
 it.each([
@@ -39,6 +48,20 @@ it("does not blame auditing for a delay that an unaudited request has too", asyn
 it("goes on calling reads slow until the one that outlasts this poll has ended", async () => {
   expect(await resultAfter(5000, { answer: "slow" })).toBe("slow");
   expect(await resultAfter(5000, { answer: "answered" })).toBe("waits");
+});
+
+it("does not take a slow login for a blocked device, and gives the login until a second poll", async () => {
+  const first = await poll(5000, { logins: 0 });
+  const second = await poll(5000, { logins: 0, before: first });
+
+  expect([first, second].map(auditing.isFirst)).toEqual([true, false]);
+  expect(second).toMatchObject({ answer: "answered", slowLogin: "lasting" });
+});
+
+it("finds a blocked device without a token, if that is why the login hangs", async () => {
+  const status = await poll(5000, { logins: 0, anonymousMs: 5000 });
+
+  expect([status.answer, auditing.isFirst(status)]).toEqual(["waits", false]);
 });
 
 it.each([

@@ -1,5 +1,5 @@
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import type { Remedy } from "../../../src/diagnosis/problem.ts";
+import type { ForbiddableRemedy } from "../../../src/diagnosis/problem.ts";
 import type { RunningPrometheus } from "../../support/prometheus.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
 
@@ -16,7 +16,7 @@ export type Incident = {
   /** Problems that are true as well. No other may be reported beside it. */
   readonly beside?: readonly string[];
   /** What made it worse when it was tried on a real server. */
-  readonly harmful?: readonly Remedy[];
+  readonly harmful?: readonly ForbiddableRemedy[];
   /** What the runbook must find, where it says so in its own words; default: the problem's sentence. */
   readonly finding?: string;
   /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */

@@ -1,6 +1,6 @@
 import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { Problem, Remedy } from "../../../src/diagnosis/problem.ts";
+import type { Problem, ForbiddableRemedy } from "../../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { isWithdrawn } from "../../../src/runs/engine/guard.ts";
@@ -66,7 +66,7 @@ function isWaiting(run: LoadedRun["run"]): boolean {
 }
 
 /** By what a call or a command is known that does it. */
-const MARKS: Readonly<Record<Remedy, RegExp>> = {
+const MARKS: Readonly<Record<ForbiddableRemedy, RegExp>> = {
   "step-down": /step-down/u,
   restart: /restart/u,
   remove: /remove-peer/u,
@@ -76,7 +76,7 @@ const MARKS: Readonly<Record<Remedy, RegExp>> = {
 };
 
 /** Picks the offers that do one of these. */
-export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): readonly string[] {
+export function harmfulOffers({ offered }: Opened, harmful: readonly ForbiddableRemedy[]): readonly string[] {
   return offered.filter((offer) => harmful.some((remedy) => MARKS[remedy].test(offer)));
 }
 
@@ -118,7 +118,7 @@ async function reportedNames({ prometheus, alertmanager }: IncidentFixture): Pro
 }
 
 /** Names what `sealwatch status` says must not be done now. */
-export async function forbiddenNow(fixture: IncidentFixture): Promise<readonly Remedy[]> {
+export async function forbiddenNow(fixture: IncidentFixture): Promise<readonly ForbiddableRemedy[]> {
   const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
   return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { policyFor } from "../../../src/actions/policy.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { MEMBERS_POLICY } from "../../../src/actions/shared/raft.ts";
-import { losesData } from "../../../src/lib/manual-remedy.ts";
+import { losesData } from "../../../src/lib/remedy.ts";
 import { findSecret } from "../../../src/lib/secret.ts";
 import { isRequired } from "../../../src/lib/vault-policy.ts";
 import type { Library } from "../../../src/runbook/library.ts";

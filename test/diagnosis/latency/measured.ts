@@ -1,4 +1,4 @@
-import type { LatencyFacts, LeaderMetrics, TimeSpent } from "../../../src/actions/shared/latency/facts.ts";
+import type { LatencyFacts, LeaderMetrics, TimeSpent } from "../../../src/diagnosis/latency/measurements.ts";
 
 /** So many of something that took so long each. */
 export function times(count: number, ms: number): TimeSpent {
@@ -17,6 +17,7 @@ export const CALM: LeaderMetrics = {
   begunWrites: 100,
   disk: times(100, 2),
   replication: times(200, 3),
+  heartbeats: times(0, 0),
   seal: times(0, 0),
   sealUnreachableMs: 0,
   leases: { count: 900, perSecond: 0.4, queue: 0, revokedPerSecond: 0 },

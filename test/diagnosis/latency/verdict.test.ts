@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
-import { diagnose } from "../../../src/actions/shared/latency/diagnosis.ts";
+import { evaluateLatency } from "../../../src/diagnosis/latency/verdict.ts";
 import type {
   InFlightSummary,
   Follower,
   LatencyFacts,
   OwnRequests,
-} from "../../../src/actions/shared/latency/facts.ts";
-import { measured, times } from "./latency-facts.ts";
+} from "../../../src/diagnosis/latency/measurements.ts";
+import { measured, times } from "./measured.ts";
 
 const HANGING: OwnRequests = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [], unanswered: 2 } };
 const SLOW_READS: OwnRequests = { health: { ms: [2, 3], unanswered: 0 }, read: { ms: [900, 800], unanswered: 0 } };
@@ -380,7 +380,7 @@ const CASES: readonly Case[] = [
 
 describe("the diagnosis of slow requests", () => {
   it.each(CASES)("is $cause for $name", ({ facts, cause, reason, local }) => {
-    const diagnosis = diagnose(facts);
+    const diagnosis = evaluateLatency(facts);
 
     expect(diagnosis.cause).toBe(cause);
     if (reason !== undefined) expect(diagnosis.reason).toMatch(reason);
@@ -388,7 +388,7 @@ describe("the diagnosis of slow requests", () => {
   });
 
   it("ranks causes that compete, with what each explains", () => {
-    const { causes } = diagnose(
+    const { causes } = evaluateLatency(
       measured({
         requests: times(20, 1000),
         audit: times(40, 300),
@@ -405,12 +405,12 @@ describe("the diagnosis of slow requests", () => {
   });
 
   it("calls nothing local when no other node can be compared", () => {
-    expect(diagnose(measured({}, { worked: "unanswered", own: HANGING, followers: [] })).local).toBe(false);
+    expect(evaluateLatency(measured({}, { worked: "unanswered", own: HANGING, followers: [] })).local).toBe(false);
   });
 
   it.each([0, 1, 2, 3])("evaluates the same facts the same, whatever their order (%i)", (turn) => {
     const own = { health: { ms: [2, 900, 3], unanswered: 0 }, read: { ms: [4, 5, 900], unanswered: 0 } };
     const turned = { ...own, read: { ...own.read, ms: [...own.read.ms.slice(turn), ...own.read.ms.slice(0, turn)] } };
-    expect(diagnose(measured({}, { own: turned })).cause).toBe("healthy");
+    expect(evaluateLatency(measured({}, { own: turned })).cause).toBe("healthy");
   });
 });

@@ -1,14 +1,14 @@
-import { stopwatch } from "../../../lib/clock.ts";
-import { FailureError } from "../../../lib/failure.ts";
-import { matchRaftMembers } from "../../../lib/raft.ts";
-import { sysMounts } from "../../../vault/endpoints/mounts.ts";
-import { sysHostInfo, sysInFlightReq, sysMetrics, type HostInfo } from "../../../vault/endpoints/server.ts";
-import { tokenLookupSelf } from "../../../vault/endpoints/tokens.ts";
-import type { VaultNode } from "../../../vault/node.ts";
-import type { ActionContext } from "../../action.ts";
-import { nodeRead, pause, unlessFailed } from "../calls.ts";
-import { hostBetween } from "../host.ts";
-import { readTotals, replicationTo, type Totals } from "../metrics.ts";
+import { stopwatch } from "../../lib/clock.ts";
+import { FailureError } from "../../lib/failure.ts";
+import { clusterPorts, matchRaftMembers } from "../../lib/raft.ts";
+import { sysMounts } from "../../vault/endpoints/mounts.ts";
+import { sysHostInfo, sysInFlightReq, sysMetrics, type HostInfo } from "../../vault/endpoints/server.ts";
+import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import type { ActionContext } from "../action.ts";
+import { nodeRead, pause, unlessFailed } from "./calls.ts";
+import { hostBetween } from "./host.ts";
+import { readTotals, replicationTo } from "./metrics.ts";
 import {
   summarizeInFlight,
   metricsBetween,
@@ -19,7 +19,8 @@ import {
   type InFlightSample,
   type MetricsFailure,
   type RequestTimings,
-} from "./facts.ts";
+  type Totals,
+} from "../../diagnosis/latency/measurements.ts";
 
 /**
  * The time between the two readings of the metrics. It is about half of a step's 10 s, because each reading may take
@@ -33,7 +34,11 @@ const WINDOW_MS = 4500;
 const ROUND_MS = 500;
 const ROUNDS_MS = 3000;
 
-type LatencyMeasurement = { readonly leader: VaultNode; readonly facts: LatencyFacts };
+type LatencyMeasurement = {
+  readonly leader: VaultNode;
+  readonly facts: LatencyFacts;
+  readonly ports: readonly string[];
+};
 
 /** Measures a cluster for a few seconds, and only reads. Throws `no-leader`. */
 export async function measureLatency(context: ActionContext): Promise<LatencyMeasurement> {
@@ -41,11 +46,11 @@ export async function measureLatency(context: ActionContext): Promise<LatencyMea
   const leader = await cluster.activeNode(nodeRead(context));
   const others = cluster.nodes.filter(({ name }) => name !== leader.name);
   const begun = clock.now();
-  const [first, rounds, mounts, raftIdOf] = await Promise.all([
+  const [first, rounds, mounts, { raftIdOf, ports }] = await Promise.all([
     takeReading(context, leader, others),
     probeInRounds(context, { leader, others }),
     tryRead(context, async () => await leader.read(sysMounts, nodeRead(context))),
-    readRaftIds(context, leader),
+    readMembers(context, leader),
   ]);
   await pause(context, begun + WINDOW_MS - clock.now());
   // Metrics that failed once are not requested again: the failure is the result. The same goes for a follower, which
@@ -59,6 +64,7 @@ export async function measureLatency(context: ActionContext): Promise<LatencyMea
     typeof pages === "string" ? undefined : requestsOnMount(pages, mount);
   return {
     leader,
+    ports,
     facts: {
       seconds,
       worked: typeof pages === "string" ? pages : metricsBetween(pages),
@@ -72,14 +78,19 @@ export async function measureLatency(context: ActionContext): Promise<LatencyMea
   };
 }
 
+type RaftMembers = { readonly raftIdOf: (node: VaultNode) => string; readonly ports: readonly string[] };
+
 /**
  * The leader's metrics name followers by their ids in raft, which may be random. Without raft's list (another storage,
  * or a policy that does not allow the read), the configured id has to do.
  */
-async function readRaftIds(context: ActionContext, leader: VaultNode): Promise<(node: VaultNode) => string> {
+async function readMembers(context: ActionContext, leader: VaultNode): Promise<RaftMembers> {
   const listed = await unlessFailed(context, async () => await leader.raftConfiguration(nodeRead(context)));
   const { pairs } = matchRaftMembers(context.cluster.nodes, listed?.servers ?? []);
-  return ({ name, raftNodeId }) => pairs.find(({ node }) => node.name === name)?.member.nodeId ?? raftNodeId;
+  return {
+    raftIdOf: ({ name, raftNodeId }) => pairs.find(({ node }) => node.name === name)?.member.nodeId ?? raftNodeId,
+    ports: clusterPorts(listed?.servers),
+  };
 }
 
 /** The metrics of all nodes that responded, at one moment. */

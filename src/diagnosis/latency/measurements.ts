@@ -1,6 +1,8 @@
-import type { InFlightRequest } from "../../../vault/endpoints/server.ts";
-import type { Host } from "../host.ts";
-import type { Totals } from "../metrics.ts";
+import type { InFlightRequest } from "../../vault/endpoints/server.ts";
+import type { Host } from "../hosts.ts";
+
+/** A page of metrics by default name, summed over all labels. */
+export type Totals = ReadonlyMap<string, number>;
 
 /** How often an operation ran in the window, and its total time. */
 export type TimeSpent = { readonly count: number; readonly ms: number };
@@ -25,6 +27,8 @@ export type LeaderMetrics = {
   readonly disk: TimeSpent;
   /** Round trips to the followers, including their disk writes. */
   readonly replication: TimeSpent;
+  /** Round trips to the followers that touch no disk. */
+  readonly heartbeats: TimeSpent;
   /** Calls to the seal, which may be a KMS. */
   readonly seal: TimeSpent;
   /**
@@ -111,7 +115,7 @@ export function medianMs({ ms }: RequestTimings): number | undefined {
 const DEVICE = /^vault_audit_(?<name>.+)_log_(?:request|response)_count$/u;
 
 /** Two readings of one node's metrics, `seconds` apart. */
-type MetricsWindow = { readonly before: Totals; readonly after: Totals; readonly seconds: number };
+export type MetricsWindow = { readonly before: Totals; readonly after: Totals; readonly seconds: number };
 
 export function metricsBetween(between: MetricsWindow): LeaderMetrics {
   const { after, seconds } = between;
@@ -131,6 +135,7 @@ export function metricsBetween(between: MetricsWindow): LeaderMetrics {
     begunWrites: Math.max(0, delta(between, "vault_raft_apply")),
     disk: spent("vault_raft_leader_dispatchLog"),
     replication: spent("vault_raft_replication_appendEntries_rpc"),
+    heartbeats: spent("vault_raft_replication_heartbeat"),
     seal: spent("vault_seal_encrypt_time", "vault_seal_decrypt_time"),
     sealUnreachableMs: now("vault_seal_unreachable_time"),
     leases: {

@@ -1,5 +1,5 @@
-import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../../../diagnosis/limits.ts";
-import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type TimeSpent } from "./facts.ts";
+import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../limits.ts";
+import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type TimeSpent } from "./measurements.ts";
 
 /**
  * The thresholds for "slow", as averages over a few seconds. They come from two readings of sum and count, because the
@@ -59,6 +59,8 @@ export type Cause = {
   readonly cause: "audit" | "storage" | "network" | "leases" | "client" | "backend" | "kms" | "memory";
   readonly score: number;
   readonly reason: string;
+  /** For the `storage` of raft: whose disk is slow. */
+  readonly disk?: "leader" | "followers";
 };
 
 /** Tests each possible cause against its own numbers. `slow` says whether requests are slow at all. */
@@ -111,10 +113,14 @@ function hangingAudit(facts: LatencyFacts): Cause[] {
 
 /**
  * With no free processor, everything waits for CPU time. `sys/health` measures just that wait, so an operation that
- * takes hardly longer is not slow in itself.
+ * takes hardly longer is not slow in itself. Only a known load rules that out.
  */
 function waitsForCpu(ms: number, facts: LatencyFacts): boolean {
-  return lacksCpu(facts) && ms < 2 * (medianMs(facts.own.health) ?? 0);
+  return mayLackCpu(facts) && ms < 2 * (medianMs(facts.own.health) ?? 0);
+}
+
+function mayLackCpu({ host }: LatencyFacts): boolean {
+  return (host?.busyPercent ?? MACHINE.busy) >= MACHINE.busy;
 }
 
 /** A machine can be too busy to report its load in time. Then a slow `sys/health` is the sign. */
@@ -126,13 +132,13 @@ function lacksCpu({ own, host }: LatencyFacts): boolean {
 /**
  * A device writes one record at a time. If more requests finish per second than a slow device could log, the device is
  * not slow: requests queue because one client keeps every processor busy. `sys/health` skips that queue and may still
- * be fast.
+ * be fast. What was not measured does not rule that out.
  */
 function queuesBehindClient(requests: TimeSpent, facts: LatencyFacts): boolean {
   const { seconds, crowd } = facts;
   const isCrowded =
-    crowd !== undefined && crowd.atOnce >= OVERLOAD.atOnce && (crowd.busiest?.share ?? 0) >= OVERLOAD.share;
-  return isCrowded && lacksCpu(facts) && requests.count * SLOW.auditMs > seconds * 1000;
+    crowd === undefined || (crowd.atOnce >= OVERLOAD.atOnce && (crowd.busiest?.share ?? 0) >= OVERLOAD.share);
+  return isCrowded && mayLackCpu(facts) && requests.count * SLOW.auditMs > seconds * 1000;
 }
 
 function slowAudit({ audit, requests, slowestDevice }: LeaderMetrics, facts: LatencyFacts): Cause[] {
@@ -151,23 +157,39 @@ function slowAudit({ audit, requests, slowestDevice }: LeaderMetrics, facts: Lat
   ];
 }
 
-function slowCommits({ commits, disk, replication, writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
-  const { followers } = facts;
+function slowCommits(worked: LeaderMetrics, facts: LatencyFacts): Cause[] {
+  const { commits, disk, writes, requests } = worked;
   const commitMs = averageMs(commits);
   if (commitMs < SLOW.commitMs || waitsForCpu(commitMs, facts)) return [];
   const score = requests.count === 0 ? 0.5 : shareOfRequestTime(writes, requests);
-  const [ownMs, wayMs] = [averageMs(disk), averageMs(replication)];
-  const theirMs = followers.flatMap((each) => (each.disk === undefined ? [] : [averageMs(each.disk)]));
-  const slowest = Math.max(0, ...theirMs);
+  const { diskMs, isReported, tripMs } = timeFollowers(worked, facts);
   const took = `Raft commit ${formatNumber(commitMs)} ms`;
+  const own = `leader disk ${formatNumber(averageMs(disk))} ms`;
+  const theirs = `follower disk ${formatNumber(diskMs)} ms`;
   // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
-  const isCause = (diskMs: number): boolean => diskMs >= commitMs / 3;
-  if (isCause(ownMs)) return [{ cause: "storage", score, reason: `${took} (leader disk ${formatNumber(ownMs)} ms)` }];
-  if (isCause(slowest))
-    return [{ cause: "storage", score, reason: `${took} (follower disk ${formatNumber(slowest)} ms)` }];
-  const known = theirMs.length === 0 ? "" : `, follower disk ${formatNumber(slowest)} ms`;
-  const reason = `${took} (round trip ${formatNumber(wayMs)} ms, leader disk ${formatNumber(ownMs)} ms${known})`;
-  return [{ cause: "network", score, reason }];
+  const isCause = (ms: number): boolean => ms >= commitMs / 3;
+  if (isCause(averageMs(disk))) return [{ cause: "storage", disk: "leader", score, reason: `${took} (${own})` }];
+  if (isCause(diskMs) && (isReported || !isCause(tripMs)))
+    return [{ cause: "storage", disk: "followers", score, reason: `${took} (${theirs})` }];
+  const reason = `${took} (round trip ${formatNumber(tripMs)} ms, ${own}${isReported ? `, ${theirs}` : ""})`;
+  return isCause(tripMs) ? [{ cause: "network", score, reason }] : [];
+}
+
+/**
+ * Splits the time of replication into the followers' disks and the network. Vault's standbys do not report their disks,
+ * but a heartbeat takes the same way as a write, and touches no disk. With neither, both times are 0.
+ */
+function timeFollowers(
+  { replication, heartbeats }: LeaderMetrics,
+  { followers }: LatencyFacts,
+): { readonly diskMs: number; readonly isReported: boolean; readonly tripMs: number } {
+  const reported = followers.flatMap(({ disk }) => (disk === undefined ? [] : averageMs(disk)));
+  const isReported = reported.length > 0;
+  const restOf = (ms: number): number => Math.max(0, averageMs(replication) - ms);
+  if (heartbeats.count === 0)
+    return { diskMs: Math.max(0, ...reported), isReported, tripMs: isReported ? averageMs(replication) : 0 };
+  const tripMs = averageMs(heartbeats);
+  return { diskMs: isReported ? Math.max(...reported) : restOf(tripMs), isReported, tripMs };
 }
 
 function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
@@ -177,12 +199,13 @@ function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): C
   return [{ cause: "storage", score: requests.count === 0 ? 0.5 : shareOfRequestTime(writes, requests), reason }];
 }
 
-function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
+function slowReads({ reads, requests, hasRaft }: LeaderMetrics, facts: LatencyFacts): Cause[] {
   const readMs = averageMs(reads);
   if (readMs < SLOW.storageReadMs || waitsForCpu(readMs, facts)) return [];
   return [
     {
       cause: "storage",
+      ...(hasRaft && { disk: "leader" as const }),
       score: requests.count === 0 ? 0.5 : shareOfRequestTime(reads, requests),
       reason: `storage read ${formatNumber(readMs)} ms (average of ${reads.count})`,
     },

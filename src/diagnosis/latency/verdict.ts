@@ -6,10 +6,10 @@ import {
   medianMs,
   type LatencyFacts,
   type RequestTimings,
-} from "./facts.ts";
+} from "./measurements.ts";
 
 /** Why a cluster is slow. `causes` has the likeliest first. */
-export type Diagnosis = {
+export type LatencyVerdict = {
   readonly cause: Cause["cause"] | "healthy" | "unknown";
   readonly score: number;
   /** One sentence with the numbers, without a full stop. */
@@ -22,16 +22,25 @@ export type Diagnosis = {
 /**
  * A disk, a processor or an audit device belongs to one node. Leases, clients and the KMS would follow the leadership.
  */
-const CAN_BE_LOCAL: readonly Diagnosis["cause"][] = ["audit", "storage", "memory", "unknown"];
+const CAN_BE_LOCAL: readonly LatencyVerdict["cause"][] = ["audit", "storage", "memory", "unknown"];
 
-export function diagnose(facts: LatencyFacts): Diagnosis {
+export function evaluateLatency(facts: LatencyFacts): LatencyVerdict {
   const slow = isSlow(facts);
-  const causes = [...findCauses(facts, slow)].sort((left, right) => right.score - left.score);
+  const causes = rankCauses(facts, slow);
   const [first] = causes;
   if (first === undefined && !slow)
     return { cause: "healthy", score: 1, reason: describeHealthy(facts), causes, local: false };
   const { cause, score, reason } = first ?? { cause: "unknown" as const, score: 0, reason: nothingFound(facts) };
   return { cause, score, reason, causes, local: CAN_BE_LOCAL.includes(cause) && isLocal(cause, facts) };
+}
+
+/** For a cluster that is known to be slow. */
+export function likeliestCause(facts: LatencyFacts): Cause | undefined {
+  return rankCauses(facts, true)[0];
+}
+
+function rankCauses(facts: LatencyFacts, slow: boolean): readonly Cause[] {
+  return findCauses(facts, slow).toSorted((left, right) => right.score - left.score);
 }
 
 function isSlow(facts: LatencyFacts): boolean {
@@ -47,7 +56,7 @@ function isSlow(facts: LatencyFacts): boolean {
   );
 }
 
-function isLocal(cause: Diagnosis["cause"], { own, followers, worked }: LatencyFacts): boolean {
+function isLocal(cause: LatencyVerdict["cause"], { own, followers, worked }: LatencyFacts): boolean {
   if (followers.length === 0) return false;
   if (cause === "storage" && typeof worked !== "string") {
     const ownIsSlow = averageMs(worked.disk) >= SLOW.diskMs;

@@ -5,7 +5,7 @@ import {
   metricsBetween,
   requestsOnMount,
   spentOn,
-} from "../../../src/actions/shared/latency/facts.ts";
+} from "../../../src/diagnosis/latency/measurements.ts";
 import { readTotals } from "../../../src/actions/shared/metrics.ts";
 import { settle } from "../../support/contracts/action.contract.ts";
 

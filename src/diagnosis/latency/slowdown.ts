@@ -1,0 +1,83 @@
+/* Compares how long an operation takes with its own past. */
+import type { Timestamp } from "../../lib/clock.ts";
+import { averageMs, type TimeSpent } from "./measurements.ts";
+
+/** Consecutive intervals in which an operation was slow. Intervals without one do not interrupt it. */
+type Slowdown = {
+  /** The usual time before it began. */
+  readonly usualMs: number;
+  readonly count: number;
+  readonly since: Timestamp;
+  /** It is no longer chance. From then on it is not learned as usual. */
+  readonly isConfirmed: boolean;
+};
+
+export type Timing = {
+  readonly usualMs: number;
+  /** How many intervals make up `usualMs`. */
+  readonly intervals: number;
+  /** Of the last interval that had an operation; undefined if there was none lately. */
+  readonly recent?: { readonly ms: number; readonly at: Timestamp } | undefined;
+  readonly slowdown?: Slowdown | undefined;
+};
+
+/** What one operation did between two readings of the counters. */
+export type Interval = {
+  readonly spent: TimeSpent;
+  readonly from: Timestamp;
+  readonly to: Timestamp;
+  /** Clients do not notice a shorter time, however unusual it is. */
+  readonly noticeableMs: number;
+  /** The times are the server's own medians. No earlier reading could confirm them, so they count at once. */
+  readonly isEstimate: boolean;
+};
+
+const TIMES_USUAL = 10;
+
+/** With fewer, an operation has no usual time yet. */
+export const KNOWN_INTERVALS = 4;
+
+/** Half an hour of scrapes. */
+const REMEMBERED_INTERVALS = 120;
+
+/** Two scrapes, so that one stall, such as an election or a snapshot, confirms nothing. */
+const CONFIRMED_MS = 25_000;
+const CONFIRMED_COUNT = 3;
+
+/** Bridges the pauses between the writes of a quiet cluster. */
+const RECENT_MS = 120_000;
+
+/** The workload has changed for good. The alerts have absolute thresholds, and go on. */
+const NEW_NORMAL_MS = 86_400_000;
+
+export function updateTiming(before: Timing, interval: Interval): Timing {
+  const { spent, to, noticeableMs } = interval;
+  const { usualMs, intervals, slowdown } = before;
+  if (spent.count === 0) return to - (before.recent?.at ?? 0) < RECENT_MS ? before : { usualMs, intervals };
+  const recent = { ms: averageMs(spent), at: to };
+  const limitMs = Math.max(noticeableMs, TIMES_USUAL * (slowdown?.usualMs ?? usualMs));
+  // Half of the limit keeps a slowdown going, so that it does not flap at the limit.
+  const isUsual = intervals < KNOWN_INTERVALS || recent.ms < (isSlow(before) ? limitMs / 2 : limitMs);
+  if (isUsual) return { ...learn(before, recent.ms), recent };
+  const longer = extendSlowdown(before, interval);
+  if (to - longer.since >= NEW_NORMAL_MS) return { usualMs: recent.ms, intervals, recent };
+  // Bursts that come again and again raise the usual time, but no single one does that by much.
+  const usual = longer.isConfirmed ? { usualMs: longer.usualMs, intervals } : learn(before, limitMs);
+  return { ...usual, recent, slowdown: longer };
+}
+
+function extendSlowdown({ usualMs, slowdown }: Timing, { spent, from, to, isEstimate }: Interval): Slowdown {
+  if (slowdown === undefined) return { usualMs, count: spent.count, since: from, isConfirmed: isEstimate };
+  const count = slowdown.count + spent.count;
+  const hasLasted = count >= CONFIRMED_COUNT && to - slowdown.since >= CONFIRMED_MS;
+  return { ...slowdown, count, isConfirmed: slowdown.isConfirmed || hasLasted };
+}
+
+function learn({ usualMs, intervals }: Timing, ms: number): Timing {
+  const count = Math.min(intervals + 1, REMEMBERED_INTERVALS);
+  return { usualMs: usualMs + (ms - usualMs) / count, intervals: count };
+}
+
+export function isSlow({ slowdown }: Timing): boolean {
+  return slowdown?.isConfirmed === true;
+}
