@@ -23,7 +23,7 @@ tests:
     people: [{ at: mend, after: 10m, abort: the key's owner takes over }]
     expect:
       outcome: aborted
-      says: [Do not restart any node.]
+      says: [Restore KMS access., Pause automatic restarts.]
 
   - name: a problem that can no longer be checked is not gone
     cluster: { faults: [{ ceremony: root token }] }

@@ -75,7 +75,7 @@ steps:
         - when: result.count > 0
           say: |
             ${result.says}
-            ${result.helps}
+            ${result.next}
         - elseWhen: lost_sight
           say: sealwatch can no longer check the problem. `sealwatch status` says why.
         - else: No problem is left.

@@ -33,7 +33,7 @@ tests:
 
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
-    people: [{ at: way, answer: "no" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "no" }]
     expect: { reaches: [way, no_data], outcome: stopped, says: [vault-2 is not listening, Do not initialize any node.] }
 
   - name: all nodes are sealed
@@ -48,13 +48,18 @@ tests:
       - { when: "each[0].key_shares", after: 10s, do: [{ unseal: [vault-1, vault-2] }] }
     expect: { outcome: resolved, neverReaches: [way], cluster: { sealed: [] } }
 
+  - name: stopped nodes are started before anybody is asked about a loss
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: start_node, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }]
+    expect: { neverReaches: [way], outcome: resolved, commands: [systemctl start openbao] }
+
   - name: the majority is lost, and comes back with its data
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
       - { when: bring_back, after: 20s, do: [{ start: vault-1 }] }
       - { when: bring_back, after: 40s, do: [{ unseal: vault-1 }] }
-      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
-    people: [{ at: way, answer: "yes" }]
+      - { when: start_node, nth: 2, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect:
       reaches: [way, bring_back, start_node, done]
       neverReaches: [each, stop, peers, numbers, step_down]
@@ -62,6 +67,7 @@ tests:
       says: ["Do not wipe, initialize, remove or upgrade vault-0", "Failure tolerance: 1."]
       saysNot: [peers.json]
       commands:
+        - systemctl start openbao
         - systemctl start openbao
         - bao operator unseal -address=https://vault-1.prod.example:8200
         - bao operator unseal -address=https://vault-2.prod.example:8200
@@ -88,7 +94,7 @@ tests:
       - { when: cause, after: 20s, do: [{ thaw: [vault-1, vault-2] }] }
       - { when: lead, do: [{ stop: [vault-1, vault-2] }] }
       - { when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
-    people: [{ at: way, answer: "yes" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect:
       reaches: [cause, way, bring_back, done]
       outcome: resolved
@@ -98,14 +104,15 @@ tests:
     changes:
       - { when: cause, after: 20s, do: [{ stop: [vault-1, vault-2] }] }
       - { when: bring_back, after: 10s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
-    people: [{ at: way, answer: "yes" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect: { reaches: [cause, way, bring_back, done], outcome: resolved }
 
   - name: a survivor is sealed, and the lost come back sealed too
     cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
     changes:
-      - { when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
-    people: [{ at: way, answer: "yes" }]
+      - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] }
+      - { when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect: { reaches: [way, bring_back, done], outcome: resolved, says: ["Failure tolerance: 1."] }
 
   - name: the lost nodes are gone for good, and the survivor is led back to three voters
@@ -116,6 +123,7 @@ tests:
       - { when: joined, nth: 1, after: 10s, do: [{ empty: vault-1 }, { join: vault-1 }, { unseal: vault-1 }] }
       - { when: joined, nth: 2, after: 10s, do: [{ empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }] }
     people:
+      - { at: start_node, answer: gone }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: replace, answer: replace }
@@ -130,6 +138,7 @@ tests:
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: stop, after: 20s, do: [{ stop: vault-0 }] }]
     people:
+      - { at: start_node, answer: gone }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: stop, answer: prod }
@@ -143,6 +152,7 @@ tests:
       - { when: stop, after: 20s, do: [{ stop: [vault-0, vault-1] }] }
       - { when: peers, after: 20s, do: [{ recover: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
     people:
+      - { at: start_node, answer: gone }
       - { at: way, answer: "yes" }
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
@@ -157,12 +167,14 @@ tests:
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
       - { when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }
-      - { when: start_node, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+      - { when: gone, after: 10s, do: [{ start: vault-2 }, { unseal: vault-2 }] }
+    people: [{ at: start_node, answer: gone }]
     expect: { neverReaches: [copies], outcome: resolved, saysNot: [peers.json] }
 
   - name: without a copy, no survivor is stopped
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     people:
+      - { at: start_node, answer: gone }
       - { at: way, skip: we do not know }
       - { at: bring_back, skip: None of them starts }
       - { at: copies, skip: the storage makes copies by itself }
@@ -174,10 +186,12 @@ tests:
       - { when: stop, after: 20s, do: [{ stop: vault-0 }] }
       - {
           when: start_node,
+          nth: 2,
           after: 10s,
           do: [{ start: [vault-0, vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }],
         }
     people:
+      - { at: start_node, answer: gone }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: peers, skip: vault-1 was found in another rack }
@@ -383,6 +397,7 @@ tests:
     people:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
+      - { at: start_node, answer: gone }
       - { at: way, answer: "yes" }
     expect:
       calls: [vault.step-down on vault-0]
@@ -417,7 +432,7 @@ tests:
   - name: most nodes run, and most voters do not
     cluster: { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }]
-    people: [{ at: way, answer: "yes" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect:
       outcome: resolved
       says: ["vault-1, vault-2 are not listening. Can 1 of them come back"]
@@ -431,7 +446,7 @@ tests:
           after: 10s,
           do: [{ start: [vault-2, vault-3, vault-4] }, { unseal: [vault-2, vault-3, vault-4] }],
         }
-    people: [{ at: way, answer: "yes" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect: { outcome: resolved, saysNot: [peers.json] }
 
   - name: an ordered StatefulSet waits for its first pod
@@ -501,18 +516,19 @@ tests:
     cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
     changes:
       - { when: "each[0].key_shares", after: 10s, do: [{ unseal: vault-0 }] }
-    people: [{ at: way, answer: "no" }, { at: copies, abort: the owner first }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "no" }, { at: copies, abort: the owner first }]
     expect: { reaches: [way, "each[0].key_shares"], outcome: aborted }
 
   - name: with auto-unseal nobody is asked for key shares
     cluster: { seal: awskms, faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: bring_back, after: 20s, do: [{ start: [vault-1, vault-2] }] }]
-    people: [{ at: way, answer: "yes" }]
+    people: [{ at: start_node, answer: gone }, { at: way, answer: "yes" }]
     expect: { outcome: resolved, saysNot: [key holders] }
 
   - name: on Kubernetes the claims are retained, and no file is written unless the pods were stopped
     cluster: { kubernetes: {}, faults: [{ stop: [vault-1, vault-2] }] }
     people:
+      - { at: start_node, answer: gone }
       - { at: way, answer: "yes" }
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
@@ -521,6 +537,7 @@ tests:
       neverReaches: [peers]
       outcome: stopped
       commands:
+        - kubectl get pods -n vault -o wide
         - kubectl get pods -n vault -o wide
         - kubectl exec -it -n vault vault-1 -- bao operator unseal
         - kubectl exec -it -n vault vault-2 -- bao operator unseal

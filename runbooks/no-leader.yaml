@@ -55,7 +55,7 @@ names:
   on_raft: nodes.ha == "raft" && (nodes.storage == "raft" || !nodes.voters_assumed)
   clocks: steps.clocks
   ports: steps.ports
-  cluster_port: steps.?next.?cluster_ports.orValue(["8201"])[0]
+  cluster_ports: steps.?next.?cluster_ports.orValue(["8201"])
   host: steps.host
   unreported_hosts: host.untold_names + host.disk_unknown_names + host.cpu_unknown_names + host.memory_unknown_names
   # Too few unsealed nodes are explanation enough.
@@ -112,7 +112,7 @@ steps:
         examined: 'interrupted && !has(steps.step_down) ? steps.attempts.examined : "yes"'
     steps:
       - use: recovery-loop
-        with: { suspects: quorum, fixes_election: false, session: "${steps.attempts.session}" }
+        with: { fixes_election: false, session: "${steps.attempts.session}" }
         ids: { settle: election, now: seal_now }
       - id: leadership
         stop:
@@ -216,7 +216,7 @@ steps:
                 commands:
                   - ${logCommand("")}
                   - { when: "!steps.k8s.configured", run: chronyc tracking }
-                  - { when: on_raft, run: "nc -vz OTHER_NODE ${cluster_port}" }
+                  - { when: on_raft, run: "nc -vz OTHER_NODE ${cluster_ports}" }
                   - { when: on_raft, run: df -h RAFT_PATH }
                 ifSkipped: ${inputs.cluster} stays without a stable leader. The run ends, unless the election may need a voter that is down.
                 help:

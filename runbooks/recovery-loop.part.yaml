@@ -2,7 +2,7 @@
 explicit: true
 inputs:
   goal: { type: enum, options: [full-strength, leader], default: full-strength, description: Where it ends. }
-  node: { type: string, pattern: ".*", default: "", description: The node that goes first. }
+  node: { type: string, pattern: ".*", default: "", description: It goes first in a step on several nodes. }
   suspects:
     { type: enum, options: [nothing, node, quorum], default: nothing, description: What is asked about before a start. }
   spare: { type: string, pattern: ".*", default: "", description: A node that stays down while there is a leader. }
@@ -26,12 +26,11 @@ names:
   # A dry run has one round, and would otherwise never show the call.
   removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
   needs_shares: "!next.auto_unseal"
-  # On the usual way out of a lost quorum, one task starts the nodes and unseals them.
-  also_unseals: inputs.suspects == "quorum" && for_quorum && needs_shares
+  # When people bring back a lost quorum, one task starts the nodes and unseals them.
+  also_unseals: for_quorum && needs_shares
   awaits_shares: also_unseals && result.awaits_shares
   # Two survivors need each other's vote, so the newer data wins. Of three, two with older data can elect a leader.
   minority_loss: 'next.nodes.size() > 2 ? ", and perhaps those that most survivors lack" : ""'
-  kms_test: kmsTestCommand("", next.seal)
   has_version: next.version != ""
   install_first: has_version && !in_pods
   # Only its kubelet ends a pod, so an eviction on such a host never finishes.
@@ -167,35 +166,13 @@ steps:
               until: result.progress == "done"
               progress: "${result.reason}\n${result.advice}"
 
-          - id: works
-            title: Does the KMS work?
-            when: kind == "test-kms"
-            ask:
-              - ${next.reason} Without its KMS, a node stays sealed or exits at startup.
-              - &kms_test Test the key with a node's own identity. Its `seal` stanza names both.
-              - &kms_command { when: kms_test != "", say: "```\n${kms_test}\n```" }
-              - warning: Do not restart unsealed nodes.
-            answer: { type: bool }
-            labels: { "yes": It works, "no": It fails }
-            help: &kms_help
-              - "- A node's log has the KMS error: `${logCommand(next.node)}`"
-              - "- Do not wake the holders of recovery keys: those cannot unseal."
-              - "- The runbook kms-unavailable has the fix for each error, and the rescue if the key is destroyed."
-          - id: restore_kms
-            title: Restore KMS access
-            when: kind == "fix-kms"
-            manual:
-              - ${next.reason}
-              - when: next.seal == "transit"
-                say: Start and unseal the transit server, and check that the seal's token has not expired.
-              - else: Have the key's owner restore the same key, and the nodes' access to it.
-              - *kms_test
-              - *kms_command
-              - warning: Do not restart unsealed nodes.
-            offer: kms-unavailable
-            labels: { done: It works, skip: Cannot fix it }
-            ifSkipped: The recovery ends here. No node can unseal until the KMS works.
-            help: *kms_help
+          - use: kms-test
+            when: kind in ["test-kms", "fix-kms"]
+            with:
+              task: '${kind == "test-kms" ? "test" : "restore"}'
+              reason: ${next.reason}
+              seal: ${next.seal}
+              node: ${next.node}
 
           - id: inspect
             title: ${next.title}

@@ -40,7 +40,9 @@ tests:
 
   - name: on Kubernetes the pod is deleted, and a skipped restart is not resolved
     cluster: { kubernetes: {}, seal: awskms }
-    people: [{ at: "each[0].restart", skip: tomorrow }]
+    people:
+      - { at: "each[0].works", answer: "yes" }
+      - { at: "each[0].restart", skip: tomorrow }
     expect: { outcome: stopped, commands: [kubectl delete pod vault-1 -n vault], saysNot: [comes back sealed] }
 
   - name: a sealed node comes first

@@ -45,6 +45,8 @@ steps:
       offer: diagnose
     steps:
       - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: &node { node: "${node}" } }
+      - use: kms-guard
+        with: { node: "${node}", unfinished: "Fix that, and start this runbook again." }
       - id: restart
         title: Restart `${node}`
         remedy: { kind: restart, node: "${node}" }

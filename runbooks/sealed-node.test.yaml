@@ -465,14 +465,14 @@ tests:
   - name: two nodes have exited without their transit server, and are started once it works
     cluster: { seal: transit, faults: [{ stop: vault-1 }, { kms: down }, { stop: vault-2 }] }
     changes:
-      - { when: kms.returns, do: [{ kms: up }] }
-      - { when: kms.start_node, after: 20s, do: [{ start: [vault-1, vault-2] }] }
+      - { when: restore_kms, do: [{ kms: up }] }
+      - { when: start_node, nth: 2, after: 20s, do: [{ start: [vault-1, vault-2] }] }
     people:
-      - { at: kms.state, answer: unreachable }
-      - { at: kms.freeze, confirm: true }
-      - { at: kms.returns, skip: it is unsealed }
+      - { at: start_node, skip: it does not start }
+      - { at: works, answer: "no" }
+      - { at: restore_kms, confirm: true }
     expect:
-      neverReaches: [kms.works, kms.back]
+      neverReaches: [way]
       outcome: resolved
       says: [The KMS works.]
       saysNot: [they retry]

@@ -42,10 +42,7 @@ names:
   needs_care: intent_unknown || sealed_on_purpose || upgrade_open || shares_rejected || spared.size() > 0
   was_sealed: inputs.node in nodes.sealed_nodes
   was_unsealed: inputs.node in nodes.unsealed_nodes
-  # A node that cannot use its KMS stays sealed, or exits. If its log names the reason, the recovery begins with that.
-  by_kms: >-
-    has(steps.first) && steps.first.auto_unseal && !was_unsealed && steps.first.subject != "exit"
-    && steps.first.kind in ["test-kms", "fix-kms", "start"]
+  by_kms: has(steps.first) && !was_unsealed && steps.first.kind in ["test-kms", "fix-kms"]
 goal:
   - check: vault.health
     with: &node { node: "${inputs.node}" }

@@ -40,6 +40,7 @@ tests:
     people: &prepared
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       reaches: ["rolling[0].stop_leader", "rolling[0].swap_leader"]
       neverReaches: [rolling.swap, rolling.unseal]
@@ -63,6 +64,8 @@ tests:
       - { when: "rolling[1].swap", after: 4s, do: [{ upgrade: { vault-2: 1.21.2 } }] }
     people:
       - { at: rehearsed, skip: no copy can be had }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[1].works", answer: "yes" }
     expect:
       reaches: ["rolling[0].swap", "rolling[1].swap"]
       neverReaches:
@@ -132,7 +135,12 @@ tests:
         }
       - { when: "rolling[1].swap", after: 4s, do: [{ upgrade: { vault-2: 2.7.2 } }] }
       - { when: "rolling[2].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[1].works", answer: "yes" }
+      - { at: "rolling[2].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -149,6 +157,8 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", after: 1m, abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -167,6 +177,8 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[1].works", answer: "yes" }
       - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -184,6 +196,8 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[1].works", answer: "yes" }
       - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -200,6 +214,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -215,7 +230,11 @@ tests:
       - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
       - { when: "proof", do: [{ lead: vault-2 }] }
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -227,6 +246,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].stop_leader", skip: later }
     expect:
       neverReaches: [rolling.took_over, rolling.swap_leader]
@@ -240,7 +260,10 @@ tests:
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-2: 2.7.2 } }] }
       - { when: "rolling[0].calm", do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       reaches: ["rolling[0].swap"]
       neverReaches: [rolling.stop_leader]
@@ -282,6 +305,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", skip: it is done I think }
       - { at: "rolling[0].back", after: 6m, abort: it is not }
     expect:
@@ -318,7 +342,11 @@ tests:
       - { when: "rolling[0].can_lead", do: [{ audit: fails }] }
       - { when: "rolling[0].recovery.cause", after: 4s, do: [{ audit: works }] }
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -331,7 +359,10 @@ tests:
     changes:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: [vault-2, vault-0] }] }
       - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }, { upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -345,7 +376,10 @@ tests:
     changes:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ lead: vault-1 }] }
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -360,6 +394,8 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", after: 1m, abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -379,7 +415,10 @@ tests:
       - { when: "rolling[0].queue_stop", do: [{ stop: vault-2 }] }
       - { when: "rolling[0].recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -402,7 +441,10 @@ tests:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
       - { when: "verification_stop", do: [{ stop: vault-2 }] }
       - { when: "last_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -480,6 +522,7 @@ tests:
       - { at: "rolling[0].pause_again", by: approver, approve: true }
       - { at: "rolling[0].pause_again", retry: true }
       - { at: "rolling[0].pause_again", skip: we do it by hand }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", retry: true }
       - { at: "rolling[0].restart", skip: we do it by hand }
@@ -529,8 +572,10 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", skip: it is refused }
+      - { at: "rolling[1].works", answer: "yes" }
       - { at: "rolling[1].restart", abort: enough for tonight }
     expect:
       reaches: ["rolling[0].same_pod"]
@@ -553,6 +598,8 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[1].works", answer: "yes" }
       - { at: "rolling[1].restart", abort: enough for tonight }
     expect:
       neverReaches: [rolling.swap]
@@ -572,6 +619,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].budget", after: 3m, skip: the budget is wrong }
       - { at: "rolling[0].restart", skip: we delete it }
       - { at: "rolling[0].template", abort: the API server is unreachable }
@@ -617,6 +665,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].on_delete", skip: later }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", abort: tomorrow }
     expect:
       neverReaches: [rolling.budget, rolling.stop_leader, "rolling[0].announce", "rolling[0].same_pod"]
@@ -639,6 +688,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].recovery.start_node", abort: we go back }
     expect:
@@ -687,7 +737,9 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].stop_leader", answer: continue }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -704,6 +756,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap_leader", skip: It does not start }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -719,6 +772,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap", skip: later }
       - { at: "rolling[0].back", skip: later }
     expect:
@@ -788,6 +842,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].recovery.start_node", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -805,6 +860,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].recovery.works", abort: enough for tonight }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -822,6 +878,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].stays_healthy", after: 4m10s, abort: tomorrow }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -835,7 +892,10 @@ tests:
     changes:
       - { when: "rolling[0].pod", do: [{ kubernetes: { recreate: [vault-2] } }] }
       - { when: "rolling[0].stays_healthy", do: [{ upgrade: { vault-2: 2.6.2 } }] }
-    people: *prepared
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -853,6 +913,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].swap_leader", after: 10s, skip: It does not start }
       - { at: "rolling[0].recovery.start_node", skip: It does not start }
       - { at: "rolling[0].recovery.works", answer: no }

@@ -59,6 +59,7 @@ names:
   image_tag: 'inputs.version.contains("+") ? "TAG" : inputs.version'
   is_owned: steps.?kubernetes.?owner.orValue("") != ""
   image_is_set: has(steps.image) || has(steps.owner_version) || steps.?pass.?image.orValue("") == "set" || steps.?set.?version.orValue("") == inputs.version
+  starts_rollout: is_owned && steps.?set.?version.orValue("") != inputs.version && steps.?pass.?image.orValue("") == ""
   rolls_by_itself: has(steps.rollout_before) && steps.rollout_before.rolling && steps.rollout_before.outdated_names.size() > 0
   # Of a reading of cluster.next-step:
   is_down: attended && result.leader == ""
@@ -214,9 +215,13 @@ steps:
               check: kubernetes.stateful-set
               every: 2s
               until: result.version == inputs.version || (result.version == "" && result.image != steps.set.image)
+          - use: kms-guard
+            prefix: owner_
+            when: starts_rollout
+            with: { unfinished: "Fix that, and start this runbook again." }
           - id: owner_version
             title: Have the operator install ${inputs.version}
-            when: is_owned && steps.?set.?version.orValue("") != inputs.version && steps.pass.image == ""
+            when: starts_rollout
             manual:
               - "*This starts the rollout.* Once ${inputs.version} is active, a rollback loses every write since the backup."
               - Set the version in `${k8s.owner}`, or at its source if Argo CD or Flux deploys it.
@@ -299,6 +304,10 @@ steps:
                     title: "Read the seal of `${node}`"
                     check: vault.seal-status
                     with: { node: "${node}" }
+                  - use: kms-guard
+                    with:
+                      node: ${node}
+                      unfinished: "Do not leave the versions mixed: fix that, and start this runbook again."
                   - point: before-node
                   - { id: can_lead, title: Look for problems, when: node_is_leader, check: cluster.problems }
                   - use: upgrade-pod

@@ -18,6 +18,7 @@ import {
   isShippedPrompt,
   isShippedRecovery,
   isUnknownRecovery,
+  isUnscriptedKmsTest,
   isOwnWatchedTask,
   precedesLossQuestion,
 } from "./shipped-steps.ts";
@@ -82,7 +83,7 @@ class ScriptedUsers implements UserDriver {
         ? this.#letExpire(run)
         : await this.#perform(interaction, run, instance);
     }
-    const standIn = this.#reportLoss(run) ?? this.#leaveRecovery(run) ?? this.#standIn(run);
+    const standIn = this.#passNewStep(run) ?? this.#leaveRecovery(run) ?? this.#standIn(run);
     if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
     if (!waitsForHuman(run) || this.#context.environment.pendingChanges() > 0) return { did: "nothing" };
     return this.#context.environment.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
@@ -109,8 +110,11 @@ class ScriptedUsers implements UserDriver {
   }
 
   /** Takes a test that expects the question about a loss past the start that now comes before it. */
-  #reportLoss(run: OpenRun): Interaction | undefined {
+  /** Gets past a step that a shipped runbook has gained, to where the test expects the run. */
+  #passNewStep(run: OpenRun): Interaction | undefined {
     const { phase } = run;
+    if (phase.name === "asking" && isUnscriptedKmsTest(this.#context, phase.step))
+      return { at: phase.step, by: "starter", answer: "yes" };
     if (phase.name !== "manual" || latestRecord(run, phase.step)?.attempts !== 1) return undefined;
     return precedesLossQuestion(this.#context, phase.step)
       ? { at: phase.step, by: "starter", answer: "gone" }

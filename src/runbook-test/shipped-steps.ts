@@ -55,16 +55,27 @@ export function isStartFor(step: string, released: string): boolean {
   return prefix !== undefined && [`${prefix}start_node`, `${prefix}bring_back`].includes(step);
 }
 
-/**
- * Whether `path` is the start with which `lost-peer` now begins, and the test expects the question with which it began up
- * to 1.2.0. People then answer that the machine is gone.
- */
+/** The start with which a runbook now begins, and the question about a loss with which it began up to 1.2.0. */
+const LOSS_QUESTIONS: Readonly<Record<string, string>> = {
+  "lost-peer/start_node": "gone",
+  "no-leader/start_node": "way",
+};
+
+/** Whether `path` is such a start, and the test expects the question first. People then answer that the machine is gone. */
 export function precedesLossQuestion({ entry, test }: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
-  if (shippedName(entry, path) !== "lost-peer/start_node") return false;
+  const id = LOSS_QUESTIONS[shippedName(entry, path)];
+  if (id === undefined) return false;
   const { people, changes, expect } = test;
-  const question = path.replace(/start_node$/u, "gone");
+  const question = path.replace(/start_node$/u, id);
   const named = [...people.map(({ at }) => at), ...changes.map(({ when }) => when), ...(expect.reaches ?? [])];
   return named.find((step) => step === path || step === question) === question;
+}
+
+/** Up to 1.2.0, these runbooks restarted nodes without asking about the KMS. */
+const ADDED_KMS_TESTS = new Set(["upgrade/works", "upgrade/owner_works", "restart-standbys/works"]);
+
+export function isUnscriptedKmsTest({ entry, test }: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
+  return ADDED_KMS_TESTS.has(shippedName(entry, path)) && test.people.every(({ at }) => at !== path);
 }
 
 /** The recovery loop restarts one node in each round, so a released `restart[1]` is `restart[0]` again. */

@@ -1,5 +1,5 @@
 import { switchOperator } from "../../lib/kubernetes-operators.ts";
-import type { NodeLocation } from "../../lib/site.ts";
+import { withOperator, type NodeLocation } from "../../lib/site.ts";
 import { productIn } from "./blocks.ts";
 import type { OpenRun, ResolvedCall, Values } from "./run.ts";
 
@@ -24,8 +24,7 @@ function withOperatorFacts(result: Values, { site, phase }: OpenRun): OpenRun["s
   const isStopped = phase.name === "manual" && phase.commands.includes(switchOperator(kubernetes, "stop"));
   const wasRead = phase.name === "checking" && phase.call.name === "kubernetes.access";
   if (!isStopped && !wasRead) return undefined;
-  const facts = isStopped ? { isStopped } : statefulSetIn(result);
-  return { ...site, placement: { ...site.placement, kubernetes: { ...kubernetes, ...facts } } };
+  return withOperator(site, isStopped ? { isStopped } : statefulSetIn(result));
 }
 
 /** Nothing if the StatefulSet was not read, or the result is from an older release. */

@@ -1,5 +1,5 @@
 import type { Danger } from "../../lib/danger.ts";
-import type { Remedy } from "../../lib/remedy.ts";
+import type { ForbiddableRemedy } from "../../lib/remedy.ts";
 import type { Step, StepKind } from "../../runbook/schema.ts";
 import type { GateTerms } from "./gate-terms.ts";
 
@@ -28,7 +28,7 @@ export type FlowStep = {
   /** The check or action that it names, with its inputs. */
   readonly call?: string;
   /** What its action does to nodes. */
-  readonly remedy?: Remedy;
+  readonly remedy?: ForbiddableRemedy;
   readonly gate?: GateTerms & { readonly danger: Danger; readonly says: string };
   /** `outcome` is missing if only an included runbook ends. */
   readonly end?: { readonly outcome?: "resolved" | "stopped"; readonly says: string };

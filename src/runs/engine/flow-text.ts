@@ -1,6 +1,6 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import type { Remedy } from "../../lib/remedy.ts";
+import type { ForbiddableRemedy } from "../../lib/remedy.ts";
 import { marksOf, untilId } from "../../runbook/assembly/marks.ts";
 import {
   chainOf,
@@ -23,7 +23,7 @@ type CallSummary = {
 /** The descriptions of checks and actions that the flow needs. Their registry has this shape. */
 export type Summaries = {
   readonly checks: ReadonlyMap<string, CallSummary>;
-  readonly actions: ReadonlyMap<string, CallSummary & { readonly danger: Danger; readonly remedy?: Remedy }>;
+  readonly actions: ReadonlyMap<string, CallSummary & { readonly danger: Danger; readonly remedy?: ForbiddableRemedy }>;
 };
 
 /** A step with the number that people see: `4`, or `4.2` inside a loop or an include. */

@@ -1,4 +1,5 @@
-import { losesData, prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
+import { prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
+import { losesData } from "../../lib/remedy.ts";
 import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
 
 /** Passes a point of no return that needs no typed name. To decline, people skip the step or abort. */

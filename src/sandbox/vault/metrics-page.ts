@@ -109,6 +109,7 @@ const USUAL: Work = {
   vault_raft_commitTime: [20, 5],
   vault_raft_leader_dispatchLog: [20, 2],
   vault_raft_replication_appendEntries_rpc: [40, 3],
+  vault_raft_replication_heartbeat: [2, 1],
   vault_route_read_secret_: [40, 1],
 };
 
@@ -124,6 +125,7 @@ const SLOW: Readonly<Record<Exclude<Slowness, "none">, Work>> = {
     ...diskOf(300),
     vault_raft_leader_dispatchLog: [20, 2],
     vault_raft_replication_appendEntries_rpc: [40, 290],
+    vault_raft_replication_heartbeat: [2, 290],
   },
   leases: {},
   client: { vault_core_handle_request: [900, 120], vault_route_read_secret_: [900, 100] },

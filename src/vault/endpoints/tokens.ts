@@ -42,6 +42,13 @@ export const tokenLookupSelf: Endpoint<OwnToken> = {
   response: enveloped(OwnToken),
 };
 
+/** The same without a token. Vault refuses it, but only after it has audited it. */
+export const anonymousLookupSelf: Endpoint<unknown> = {
+  path: tokenLookupSelf.path,
+  token: "none",
+  response: z.unknown(),
+};
+
 const OwnOrigin = z.object({
   accessor: z.string().default(""),
   /** Where it was created, which is also the prefix of its lease: `auth/kubernetes/login`. */

@@ -5,7 +5,7 @@ import type { NextAction } from "../../diagnosis/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
 import { noticeOf } from "../../lib/cluster-notice.ts";
 import { html, type Html } from "../../lib/html.ts";
-import type { Remedy } from "../../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, keepsData, type ForbiddableRemedy } from "../../lib/remedy.ts";
 import { actionButton, actionText, stateChip, visibleView, type ClusterPanelData } from "./cluster-panel.ts";
 import { worstFirst } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";
@@ -14,7 +14,7 @@ import { inline, type Reader } from "./text.ts";
 export type Brief = {
   readonly state: Html;
   readonly next: NextAction | undefined;
-  readonly forbidden: readonly Remedy[];
+  readonly forbidden: readonly ForbiddableRemedy[];
   /** The run in charge of the page's one cluster takes the place of this runbook. */
   readonly isReplaced?: boolean;
 };
@@ -61,10 +61,9 @@ function startsHere(next: NextAction, { runbook }: Subject): boolean {
   return id === runbook || (RECOVERY_RUNBOOKS.has(id) && RECOVERY_RUNBOOKS.has(runbook));
 }
 
-/** These bring a node back with the data that it has. */
-const KEEP_DATA: readonly Remedy[] = ["start", "restart", "unseal"];
+const KEEP_DATA = FORBIDDABLE_REMEDIES.filter(keepsData);
 
-function forbiddenRemedies({ prohibitions, hasOldData, next }: ClusterStatusView): readonly Remedy[] {
+function forbiddenRemedies({ prohibitions, hasOldData, next }: ClusterStatusView): readonly ForbiddableRemedy[] {
   if (next?.isRunInCharge === true) return [...KEEP_DATA, "remove", "peers.json"];
   return [...prohibitions.flatMap(({ remedies }) => remedies), ...(hasOldData === true ? KEEP_DATA : [])];
 }

@@ -1,7 +1,6 @@
 import { appliesTo, tailor, type ClusterSetup } from "../../lib/cluster-setup.ts";
 import { html, type Html } from "../../lib/html.ts";
-import type { ManualRemedy } from "../../lib/manual-remedy.ts";
-import type { Remedy } from "../../lib/remedy.ts";
+import { REMEDIES, type ForbiddableRemedy } from "../../lib/remedy.ts";
 import { isExplicit } from "../../runbook/assembly/marks.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
 import type { Step } from "../../runbook/schema.ts";
@@ -14,20 +13,15 @@ import { inline, prose } from "./text.ts";
 const MAX_STEPS = 5;
 const MAX_WORDS = 90;
 
-/** The prohibitions that stand against each kind of manual step. */
-const STEP_REMEDIES: Readonly<Record<ManualRemedy, readonly Remedy[]>> = {
-  restart: ["restart"],
-  stop: ["restart"],
-  wipe: ["restart", "remove"],
-  unseal: ["unseal"],
-  "peers.json": ["peers.json"],
-  discard: [],
-};
-
-type Line = { readonly text: string; readonly rendered: Html; readonly remedies: readonly Remedy[] };
+type Line = { readonly text: string; readonly rendered: Html; readonly remedies: readonly ForbiddableRemedy[] };
 
 /** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for a forbidden remedy. */
-export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Remedy[], setup: ClusterSetup = {}): Html {
+export function shortProcedure(
+  start: Start,
+  flow: Flow,
+  forbidden: readonly ForbiddableRemedy[],
+  setup: ClusterSetup = {},
+): Html {
   const byHand = start.entry.runbook.byHand?.filter((line) => typeof line === "string" || appliesTo(setup, line.only));
   if (byHand?.length === 0) return html`<p>This procedure does not apply to this cluster.</p>`;
   const all =
@@ -90,8 +84,8 @@ function isDeclared(step: Step, { runbook, included }: Start["entry"]): boolean 
 }
 
 /** A rebuild or an emergency stop is meant for a cluster in which much is forbidden. Its run guards each step. */
-function manualRemedies(step: Step | undefined): readonly Remedy[] {
+function manualRemedies(step: Step | undefined): readonly ForbiddableRemedy[] {
   if (step === undefined || !("manual" in step) || step.remedy === undefined) return [];
   const { kind, outage } = step.remedy;
-  return outage === true && (kind === "stop" || kind === "wipe") ? [] : STEP_REMEDIES[kind];
+  return outage === true && (kind === "stop" || kind === "wipe") ? [] : REMEDIES[kind].blockedBy;
 }

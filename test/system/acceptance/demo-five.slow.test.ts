@@ -14,7 +14,7 @@ jest.setTimeout(400_000);
 
 const actor = (name: string, role: Actor["role"]): Actor => ({ id: name, name, role, groups: [] });
 const ALICE = actor("alice", "responder");
-const ANSWERS: Readonly<Record<string, string>> = { way: "yes", measure: "seal everything", stop_leader: "continue" };
+const ANSWERS: Readonly<Record<string, string>> = { measure: "seal everything", stop_leader: "continue" };
 
 let demo: DemoEnvironment;
 let page: Page;
@@ -122,7 +122,7 @@ describeWith(["chromium"], "the demo", () => {
       await unseal("vault-0");
       await unseal("vault-1");
     };
-    expect(await runToEnd("leader loss prod", "no-leader", { bring_back: bringBack })).toBe("resolved");
+    expect(await runToEnd("leader loss prod", "no-leader", { start_node: bringBack })).toBe("resolved");
   });
 
   it("plays high latency, and blames no audit device", async () => {

@@ -143,7 +143,11 @@ describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
     await eventually("the outage", async () =>
       expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*majority-lost/mu),
     );
-    const said = await run(fixture, "no-leader prod", "resolved", { ...RECOVERING, way: answeredBy("alice", "yes") });
+    const said = await run(fixture, "no-leader prod", "resolved", {
+      ...RECOVERING,
+      start_node: answeredBy("alice", "gone"),
+      way: answeredBy("alice", "yes"),
+    });
     expect(said).toContain("Can 1 of them come back");
   });
 });
@@ -172,7 +176,6 @@ describeWith(
       // Kubernetes starts each pod by itself.
       const waiting = async (): Promise<void> => undefined;
       await run(fixture, "no-leader prod", "resolved", {
-        way: waiting,
         start_node: waiting,
         "each.key_shares": async (moment) => {
           named.push(...nodesOf(moment).map(({ name }) => name));

@@ -51,13 +51,13 @@ await check("doctor finds no problem, and each pod's logs are connected", async 
 });
 
 /** Runs the printed test of the key in a server's pod, and answers with its result. */
-function testsKms(pod: string): readonly Reaction[] {
+function testsKms(pod: string, answer = { works: "works", fails: "denied" }): readonly Reaction[] {
   let result = "";
   const test = async (command: string): Promise<void> => {
     const filled = command.replace("KMS_ADDRESS", `http://${KMS_HOST}`).replace("KEY", KMS_KEY);
     const output = await shell(`${inPod(pod)} sh`, `VAULT_TOKEN=${KMS_TOKEN} ${filled} 2>&1 || true`);
     assert.match(output, /ciphertext|permission denied/u);
-    result = output.includes("ciphertext") ? "works" : "denied";
+    result = output.includes("ciphertext") ? answer.works : answer.fails;
   };
   return [[/(\w+ write -address=KMS_ADDRESS .*)/u, test], answers(() => result)];
 }
@@ -134,7 +134,10 @@ await check("upgrade replaces each pod, the active one last, and leaves the upda
     command.replace("CHART_VERSION", chartVersion).replace("RELEASE CHART", `${RELEASE} ${serversChart}`);
   const helm: Reaction = [/\$ (helm upgrade .*)/u, async (command) => await shell(fill(command))];
 
-  await carryOut(`upgrade version=${newVersion} stable=5s`, [helm]);
+  await carryOut(`upgrade version=${newVersion} stable=5s`, [
+    helm,
+    ...testsKms(pods[0], { works: "yes", fails: "no" }),
+  ]);
 
   const images = await valueOf("pods", ".items[*].spec.containers[0].image");
   assert.equal(images, pods.map(() => imageOf(newVersion)).join(" "));

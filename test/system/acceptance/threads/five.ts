@@ -53,14 +53,13 @@ export const FIVE: readonly Emergency[] = [
       await stop(standby);
       await stop(leader);
     },
-    answers: { way: "yes" },
     work: {
-      bring_back: async ({ start, unseal, leader, standby }) => {
+      start_node: async ({ start, leader, standby }) => {
         for (const node of [leader, standby]) await start(node);
-        for (const node of [leader, standby]) await unseal(node);
       },
+      key_shares: async ({ unseal }, node) => await unseal(node),
     },
-    fix: "bring_back",
+    fix: "start_node",
     limits: { messages: 5, words: 280, wordsBeforeFix: 130, clicks: 3, cardWords: 65 },
   },
   {

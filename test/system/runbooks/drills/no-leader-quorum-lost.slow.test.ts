@@ -34,6 +34,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     const shell = await openShell(fixture);
     const carried = await runDrill(fixture, ALERT, {
       ...RECOVERING,
+      start_node: answeredBy("alice", "gone"),
       way: answeredBy("alice", "no"),
       copies: doneBy("alice"),
       stop: fixedBy(async () => await survivor.kill()),

@@ -38,6 +38,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
       {
         ...RECOVERING,
         replace: answeredBy("alice", "finish"),
+        start_node: answeredBy("alice", "gone"),
         way: answeredBy("alice", "yes"),
         bring_back: skippedBy("alice", "The data is gone"),
         copies: async (moment) => {

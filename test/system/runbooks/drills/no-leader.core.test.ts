@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../../support/real.ts";
-import { answeredBy, runDrill } from "./run-drill.ts";
+import { runDrill } from "./run-drill.ts";
 import { RECOVERING } from "./recovering.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
@@ -24,16 +24,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     const shell = await openShell(fixture);
     const carried = await runDrill(fixture, ALERT, {
       ...RECOVERING,
-      way: answeredBy("alice", "yes"),
-      bring_back: async (moment) => {
-        for (const node of lost) await node.start();
-        for (const unseal of commandsOf(moment).slice(1))
-          for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
+      "each.key_shares": async (moment) => {
+        const [unseal = "false"] = commandsOf(moment);
+        for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
       },
     });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["way", "bring_back", "done"]));
+    expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["start_node", "done"]));
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
     await endDrill(fixture, carried, {
       name: "no-leader-two-of-three-killed",

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, runDrill, doneBy, fixedBy, skippedBy } from "./run-drill.ts";
+import { answeredBy, runDrill, doneBy, fixedBy, inSequence, skippedBy } from "./run-drill.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf } from "./inspect.ts";
@@ -21,20 +21,18 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       fixture,
       { command: `runbook sealed-node prod ${node.name}` },
       {
-        "kms.state": answeredBy("alice", "unreachable"),
-        "kms.freeze": doneBy("alice"),
-        // What a supervisor does: it starts the process again and again.
-        "kms.returns": fixedBy(async () => {
+        start_node: inSequence(skippedBy("alice", "It does not start"), fixedBy(node.start)),
+        works: answeredBy("alice", "no"),
+        restore_kms: async (moment) => {
           await kms.nodes[0]?.start();
           await kms.nodes[0]?.unseal();
-          await node.start();
-        }),
+          await doneBy("alice")(moment);
+        },
       },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(stepsOf(carried.ended)).toMatchObject({
-      "kms.returns": "done",
       listed: "done",
     });
     expect(Object.keys(stepsOf(carried.ended)).filter((step) => step.endsWith(".again"))).toEqual([]);
@@ -96,18 +94,17 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       fixture,
       { command: `runbook sealed-node prod ${second.name}` },
       {
-        "kms.state": answeredBy("alice", "unreachable"),
-        "kms.freeze": doneBy("alice"),
-        "kms.returns": async (moment) => {
+        works: answeredBy("alice", "no"),
+        restore_kms: async (moment) => {
           await kms.node("kms-0").unseal();
-          await skippedBy("alice", "the transit server is unsealed")(moment);
+          await doneBy("alice")(moment);
         },
-        "kms.start_node": async (moment) => {
+        start_node: inSequence(skippedBy("alice", "It does not start"), async (moment) => {
           expect(commandsOf(moment)).toEqual([`systemctl start ${product}`]);
           await Promise.all(
             cluster.nodes.filter(({ pid }) => pid === undefined).map(async (node) => await node.start()),
           );
-        },
+        }),
       },
     );
 

@@ -2,7 +2,15 @@ import type { OpenBaoNode, ServerProduct } from "../../../../src/demo/openbao/op
 import { oneLine, textsOf } from "../../../../src/runbook-test/evaluate.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import type { PersonName } from "../../../support/slack-people.ts";
-import { approvedBy, doneBy, type DrillResult, type StepContext, type StepHandler, type Script } from "./run-drill.ts";
+import {
+  answeredBy,
+  approvedBy,
+  doneBy,
+  type DrillResult,
+  type StepContext,
+  type StepHandler,
+  type Script,
+} from "./run-drill.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
 
 /** The two versions of the drills. */
@@ -11,9 +19,10 @@ export const VERSIONS = { vault: { OLD: "1.19.0", NEW: "1.21.4" }, openbao: { OL
 /** What sealwatch offers in these drills. */
 export const OFFERED = { runbooks: ["first-look", "upgrade", "rollback-upgrade"] } as const;
 
-/** What people say and confirm before the first node is touched. */
+/** What people say and confirm before a node is touched. */
 export function preparedBy(person: PersonName): Script {
-  return { rehearsed: doneBy(person), snapshot: approvedBy("bob") };
+  const kmsWorks = answeredBy(person, "yes");
+  return { rehearsed: doneBy(person), snapshot: approvedBy("bob"), "rolling.works": kmsWorks, owner_works: kmsWorks };
 }
 
 /** The node whose turn the run says it is. */
