@@ -45,7 +45,9 @@ describe("a bot that stops", () => {
   it("still handles the form that somebody sent in that moment", async () => {
     await using fixture = await openBotFixture();
     const { promise, resolve } = Promise.withResolvers<void>();
+    const arrival = Promise.withResolvers<void>();
     fixture.runs.answer = async () => {
+      arrival.resolve();
       await promise;
       return { ok: true, runId: "R1" };
     };
@@ -56,7 +58,7 @@ describe("a bot that stops", () => {
     await bob.click(gate ?? "", ACTIONS.reject);
     await fixture.bot.idle();
     const sent = bob.submit(VIEWS.rejectGate, { [BLOCKS.reason]: "not now" });
-    await new Promise((done) => setImmediate(done));
+    await arrival.promise;
     const stopped = fixture.bot.stop();
     await new Promise((done) => setImmediate(done));
     resolve();
