@@ -298,6 +298,7 @@ describe("the runbooks", () => {
       "saved_by_hand",
       "storage_backup",
       "image",
+      "owner_restore_kms",
       "owner_version",
       "shares_entered",
       "stalled",
