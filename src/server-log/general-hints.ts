@@ -45,3 +45,9 @@ export function findGeneralHints(text: string): readonly HintMatch[] {
       : { advice, start: match.index, end: match.index + match[0].length };
   });
 }
+
+/** Advice for an error about a peer that is known to run. While a peer is down, the same error needs none. */
+export function hintAboutRunningPeer(text: string): string {
+  if (subjectOf(text) !== "peer" || !/connection refused/iu.test(text)) return "";
+  return "The other node runs, but refuses connections at this address. Check that its cluster_addr and its listener still use this address, and check the firewall.";
+}

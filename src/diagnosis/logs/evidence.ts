@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
+import { hintAboutRunningPeer } from "../../server-log/general-hints.ts";
 import { hintFor, ownHint } from "../../server-log/hints.ts";
 import { subjectOf } from "../../server-log/subject.ts";
 import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
@@ -24,7 +25,7 @@ const DAY_MS = 86_400_000;
 /** An error that has not come again for this long may be over. */
 const CURRENT_MS = 45_000;
 
-type Candidate = LoggedMessage & { readonly relevance: Relevance };
+type Candidate = LoggedMessage & { readonly relevance: Relevance; readonly isStanding?: true };
 
 /** Picks the lines that may say why nodes fail. The problems decide what is wrong. `last` is for the next poll. */
 export function evaluateLogs(
@@ -56,7 +57,10 @@ function findEvidence(state: StateWithLogs, troubled: readonly string[]): LogEvi
     const { relevance = "error" } = listed.find((each) => each.group === group) ?? {};
     return isClearError({ relevance }) ? relevance : "error";
   };
-  const candidates = [...standing.map((each) => ({ ...each, relevance: relevanceOf(each.group) })), ...listed];
+  const candidates: readonly Candidate[] = [
+    ...standing.map((each) => ({ ...each, relevance: relevanceOf(each.group), isStanding: true as const })),
+    ...listed,
+  ];
   const quotes = new Map<LogGroup, LogQuote>();
   for (const candidate of candidates)
     if (!quotes.has(candidate.group)) quotes.set(candidate.group, toQuote(state, candidate));
@@ -142,11 +146,13 @@ const VERBS: Readonly<Record<LogGroup["kind"], string>> = {
   warn: "logged",
 };
 
-function toQuote({ logs, at: now }: StateWithLogs, { writer: node, group, relevance }: Candidate): LogQuote {
+function toQuote({ logs, at: now }: StateWithLogs, candidate: Candidate): LogQuote {
+  const { writer: node, group, relevance, isStanding = false } = candidate;
   const { kind, text, burstAt, lastAt } = group;
   const at = relevance === "exit" ? lastAt : burstAt;
   const time = `${formatMinute(at).slice(now - at < DAY_MS / 2 ? 11 : 0)} UTC`;
   const isRepeated = relevance !== "exit" && isRepeating(group, now);
   const caption = isRepeated ? `${node} keeps logging since ${time}` : `${node} ${VERBS[kind]} at ${time}`;
-  return { node, at, caption, text: text.replace(/^==> /u, ""), hint: hintOf(group, logs), relevance };
+  const hint = hintOf(group, logs) || (isStanding ? hintAboutRunningPeer(text) : "");
+  return { node, at, caption, text: text.replace(/^==> /u, ""), hint, relevance };
 }

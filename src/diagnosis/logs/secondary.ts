@@ -4,7 +4,7 @@ import type { LogGroup } from "../../server-log/summary.ts";
 const CONSEQUENCES: readonly RegExp[] = [
   // Work that a step-down, a seal or a shutdown has interrupted.
   /(?:context canceled|node is not the leader|leadership lost while committing log|cannot find peer)$/u,
-  /(?:Raft RPC layer closed|transport shutdown|failed to acquire state lock)$/u,
+  /(?:Raft RPC layer closed|transport shutdown|failed to acquire state lock|(?<!\* )Vault is sealed)$/u,
   // A node that waits for key shares or for data.
   /waiting for unseal keys to be supplied$|stored unseal keys are supported, but none were found/u,
   // Requests that a standby gets. After every change of leader it forwards some in vain.

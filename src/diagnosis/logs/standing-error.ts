@@ -32,12 +32,18 @@ const TEARDOWN_MS = 1000;
 export function findStandingError(state: StateWithLogs, view: NodeView): LoggedMessage | undefined {
   const exit = failedStart(state, view);
   if (exit !== undefined) return { writer: view.name, group: exit };
-  const own = ownErrors(state, view).map((group) => ({ writer: view.name, group }));
+  const asOwn = (group: LogGroup): LoggedMessage => ({ writer: view.name, group });
+  const standing = [...ownErrors(state, view).map(asOwn), ...errorsOfOthers(state, view)];
+  if (standing.length === 0) return undefined;
+  // A cause may be logged once, and only its effects repeat.
+  const causes = newErrors(state, view.name).filter(
+    ({ peer, text }) => peer === undefined && isWellKnown(text, state.logs.hints),
+  );
   const rankOf = ({ group: { text, kind } }: LoggedMessage): number => {
     if (hintFor(text, state.logs.hints) !== "") return 0;
     return subjectOf(text) === "peer" ? 3 : kind === "error" ? 1 : 2;
   };
-  return [...own, ...errorsOfOthers(state, view)].toSorted((left, right) => rankOf(left) - rankOf(right))[0];
+  return [...standing, ...causes.map(asOwn)].toSorted((left, right) => rankOf(left) - rankOf(right))[0];
 }
 
 function ownErrors(state: StateWithLogs, view: NodeView): readonly LogGroup[] {

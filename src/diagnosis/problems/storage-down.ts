@@ -1,3 +1,4 @@
+import { hintFor } from "../../server-log/hints.ts";
 import { defineProblem } from "../problem.ts";
 import { findStorageErrors } from "../storage-errors.ts";
 
@@ -38,8 +39,14 @@ export const storageDown = defineProblem({
   find: (state) => {
     const { failing, isOutage, onlyTimeouts = false } = findStorageErrors(state);
     const [clearest] = failing.toSorted((left, right) => left.error.length - right.error.length);
-    return isOutage && clearest !== undefined
-      ? [{ detail: `${clearest.node}: ${clearest.error}`, ...(onlyTimeouts && TIMES_OUT) }]
-      : [];
+    if (!isOutage || clearest === undefined) return [];
+    const hint = hintFor(`storage: ${clearest.error}`, state.logs?.hints ?? []);
+    return [
+      {
+        detail: `${clearest.node}: ${clearest.error}`,
+        ...(onlyTimeouts && TIMES_OUT),
+        ...(hint !== "" && { helps: `${hint} The nodes then recover by themselves.` }),
+      },
+    ];
   },
 });
