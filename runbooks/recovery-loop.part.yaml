@@ -140,11 +140,12 @@ steps:
           - id: cause
             title: ${next.title}
             when: kind == "fix" && !has_cause
-            # The advice changes with the cluster, so it is in the progress.
+            # Other advice changes with the cluster, so it is in the progress.
             manual:
-              - { when: next.node != "", say: "Look for the cause on `${next.node}`." }
+              - { when: next.subject == "problem", say: "${next.advice}" }
+              - { elseWhen: next.node != "", say: "Look for the cause on `${next.node}`." }
               - else: Look for the cause on each node.
-              - when: next.node_state == "uninitialized"
+              - when: next.node_state == "uninitialized" && next.leader == ""
                 say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
                 warning: Do not initialize any node.
               - {
@@ -164,7 +165,10 @@ steps:
               check: cluster.next-step
               with: *session
               until: result.progress == "done"
-              progress: "${result.reason}\n${result.advice}"
+              progress:
+                - when: next.subject == "problem" && result.advice == next.advice
+                  say: ${result.reason}
+                - else: "${result.reason}\n${result.advice}"
 
           - use: kms-test
             when: kind in ["test-kms", "fix-kms"]
@@ -303,6 +307,8 @@ steps:
               - ${next.reason}
               - { when: "!next.is_log_quoted", say: "Look for the cause: `${logCommand(next.node)}`" }
               - 'Next is "${next.following}".'
+              - when: next.subject == "retry" && next.node_state == "sealed" && needs_shares && next.leader != ""
+                say: If it rejects the key shares of the others, its data is broken or from another cluster.
               - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]
                 say: >-
                   If the machine or data of `${next.node}` is broken, power it off and go on. When asked to start it, answer

@@ -8,7 +8,7 @@ import type { FactName, Facts } from "./facts/index.ts";
 import { sealAndVersion } from "./facts/layout.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
-import { leaderOf } from "./leader-status.ts";
+import { advertisedLeaders, leaderOf } from "./leader-status.ts";
 import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
 import { evaluateLogs } from "./logs/evidence.ts";
 import { isLogQuoted, type LogEvidence } from "./logs/log-quote.ts";
@@ -203,7 +203,7 @@ function namesFor(state: ClusterState, logs: LogEvidence | undefined, { node, mo
     node,
     mount,
     setup: setupOf(state),
-    clusterPort: clusterPorts(members).join(", "),
+    clusterPort: clusterPorts(members?.[0] === undefined ? advertisedLeaders(state.nodes) : members).join(", "),
     isLogQuoted: isLogQuoted(logs, node === undefined ? [] : [node]),
   };
 }

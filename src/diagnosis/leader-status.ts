@@ -71,6 +71,11 @@ export function viewOf(nodes: readonly NodeView[], name: string): NodeView | und
   return nodes.find((node) => node.name === name);
 }
 
+/** The cluster addresses that the nodes give for their leader. Without raft, no other is known. */
+export function advertisedLeaders(nodes: readonly NodeView[]): readonly { readonly address: string }[] {
+  return nodes.map(({ status }) => ({ address: status?.leader?.leaderClusterAddress ?? "" }));
+}
+
 function leaderResponsesOf(node: NodeView): LeaderResponses {
   return { node, leader: node.status?.leader, health: node.status?.health, refusals: node.refusals };
 }

@@ -140,17 +140,13 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
 /** Vault's standbys list no members without a leader, and a runbook test remembers none: only Enterprise has non-voters there. */
 function runbookTestOf(seed: number) {
   const { setting, sealed, stopped, unsealingHelps } = generateCluster(seed);
-  const areVotersUnknown = sealed.length + stopped.length === setting.nodes;
-  // A lone sealed survivor gets its unseal command together with the lost nodes.
-  const isLone = areVotersUnknown && sealed.length === 1 && stopped.length > 0;
-  const asks = setting.storage === "raft" && (isLone || !(unsealingHelps || areVotersUnknown));
+  const startsFirst = stopped.length > 0 && !unsealingHelps && sealed.length + stopped.length < setting.nodes;
   const back = [...stopped.map((start) => ({ start })), { unseal: [...sealed, ...stopped] }];
   const faults = [...sealed.map((seal) => ({ seal })), ...stopped.map((stop) => ({ stop }))];
   return {
     name: `seed ${seed}`,
     cluster: { ...setting, product: "openbao", faults },
-    people: asks ? [{ at: "way", answer: "yes" }] : [],
-    changes: [{ when: asks ? "bring_back" : "each[0].key_shares", do: back }],
+    changes: [{ when: startsFirst ? "start_node" : "each[0].key_shares", do: back }],
     expect: { outcome: "resolved", neverReaches: ["copies"] },
   };
 }
@@ -169,7 +165,7 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 
   const { out, err } = await call(["runbook", "test", file]);
 
-  expect(new Set(tests.map(({ people }) => people.length)).size).toBe(2);
+  expect(new Set(tests.map(({ changes }) => changes[0].when)).size).toBe(2);
   expect(out + err).toContain(`${tests.length} test(s), 0 failed`);
 });
 

@@ -61,13 +61,16 @@ export function fixError(
 }
 
 /** A server reads most of its configuration only at startup. One node at a time, and never against a prohibition. */
-export function applyConfiguration({ members, history, untouchable }: RecoveryContext): RecoveryStep | undefined {
+export function applyConfiguration(context: RecoveryContext): RecoveryStep | undefined {
+  const { members, history, untouchable, leader } = context;
   const isReconfigured = (name: string): boolean =>
     history.errors.some(({ node, verdict }) => node === name && verdict === "reconfigured");
+  const mayRestart = (node: RecoveryNode): boolean =>
+    node.mayStop && !isMissing(node) && !(node.isHealthy && leader !== undefined);
   const node = members.find(
-    (each) => isReconfigured(each.name) && each.mayStop && !isMissing(each) && !untouchable.includes(each.name),
+    (each) => isReconfigured(each.name) && mayRestart(each) && !untouchable.includes(each.name),
   );
-  return node && { kind: "restart", nodes: [node.name], startedAt: node.error?.startedAt };
+  return node && { kind: "restart", nodes: [node.name], startedAt: node.startedAt ?? 0 };
 }
 
 /** The first of these nodes, and those that report the same cause. */

@@ -1,6 +1,7 @@
 import { clusterPorts } from "../../lib/raft.ts";
 import type { Evaluation, FoundProblem } from "../evaluation.ts";
 import { SEALED_ON_PURPOSE } from "../intentional-seal.ts";
+import { advertisedLeaders } from "../leader-status.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
 import { objectToOldData } from "../old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
@@ -125,14 +126,18 @@ function listSuspects(evaluation: Evaluation, step: RecoveryStep): string {
   const network = `the network between the nodes on the cluster port (${portsOf(evaluation, step).join(", ")})`;
   const whose = subject === "election" || nodes.length > 1 ? "each node's" : "its";
   const log = isLogQuoted(evaluation.logs, nodes) ? "" : "log, ";
-  const suspects = `${whose} ${log}disk and clock, and ${ha === "raft" ? network : `the storage (${storage})`}.`;
+  const suspects =
+    ha !== "raft" && subject === "election"
+      ? `who holds the lock in the storage (${storage}), because a node that is gone may not have released it. Then check ${whose} ${log === "" ? "" : "log and "}clock.`
+      : `${whose} ${log}disk and clock, and ${ha === "raft" ? network : `the storage (${storage})`}.`;
   return kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
 }
 
 /** The cluster ports of the step's nodes, or else of all members. */
 export function portsOf(evaluation: Evaluation, { nodes }: Pick<RecoveryStep, "nodes">): readonly string[] {
   const own = nodes.flatMap((name) => raftMemberOf(evaluation, name) ?? []);
-  return clusterPorts(own.length > 0 ? own : (evaluation.members?.value ?? evaluation.layout?.members));
+  const all = evaluation.members?.value ?? evaluation.layout?.members ?? [];
+  return clusterPorts([own, all, advertisedLeaders(evaluation.nodes)].find((each) => each.length > 0));
 }
 
 function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: RecoveryStep): string {

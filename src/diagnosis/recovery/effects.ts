@@ -8,15 +8,19 @@ type NodeTest = (node: RecoveryNode, state: RecoveryState, step: RecoveryStep) =
 const isUnsealed: NodeTest = ({ state }) => state === "unsealed";
 const hasStarted: NodeTest = (node) => runsWithData(node) || (isMissing(node) && !isDown(node));
 
+/** If the log shows no start, only the end of the error does. */
+function isNewProcess({ startedAt = 0, error }: RecoveryNode, before: number | undefined): boolean {
+  return startedAt !== before || (startedAt === 0 && error === undefined);
+}
+
 /** What each step does to its node. A start may also reveal that the node has no data. */
 const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
   start: (node, state, step) => (step.subject === "quorum" ? runsWithData(node) : hasStarted(node, state, step)),
   unseal: isUnsealed,
   migrate: isUnsealed,
   inspect: isUnsealed,
-  restart: ({ state, error }, _state, { startedAt }) =>
-    ["unsealed", "uninitialized", "removed"].includes(state) &&
-    (startedAt === undefined || error?.startedAt !== startedAt),
+  restart: (node, _state, { startedAt }) =>
+    ["unsealed", "uninitialized", "removed"].includes(node.state) && isNewProcess(node, startedAt),
   fix: (node, { leader }, { subject }) =>
     leader === undefined ? node.state === "unsealed" && subject !== "error" : node.isHealthy,
   stop: isMissing,

@@ -68,7 +68,7 @@ const History = z.object({
   failed: BegunStep.optional(),
   /** A node's failures go once it is healthy. */
   attempts: z.array(Attempt).readonly().default([]),
-  /** What people have said of the errors that nodes report. A node's entry goes once it is healthy. */
+  /** What people have said of the errors that nodes report. A node's entry goes once it is healthy, unless it awaits a restart. */
   errors: z.array(ErrorVerdict).readonly().default([]),
   /** The result of a person's own test. `restored` outranks a leader's report, which is up to a minute old. */
   kms: z.enum(["works", "fails", "restored"]).optional(),
@@ -160,7 +160,8 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   return {
     ...history,
     attempts: attempts.filter((attempt) => !attempt.hasFailed || !healthy.includes(attempt.node)),
-    errors: history.errors.filter(({ node }) => !healthy.includes(node)),
+    // With its old configuration, a node may look healthy for a moment.
+    errors: history.errors.filter(({ node, verdict }) => verdict === "reconfigured" || !healthy.includes(node)),
     // An empty node is sealed for a moment while it joins, and a restart would interrupt that.
     starting: namesOf(
       state.nodes.filter(

@@ -75,10 +75,15 @@ function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: Re
   return isOnItsWay && history.starting.includes(node.name);
 }
 
-/** Autopilot still reports a node as lost for some seconds after its repair. */
-function waitThenFix({ history }: RecoveryContext, { name, isStuck = false }: RecoveryNode): MemberStep {
-  const wasRepaired = history.attempts.some((attempt) => attempt.node === name && !attempt.hasFailed);
-  return (isStuck && !wasRepaired) || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
+/** Autopilot still reports a node as lost for some seconds after its repair. After any repair, others may need minutes. */
+function waitThenFix(
+  { history }: RecoveryContext,
+  { name, isStuck = false, hasLasted = false }: RecoveryNode,
+  subject: "health" | "startup" = "health",
+): MemberStep {
+  const repairs = history.attempts.filter((attempt) => !attempt.hasFailed);
+  const isOverdue = (isStuck && repairs.every(({ node }) => node !== name)) || (hasLasted && repairs.length === 0);
+  return isOverdue || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject };
 }
 
 /** Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop. */
@@ -121,8 +126,8 @@ function refill(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
   if (ha !== "raft") return FIX;
   if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
   const mayJoin = node.state === "uninitialized" && leader !== undefined && !history.gone.includes(node.name);
-  if (mayJoin && !isSuspected(context, node) && !hasFailed(history, "wait", node.name))
-    return { kind: "wait", subject: "startup" };
+  if (mayJoin && !isSuspected(context, node) && !hasFailed(history, "fix", node.name))
+    return waitThenFix(context, node, "startup");
   return giveUp(context, node);
 }
 

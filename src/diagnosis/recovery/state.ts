@@ -27,8 +27,6 @@ export type ReportedError = Pick<StandingError, "since" | "isOfKms"> & {
   readonly isExit: boolean;
   /** The same on all nodes that fail for one reason. */
   readonly cause: string;
-  /** When the node's process began; 0 if its log does not say. */
-  readonly startedAt: number;
 };
 
 export type RecoveryNode = {
@@ -39,7 +37,11 @@ export type RecoveryNode = {
   readonly isHealthy: boolean;
   /** Its problem is unlikely to pass by itself. */
   readonly isStuck?: boolean;
+  /** Its problem has lasted longer than a start or an election explains. */
+  readonly hasLasted?: boolean;
   readonly error?: ReportedError | undefined;
+  /** When its process began; 0 if its log does not say. */
+  readonly startedAt?: number;
   /** The leader has had contact with it in the last seconds. */
   readonly isInContact?: boolean;
   /** False for a raft member that matches no node. */
@@ -121,7 +123,9 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     role,
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
     isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
+    hasLasted: problem !== undefined && evaluation.at - problem.since >= ELECTION_MS,
     error: errorOf(evaluation, name),
+    startedAt: startOf(evaluation, name),
     isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     isConfigured: view !== undefined,
     mayStop: objectToInstruction(evaluation, stop) === undefined,
@@ -133,9 +137,13 @@ function errorOf({ logs }: Evaluation, name: string): ReportedError | undefined 
   const error = logs?.standing.find(({ node }) => node === name);
   if (error === undefined) return undefined;
   const { since, isOfKms, quote } = error;
-  const { launchedAt = 0, startedAt = 0 } = logs?.sources.get(name)?.summary ?? {};
   const isExit = quote.relevance === "exit";
-  return { since, isOfKms, isExit, cause: innermostCause(quote.text), startedAt: Math.max(launchedAt, startedAt) };
+  return { since, isOfKms, isExit, cause: innermostCause(quote.text) };
+}
+
+function startOf({ logs }: Evaluation, name: string): number {
+  const { launchedAt = 0, startedAt = 0 } = logs?.sources.get(name)?.summary ?? {};
+  return Math.max(launchedAt, startedAt);
 }
 
 function roleOf({ topology, nodes }: Evaluation, name: string, member?: TopologyMember): RecoveryNode["role"] {
@@ -195,7 +203,10 @@ export function problemOf({ problems, consequences, nodes }: Evaluation, name: s
     ({ node, traits = {} }) => node === name && traits.protectsQuorum !== true && traits.impact !== "advisory",
   );
   const isServing = viewOf(nodes, name)?.membership === "ours";
-  return own.find(({ traits }) => traits?.recovery !== undefined) ?? (isServing ? undefined : own[0]);
+  const found = own.find(({ traits }) => traits?.recovery !== undefined) ?? (isServing ? undefined : own[0]);
+  // What all standbys have in common says more than what follows from it on each.
+  const common = problems.find(({ node, traits }) => node === undefined && traits?.recovery === "node");
+  return found !== undefined && consequences.includes(found) ? (common ?? found) : found;
 }
 
 /** The node runs, and has raft data or access to the storage. */

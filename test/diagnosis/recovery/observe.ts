@@ -28,7 +28,7 @@ export function observe(model: Model): RecoveryState {
       mayBeStale: false,
       ...(node.hasError &&
         node.disk === "intact" && {
-          error: { since: 0, isOfKms: false, isExit: node.process === "stopped", cause: "broken", startedAt: 0 },
+          error: { since: 0, isOfKms: false, isExit: node.process === "stopped", cause: "broken" },
         }),
     };
   });
