@@ -81,7 +81,7 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
   stack.use(setInterval(() => void fixture.scrape().catch(() => undefined), SCRAPE_INTERVAL_MS));
   const faults = await prepareFaults(scenario, cluster, kms, transcript);
   if (runbook === "reopen-after-seal") await sealOnPurpose(fixture);
-  const repair = await outage?.inject({ cluster, kms, resources: stack });
+  const repair = await outage?.inject({ cluster, kms, resources: stack, markBroken: faults.markBroken });
   const phone = stack.use(
     await openPhone(fixture.slack, transcript, process.env["SEALWATCH_OPERATOR_SCREENSHOTS"] === "1"),
   );

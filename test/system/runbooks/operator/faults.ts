@@ -27,6 +27,8 @@ export type Faults = GroundTruth & {
   readonly inject: (moment: Fault["moment"], named?: readonly OpenBaoNode[]) => Promise<boolean>;
   /** For a cluster that has recovered before all faults were due. Returns whether any were left. */
   readonly injectRest: () => Promise<boolean>;
+  /** For an outage that has spoiled a node's data. */
+  readonly markBroken: (node: OpenBaoNode) => void;
 };
 
 /** Autopilot calls a silent node healthy for this long. With a much lower threshold, healthy standbys flap. */
@@ -186,6 +188,7 @@ export async function prepareFaults(
       }
       return found.length > 0;
     },
+    markBroken: (node) => void broken.add(node),
     powerOffBroken: async (checked) => {
       for (const node of checked.filter((each) => broken.delete(each))) {
         await apply("damage", node);

@@ -15,6 +15,8 @@ type OutageTarget = {
   readonly cluster: OpenBaoCluster;
   readonly kms: OpenBaoCluster | undefined;
   readonly resources: AsyncDisposableStack;
+  /** The operator powers such a node off when a screen says so. */
+  readonly markBroken: (node: OpenBaoNode) => void;
 };
 
 type PreparedOutage = {

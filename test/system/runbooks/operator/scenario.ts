@@ -2,6 +2,7 @@ import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { createDice, type Dice } from "../../../support/dice.ts";
 import type { Outage } from "./outage.ts";
 import { PUBLIC_OUTAGES } from "./public-outages.ts";
+import { CONFIG_OUTAGES } from "./config-outages.ts";
 import { SETUP_OUTAGES } from "./setup-outages.ts";
 
 /** `break` is a `cut` that nobody can repair: the node runs on, and is of no use once it is powered off. */
@@ -75,12 +76,14 @@ export const NAMED: readonly Scenario[] = [
   },
 ];
 
-export const OUTAGES: readonly Scenario[] = Object.entries<Outage>({ ...PUBLIC_OUTAGES, ...SETUP_OUTAGES }).map(
-  ([name, outage]) => {
-    const { product, seal = "shamir", nodes = 3 } = outage;
-    return { name, product, seal, nodes, runbook: "recover-cluster", faults: [], outage };
-  },
-);
+export const OUTAGES: readonly Scenario[] = Object.entries<Outage>({
+  ...PUBLIC_OUTAGES,
+  ...SETUP_OUTAGES,
+  ...CONFIG_OUTAGES,
+}).map(([name, outage]) => {
+  const { product, seal = "shamir", nodes = 3 } = outage;
+  return { name, product, seal, nodes, runbook: "recover-cluster", faults: [], outage };
+});
 
 /** Reads a list such as `3,10-12,transit-outage`. */
 export function parseScenarios(list: string): readonly Scenario[] {
