@@ -131,6 +131,7 @@ tests:
   - name: a node that came back empty, and does not join, may be removed
     cluster: { faults: [{ empty: vault-2 }] }
     people:
+      - { at: join_empty, skip: it does not join }
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }

@@ -145,7 +145,7 @@ steps:
               - { when: next.subject == "problem", say: "${next.advice}" }
               - { elseWhen: next.node != "", say: "Look for the cause on `${next.node}`." }
               - else: Look for the cause on each node.
-              - when: next.node_state == "uninitialized" && next.leader == ""
+              - when: next.node_state == "uninitialized"
                 say: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
                 warning: Do not initialize any node.
               - {
@@ -306,6 +306,8 @@ steps:
               - { when: next.failed != "", say: '"${next.failed}" had no effect.' }
               - ${next.reason}
               - { when: "!next.is_log_quoted", say: "Look for the cause: `${logCommand(next.node)}`" }
+              - when: next.node_state == "sealed" && needs_shares && next.failed != ""
+                say: If the unseal command printed an error, fix that first. The log may not have it.
               - 'Next is "${next.following}".'
               - when: next.subject == "retry" && next.node_state == "sealed" && needs_shares && next.leader != ""
                 say: If it rejects the key shares of the others, its data is broken or from another cluster.
@@ -323,6 +325,20 @@ steps:
             with: *node
             onFailure: continue
             fold: false
+          - id: join_empty
+            title: Check why `${next.node}` does not join
+            when: kind == "ask-lost" && !for_quorum && next.node_state == "uninitialized"
+            remedy: { kind: restart, node: "${next.node}" }
+            manual:
+              - ${next.reason} If it had data before, reattach its volume. Otherwise let its `retry_join` name a running node.
+              - Then restart it.
+              - warning: "Do not initialize it: that creates a second cluster."
+            textFirst: true
+            commands: [{ when: "!in_pods", run: "${restartCommand(next.node)}" }]
+            labels: { skip: It does not join }
+            ifSkipped: Nothing changes yet. The run asks whether to remove it from raft, so that it can join afresh.
+            help: "Its log says whether it tries to join: `${logCommand(next.node)}`"
+            watch: *effect
           - id: gone
             title: Is `${next.node}` gone for good?
             when: kind == "ask-lost" && !for_quorum

@@ -18,6 +18,7 @@ import {
   isShippedPrompt,
   isShippedRecovery,
   isUnknownRecovery,
+  isUnscriptedJoin,
   isUnscriptedKmsTest,
   isOwnWatchedTask,
   precedesLossQuestion,
@@ -109,13 +110,13 @@ class ScriptedUsers implements UserDriver {
     return interaction;
   }
 
-  /** Takes a test that expects the question about a loss past the start that now comes before it. */
   /** Gets past a step that a shipped runbook has gained, to where the test expects the run. */
   #passNewStep(run: OpenRun): Interaction | undefined {
     const { phase } = run;
     if (phase.name === "asking" && isUnscriptedKmsTest(this.#context, phase.step))
       return { at: phase.step, by: "starter", answer: "yes" };
     if (phase.name !== "manual" || latestRecord(run, phase.step)?.attempts !== 1) return undefined;
+    if (isUnscriptedJoin(this.#context, phase.step)) return { at: phase.step, by: "starter", skip: "it does not join" };
     return precedesLossQuestion(this.#context, phase.step)
       ? { at: phase.step, by: "starter", answer: "gone" }
       : undefined;

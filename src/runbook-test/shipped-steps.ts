@@ -78,6 +78,12 @@ export function isUnscriptedKmsTest({ entry, test }: Pick<PreparedTest, "entry" 
   return ADDED_KMS_TESTS.has(shippedName(entry, path)) && test.people.every(({ at }) => at !== path);
 }
 
+/** Up to 1.2.0, the recovery asked at once whether an empty node was lost. */
+export function isUnscriptedJoin(test: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
+  const isNamed = test.test.changes.some(({ when }) => when === path);
+  return shippedName(test.entry, path).endsWith("/join_empty") && isUnknownRecovery(test, path) && !isNamed;
+}
+
 /** The recovery loop restarts one node in each round, so a released `restart[1]` is `restart[0]` again. */
 export function withCurrentPaths(test: PreparedTest["test"], entry: CatalogEntry): PreparedTest["test"] {
   const current = (path: string): string =>

@@ -1,7 +1,7 @@
 /* What people must fix before a step can help. A log decides only that, and on which node: never a command (P18). */
 import type { RecoveryContext } from "./context.ts";
 import { needsAgain, type History } from "./history.ts";
-import { isDown, isMissing, type RecoveryNode, type ReportedError } from "./state.ts";
+import { isDown, type RecoveryNode, type ReportedError } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 /** The steps that leave a node's configuration, disk and services as they are, and so meet its error again. */
@@ -66,7 +66,7 @@ export function applyConfiguration(context: RecoveryContext): RecoveryStep | und
   const isReconfigured = (name: string): boolean =>
     history.errors.some(({ node, verdict }) => node === name && verdict === "reconfigured");
   const mayRestart = (node: RecoveryNode): boolean =>
-    node.mayStop && !isMissing(node) && !(node.isHealthy && leader !== undefined);
+    node.mayStop && !isDown(node) && node.state !== "removed" && !(node.isHealthy && leader !== undefined);
   const node = members.find(
     (each) => isReconfigured(each.name) && mayRestart(each) && !untouchable.includes(each.name),
   );

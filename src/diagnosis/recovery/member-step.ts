@@ -79,11 +79,10 @@ function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: Re
 function waitThenFix(
   { history }: RecoveryContext,
   { name, isStuck = false, hasLasted = false }: RecoveryNode,
-  subject: "health" | "startup" = "health",
 ): MemberStep {
   const repairs = history.attempts.filter((attempt) => !attempt.hasFailed);
   const isOverdue = (isStuck && repairs.every(({ node }) => node !== name)) || (hasLasted && repairs.length === 0);
-  return isOverdue || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject };
+  return isOverdue || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
 /** Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop. */
@@ -126,8 +125,8 @@ function refill(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
   if (ha !== "raft") return FIX;
   if (history.returning.includes(node.name)) return { kind: "start", subject: "quorum" };
   const mayJoin = node.state === "uninitialized" && leader !== undefined && !history.gone.includes(node.name);
-  if (mayJoin && !isSuspected(context, node) && !hasFailed(history, "fix", node.name))
-    return waitThenFix(context, node, "startup");
+  if (mayJoin && !isSuspected(context, node) && !hasFailed(history, "wait", node.name))
+    return { kind: "wait", subject: "startup" };
   return giveUp(context, node);
 }
 
