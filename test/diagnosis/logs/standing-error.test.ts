@@ -101,6 +101,24 @@ describe("the next step is the fix of an error", () => {
     expect(next.logQuotes.map(({ text }) => text).join()).toContain("no list has");
   });
 
+  it("that a standby logged once, if the leader keeps complaining about that standby", () => {
+    const taken = 'core.cluster-listener.tcp: error starting listener: error="bind: address already in use"';
+    const own = [...started(NOW - 60_000), logged(NOW - 50_000, "ERROR", taken), unsealed(NOW - 49_998)];
+    const complaints = [...RUNNING, ...repeated(toPeer("tls: first record does not look like a TLS handshake"))];
+    const { next } = poll({}, { "vault-0": complaints, "vault-2": own }, { members: LAGGING });
+
+    expect(next.logQuotes[0].node).toBe("vault-2");
+    expect(next.advice).toContain(hintFor(taken, []));
+    expect(poll({}, { "vault-2": own }, { members: LAGGING }).standing).toEqual([]);
+  });
+
+  it("about a peer that runs but refuses connections, with a hint that a stopped peer does not get", () => {
+    const logs = { "vault-0": [...RUNNING, ...repeated(toPeer("dial tcp: connect: connection refused"))] };
+
+    expect(poll({}, logs, { members: LAGGING }).next.advice).toContain("cluster_addr");
+    expect(JSON.stringify(poll(CLOSED, logs, { members: LAGGING }).view)).not.toContain("cluster_addr");
+  });
+
   it("that the leader logs about a standby, which is filed under that standby", () => {
     const lines = [...RUNNING, ...repeated(toPeer("remote error: tls: unrecognized name"))];
     const { next } = poll({}, { "vault-0": lines }, { members: LAGGING });

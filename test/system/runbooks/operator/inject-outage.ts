@@ -32,8 +32,9 @@ export function exitsWith(edit: (text: string) => string, named: RegExp): Outage
   });
 }
 
-/** Stops every node, and brings it back with a free port in these settings. Returns what puts them back. */
-export async function moveClusterPorts({ nodes }: OpenBaoCluster, settings: RegExp): Promise<Repair["run"]> {
+/** Stops every node, and brings it back on another cluster port. Returns what puts them back. */
+export async function moveClusterPorts({ nodes }: OpenBaoCluster): Promise<Repair["run"]> {
+  const settings = /(cluster_addr(?:ess)? = ".*:)\d+/gu;
   const ports = await findFreePorts(nodes.length, portsOfWorker());
   const undos = await Promise.all(
     nodes.map(async (node, at) => await editConfig(node, (text) => text.replaceAll(settings, `$1${ports[at]}`))),
@@ -63,15 +64,4 @@ export async function startEmptyAndAlone(node: OpenBaoNode, joins = ""): Promise
   await node.removeData();
   await node.start();
   return undo;
-}
-
-/** A standby is restarted with a configuration that lets it run, but not unseal. */
-export async function restartSealed(cluster: OpenBaoCluster, edit: (text: string) => string, named: RegExp) {
-  const [node] = await standbysOf(cluster);
-  const run = await editConfig(node, edit);
-  await node.kill("SIGTERM");
-  await node.start();
-  if (!(await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body.recovery_seal)
-    await node.unseal().catch(() => undefined);
-  return { named, needsRestart: true, run };
 }

@@ -1,4 +1,4 @@
-import { OUTAGES } from "./scenario.ts";
+import { PUBLIC_OUTAGES } from "./public-outages.ts";
 import { describeScenarios } from "./suite.ts";
 
-describeScenarios(OUTAGES.map(({ name }) => name).join(","));
+describeScenarios(Object.keys(PUBLIC_OUTAGES).join(","));

@@ -76,7 +76,7 @@ export const NAMED: readonly Scenario[] = [
   },
 ];
 
-export const OUTAGES: readonly Scenario[] = Object.entries<Outage>({
+const OUTAGES: readonly Scenario[] = Object.entries<Outage>({
   ...PUBLIC_OUTAGES,
   ...SETUP_OUTAGES,
   ...CONFIG_OUTAGES,

@@ -82,17 +82,6 @@ export const SETUP_OUTAGES = {
       return { named: /\block\b/u, run: async () => await execute("DELETE FROM locks") };
     }),
   },
-  "advertised-port": {
-    title: "cluster_addr names a port on which nothing listens",
-    product: "vault",
-    needs: ["postgresql"],
-    advice: /cluster_addr\b/u,
-    prepare: onPostgresql(async (_storage, cluster) => ({
-      named: /cluster_addr\b/u,
-      needsRestart: true,
-      run: await moveClusterPorts(cluster, /(cluster_addr = ".*:)\d+/gu),
-    })),
-  },
   "new-addresses": {
     title: "every node comes back with another cluster address",
     product: "vault",
@@ -101,7 +90,7 @@ export const SETUP_OUTAGES = {
       inject: async ({ cluster }) => ({
         named: /cluster_addr\b/u,
         needsRestart: true,
-        run: await moveClusterPorts(cluster, /(cluster_addr(?:ess)? = ".*:)\d+/gu),
+        run: await moveClusterPorts(cluster),
       }),
     }),
   },

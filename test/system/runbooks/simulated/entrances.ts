@@ -73,9 +73,12 @@ async function readStatus(prepared: PreparedTest): Promise<ClusterStatusView> {
   return view;
 }
 
+/** Some problems show only in a second reading. A server has always made the first. */
 function observing({ checks }: PreparedTest, name: string, observe): PreparedTest["checks"] {
   const check = checks.get(name);
+  let firstReading: Promise<unknown> | undefined;
   const read = async (context, input) => {
+    await (firstReading ??= context.services.diagnose(context.cluster, { signal: context.signal }));
     const output = await check.read(context, input);
     await observe(context, output, input);
     return output;
