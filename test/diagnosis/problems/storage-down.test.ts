@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { storageWaits as fact } from "../../../src/diagnosis/facts/storage-waits.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
+import { hintFor } from "../../../src/server-log/hints.ts";
 import { responseFailure } from "../../../src/vault/response-failure.ts";
 import { evaluateSketch, NOW, buildClusterState, type NodeSketch, type Sketch } from "../cluster-state.ts";
 
@@ -33,6 +34,16 @@ it.each([
     isOutage ? ["storage-down"] : [],
   );
 });
+
+it.each(['relation "locks" does not exist', "password authentication failed", "connection refused"])(
+  "has the hint for %j as its advice",
+  (error) => {
+    const [{ helps }] = ofStorage({ nodes: all(saying(error)), last: on("postgresql") });
+
+    expect(hintFor(`storage: ${error}`, [])).not.toBe("");
+    expect(helps).toContain(hintFor(`storage: ${error}`, []));
+  },
+);
 
 it("sees a storage hang behind a leader that responds from its cache", () => {
   const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
 import { advanceRecovery } from "../../../src/diagnosis/recovery/advance.ts";
 import { currentStep } from "../../../src/diagnosis/recovery/current-step.ts";
+import { hasEffect } from "../../../src/diagnosis/recovery/effects.ts";
 import { NO_HISTORY } from "../../../src/diagnosis/recovery/history.ts";
 import { recoveryStateOf } from "../../../src/diagnosis/recovery/state.ts";
 import { isQuestion } from "../../../src/diagnosis/recovery/step.ts";
@@ -128,6 +129,36 @@ describe("after a step", () => {
       nodes: ["vault-2"],
       subject,
     });
+  });
+
+  it("gives a problem's advice instead of a wait once the problem has lasted, unless something was just repaired", () => {
+    const fresh = evaluateSketch({ last, nodes: { "vault-2": { health: { haConnectionHealthy: false } } } });
+    const lasting = { ...fresh, problems: fresh.problems.map((each) => ({ ...each, since: NOW - 30_000 })) };
+    const repaired = { ...NO_HISTORY, attempts: [{ kind: "start", node: "vault-1", hasFailed: false }] };
+    const kindOf = (evaluation, history) => advanceRecovery(recoveryStateOf(evaluation), {}, history, "yes").step.kind;
+
+    expect([kindOf(fresh, NO_HISTORY), kindOf(lasting, NO_HISTORY), kindOf(lasting, repaired)]).toEqual([
+      "wait",
+      "fix",
+      "wait",
+    ]);
+  });
+
+  it.each([
+    ["looked healthy for a moment", { state: "unsealed", isHealthy: false }],
+    ["is empty", { state: "uninitialized", isHealthy: false }],
+  ])("restarts a reconfigured node that %s, until its log shows a new process", (_name, trouble) => {
+    const healthy = recoveryStateOf(evaluateSketch({ last, facts: { members } }));
+    const troubled = (startedAt: number) => ({
+      ...healthy,
+      nodes: healthy.nodes.map((node) => (node.name === "vault-2" ? { ...node, ...trouble, startedAt } : node)),
+    });
+    const reconfigured = { ...NO_HISTORY, errors: [{ node: "vault-2", since: 1, verdict: "reconfigured" }] };
+    const calm = advanceRecovery(healthy, {}, reconfigured, "withdrawn");
+    const { step, history } = advanceRecovery(troubled(1), {}, calm.history, "withdrawn");
+
+    expect([calm.step.kind, step.kind]).toEqual(["done", "restart"]);
+    expect([1, 2].map((startedAt) => hasEffect(troubled(startedAt), history.pending))).toEqual([false, true]);
   });
 
   it("does not restart an empty node that is sealed while it joins", () => {
