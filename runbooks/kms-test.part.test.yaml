@@ -20,6 +20,10 @@ tests:
     people: [{ at: restore_kms, skip: the key's owner is asleep }]
     expect: { outcome: resolved, neverReaches: [works], says: [Have the key's owner restore the same key] }
 
+  - name: a test that is skipped is no failure
+    people: [{ at: works, skip: nobody has the node's identity }]
+    expect: { outcome: resolved, neverReaches: [restore_kms] }
+
   - name: can be aborted
     people: [{ at: works, abort: tomorrow }]
     expect: { outcome: aborted }

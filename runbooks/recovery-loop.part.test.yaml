@@ -44,6 +44,22 @@ tests:
       - { when: cause, do: [{ catchUp: vault-2 }] }
     expect: { outcome: resolved, reaches: [catch_up], neverReaches: [remove, go_on, left_over] }
 
+  - name: an empty node joins without a removal once its configuration is corrected
+    cluster: { faults: [{ empty: vault-2 }] }
+    changes:
+      - { when: join_empty, after: 1s, do: [{ join: vault-2 }] }
+      - { when: "each[0].key_shares", do: [{ unseal: vault-2 }] }
+    expect:
+      failures: [{ step: settle, reason: timeout }]
+      neverReaches: [gone, remove]
+      commands: [systemctl restart openbao]
+      outcome: resolved
+
+  - name: an empty node that does not join is offered for removal
+    cluster: { faults: [{ empty: vault-2 }] }
+    people: [{ at: join_empty, skip: it does not join }, { at: gone, abort: tomorrow }]
+    expect: { failures: [{ step: settle, reason: timeout }], outcome: aborted }
+
   - name: a node whose data is intact is started, not removed
     inputs: *suspected
     cluster: { faults: *one_stopped }

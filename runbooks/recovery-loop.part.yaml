@@ -54,7 +54,7 @@ names:
   was_no: '!agreed.orValue(true) || choice in ["yes", "finish", "gone", "restart"]'
   answered: true in [has(steps.works), has(steps.go_on), has(steps.keep_recovering), has(steps.way), has(steps.replace)]
   last_outcome: 'steps.recovery.answer != "" ? steps.recovery.answer : steps.recovery.outcome'
-  was_withdrawn: steps.?current_stop.?stopped.orValue(false)
+  was_withdrawn: steps.?current_stop.?stopped.orValue(false) || has(steps.join_empty)
   # Skipping the question about a lost quorum gives up no node: people are asked to start them.
   skip_is_no: has(next) && kind == "ask-lost" && for_quorum
 steps:
@@ -338,10 +338,10 @@ steps:
             labels: { skip: It does not join }
             ifSkipped: Nothing changes yet. The run asks whether to remove it from raft, so that it can join afresh.
             help: "Its log says whether it tries to join: `${logCommand(next.node)}`"
-            watch: *effect
+            watch: { check: cluster.next-step, with: *session, until: result.progress != "pending", every: 2s }
           - id: gone
             title: Is `${next.node}` gone for good?
-            when: kind == "ask-lost" && !for_quorum
+            when: kind == "ask-lost" && !for_quorum && !has(steps.join_empty)
             manual:
               - when: next.member_address != ""
                 say: Check the machine at ${next.member_address}. If it can come back with its data, start it, and add it to `clusters[].nodes`.

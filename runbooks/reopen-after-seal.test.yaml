@@ -643,6 +643,7 @@ tests:
       - *no_list
       - *no_prefix
       - *by_hand
+      - { at: full_join_empty, skip: it does not join }
       - { at: full_gone, confirm: true }
       - { at: full_remove, by: [approver, second], approve: prod }
       - { at: full_replace, answer: replace }

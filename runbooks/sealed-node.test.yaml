@@ -48,17 +48,6 @@ tests:
       outcome: aborted
       says: [Do not initialize it]
 
-  - name: an empty node joins without a removal once its configuration is corrected
-    cluster: { faults: [{ empty: vault-2 }] }
-    changes:
-      - { when: join_empty, do: [{ join: vault-2 }] }
-      - { when: "each[0].key_shares", do: [{ unseal: vault-2 }] }
-    expect:
-      failures: [{ step: settle, reason: timeout }]
-      neverReaches: [gone, remove]
-      commands: [systemctl restart openbao]
-      outcome: resolved
-
   - name: a node that was removed says so and is not unsealed
     cluster: { product: vault, faults: [{ expel: vault-2 }] }
     people:

@@ -276,7 +276,7 @@ tests:
     changes:
       - when: rehearsed
         do: [{ upgrade: { vault-1: 2.7.2 } }, { upgrade: { vault-2: 2.7.2 } }, { upgrade: { vault-0: 2.7.2 } }]
-    people: *prepared
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }]
     expect:
       neverReaches: [rolling.seal, rolling.back]
       calls: [vault.snapshot-save on vault-1]

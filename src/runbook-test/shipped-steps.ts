@@ -81,7 +81,7 @@ export function isUnscriptedKmsTest({ entry, test }: Pick<PreparedTest, "entry" 
 /** Up to 1.2.0, the recovery asked at once whether an empty node was lost. */
 export function isUnscriptedJoin(test: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
   const isNamed = test.test.changes.some(({ when }) => when === path);
-  return shippedName(test.entry, path).endsWith("/join_empty") && isUnknownRecovery(test, path) && !isNamed;
+  return shippedName(test.entry, path).endsWith("join_empty") && isUnknownRecovery(test, path) && !isNamed;
 }
 
 /** The recovery loop restarts one node in each round, so a released `restart[1]` is `restart[0]` again. */

@@ -1,5 +1,6 @@
 /* What people must fix before a step can help. A log decides only that, and on which node: never a command (P18). */
 import type { RecoveryContext } from "./context.ts";
+import { isNewProcess } from "./effects.ts";
 import { needsAgain, type History } from "./history.ts";
 import { isDown, type RecoveryNode, type ReportedError } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
@@ -65,10 +66,11 @@ export function applyConfiguration(context: RecoveryContext): RecoveryStep | und
   const { members, history, untouchable, leader } = context;
   const isReconfigured = (name: string): boolean =>
     history.errors.some(({ node, verdict }) => node === name && verdict === "reconfigured");
-  const mayRestart = (node: RecoveryNode): boolean =>
-    node.mayStop && !isDown(node) && node.state !== "removed" && !(node.isHealthy && leader !== undefined);
+  const mayRestart = (node: RecoveryNode): boolean => node.mayStop && !isDown(node) && node.state !== "removed";
+  const needsRestart = (node: RecoveryNode): boolean =>
+    isReconfigured(node.name) && !(node.isHealthy && leader !== undefined) && !isNewProcess(node, node.startedAt ?? 0);
   const node = members.find(
-    (each) => isReconfigured(each.name) && mayRestart(each) && !untouchable.includes(each.name),
+    (each) => needsRestart(each) && mayRestart(each) && !untouchable.includes(each.name),
   );
   return node && { kind: "restart", nodes: [node.name], startedAt: node.startedAt ?? 0 };
 }

@@ -9,7 +9,7 @@ const isUnsealed: NodeTest = ({ state }) => state === "unsealed";
 const hasStarted: NodeTest = (node) => runsWithData(node) || (isMissing(node) && !isDown(node));
 
 /** If the log shows no start, only the end of the error does. */
-function isNewProcess({ startedAt = 0, error }: RecoveryNode, before: number | undefined): boolean {
+export function isNewProcess({ startedAt = 0, error }: RecoveryNode, before: number | undefined): boolean {
   return startedAt !== before || (startedAt === 0 && error === undefined);
 }
 
