@@ -32,7 +32,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     const carried = await runDrill(
       fixture,
       { command: `runbook sealed-node prod ${node.name}` },
-      { gone: abortedBy("alice", "the wrong volume is mounted") },
+      { join_empty: abortedBy("alice", "the wrong volume is mounted") },
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "aborted" });
