@@ -69,9 +69,7 @@ export function applyConfiguration(context: RecoveryContext): RecoveryStep | und
   const mayRestart = (node: RecoveryNode): boolean => node.mayStop && !isDown(node) && node.state !== "removed";
   const needsRestart = (node: RecoveryNode): boolean =>
     isReconfigured(node.name) && !(node.isHealthy && leader !== undefined) && !isNewProcess(node, node.startedAt ?? 0);
-  const node = members.find(
-    (each) => needsRestart(each) && mayRestart(each) && !untouchable.includes(each.name),
-  );
+  const node = members.find((each) => needsRestart(each) && mayRestart(each) && !untouchable.includes(each.name));
   return node && { kind: "restart", nodes: [node.name], startedAt: node.startedAt ?? 0 };
 }
 

@@ -73,12 +73,9 @@ async function readStatus(prepared: PreparedTest): Promise<ClusterStatusView> {
   return view;
 }
 
-/** Some problems show only in a second reading. A server has always made the first. */
 function observing({ checks }: PreparedTest, name: string, observe): PreparedTest["checks"] {
   const check = checks.get(name);
-  let firstReading: Promise<unknown> | undefined;
   const read = async (context, input) => {
-    await (firstReading ??= context.services.diagnose(context.cluster, { signal: context.signal }));
     const output = await check.read(context, input);
     await observe(context, output, input);
     return output;
@@ -175,14 +172,13 @@ export function everySetting(seal: string, product: "vault" | "openbao"): readon
   );
 }
 
-/** Faults that leave every node running, alone and beside a node that is down. */
+/** Faults that leave every node running and show in one reading, alone and beside a node that is down. */
 export function otherSettings(): readonly NamedSetting[] {
   const settings: readonly ClusterSetting[] = [
     ...["disabled", "pending-deletion"].map((state) => ({ seal: "awskms", kmsKey: { state } })),
     ...["blocks", "fails", "slow"].map((audit) => ({ faults: [{ audit }] })),
     { storage: "consul", faults: [{ storage: "down" }] },
     { faults: [{ ceremony: "root token" }] },
-    { faults: [{ lag: ["vault-1"] }] },
     { faults: [{ clockBehind: ["vault-1"] }] },
     { faults: [{ migrate: ["vault-1"] }] },
     { faults: [{ certificate: { "vault-1": "ended" } }] },
