@@ -22,7 +22,7 @@ export type SteadyFault = {
   readonly problems: readonly string[];
   /** The title and the advice of the next action. */
   readonly answer: (environment: SteadyEnvironment) => RegExp;
-  /** Set if a terminal without the store cannot tell it: it knows no past, or its login times out. */
+  /** Set if a terminal without the store cannot always tell it: it knows no past, or its requests time out. */
   readonly needsHistory?: true;
   /** Returns the repair. */
   readonly make: (environment: SteadyEnvironment) => Promise<() => Promise<unknown>>;
@@ -86,6 +86,7 @@ export const SLOWDOWNS: readonly SteadyFault[] = [
     title: "a write to an audit file takes 60 ms",
     problems: SLOW,
     answer: () => /^Look for a slow audit device/u,
+    needsHistory: true,
     make: async ({ leader }) => slowDisks([leader], 60, [join(leader.directory, AUDIT_DEVICES[0].file)]),
   },
   {
