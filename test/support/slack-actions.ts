@@ -3,10 +3,11 @@ import type { SlackStandIn } from "../../src/demo/slack/stand-in.ts";
 import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
+import { stepTarget } from "../../src/runs/engine/prompt.ts";
 import { exitLabels } from "../../src/runs/screen/exits.ts";
 import { answerOptions } from "../../src/runs/screen/request.ts";
 import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
-import { ACTIONS, BLOCKS, numbered, VIEWS, writeValue } from "../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS, numbered, VIEWS, writeTarget, writeValue } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 
 const PATIENCE_MS = 30_000;
@@ -151,8 +152,9 @@ export async function giveUp(
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
   // The message of an earlier question keeps its buttons until Slack has taken the edit.
   const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
-  // A wait has its button on the card, which may still show the wait before it.
-  const target = how.what === "abort" ? run.id : writeValue(run.id, `${stepOf(run)}@`);
+  // A wait has its button on the card, which may still show the wait before it, or the same wait of the last round.
+  const step = run.status === "open" && run.phase.name === "waiting" ? writeTarget(stepTarget(run)) : `${stepOf(run)}@`;
+  const target = how.what === "abort" ? run.id : writeValue(run.id, step);
   const message = await fixture.slack.waitForMessage(
     (candidate) =>
       JSON.stringify(candidate.metadata ?? {}).includes(question) &&
