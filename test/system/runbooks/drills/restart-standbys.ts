@@ -1,5 +1,5 @@
 import { expect } from "@jest/globals";
-import { runDrill, doneBy, inSequence, fixedBy, type DrillResult, type StepHandler } from "./run-drill.ts";
+import { answeredBy, runDrill, doneBy, inSequence, fixedBy, type DrillResult, type StepHandler } from "./run-drill.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
 import { standbysOf } from "./inspect.ts";
 
@@ -16,6 +16,7 @@ export async function restartStandbys(fixture: DrillFixture): Promise<DrillResul
     fixture,
     { command: "runbook restart-standbys prod" },
     {
+      "each.works": answeredBy("alice", "yes"),
       "each.restart": inSequence(...restarts),
       "each.restart withdrawn": async () => undefined,
       "each.key_shares": inSequence(...standbys.map((node) => fixedBy(async () => await node.unseal()))),
