@@ -1,6 +1,8 @@
 import { shortList } from "../../lib/short-list.ts";
 import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
+import { recentLatency } from "../latency/advice.ts";
+import { isSlow } from "../latency/slowdown.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
 import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
@@ -27,9 +29,10 @@ export const clientsRefused = defineProblem({
   needs: ["outcomes"],
   metrics: REQUEST_METRICS,
   doubt: ({ last: { outcomes } }) => outcomes && explainTooEarly(outcomes.value, [outcomes.value.refusals]),
-  find: ({ outcomes, last }) => {
-    if (lacksRoutes(last)) return [];
+  find: (state) => {
+    const { outcomes, last } = state;
     const { refusals, quotas } = outcomes;
+    if (lacksRoutes(last) || (quotas.length === 0 && waitsForAudit(state))) return [];
     const streak = confirmed(refusals);
     const losses = lossesOf(outcomes);
     const [first] = losses;
@@ -52,6 +55,12 @@ export const clientsRefused = defineProblem({
 /** A request whose route a telemetry filter hides looks refused. */
 function lacksRoutes({ missingMetrics }: ClusterState["last"]): boolean {
   return missingMetrics?.value.missing.some((name) => name.startsWith("route.")) === true;
+}
+
+/** A request that times out at a slow audit device reaches no mount either. `high-latency` reports that. */
+function waitsForAudit(state: ClusterState): boolean {
+  const latency = recentLatency(state);
+  return latency?.cause?.cause === "audit" && isSlow(latency.waits.audit);
 }
 
 /** The largest first. A mount that fails by its own count is a problem of its own, and sealwatch itself uses `sys/`. */
