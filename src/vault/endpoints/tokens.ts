@@ -46,7 +46,7 @@ export const tokenLookupSelf: Endpoint<OwnToken> = {
 export const anonymousLookupSelf: Endpoint<unknown> = {
   path: tokenLookupSelf.path,
   token: "none",
-  response: z.unknown(),
+  response: tokenLookupSelf.response,
 };
 
 const OwnOrigin = z.object({
