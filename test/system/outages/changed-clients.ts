@@ -60,7 +60,9 @@ export async function startChangedClients(cluster: OpenBaoCluster) {
     roleLockedOut: async () => {
       // The leader comes last: once it has stored the lockout, OpenBao's standbys count no more.
       for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()])
-        for (let tries = 0; tries < 6; tries++) await roleLogin("deploy", "stale")(node);
+        // A client's own login between the tries resets the node's count.
+        do for (let tries = 0; tries < 6; tries++) await roleLogin("deploy", "stale")(node);
+        while ((await roleLogin("deploy")(node)) === 200);
       return unlock;
     },
     policyOverwritten: async () => {
