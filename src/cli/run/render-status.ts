@@ -120,11 +120,15 @@ function labelledLines(run: OpenRun, step: string, render: RenderText): readonly
   ]);
 }
 
+/** Each line has its own key, so advice is not printed again when only a figure above it has changed. */
 function progressLines(run: OpenRun, step: string, render: RenderText): readonly RunLine[] {
   const progress = progressText(run);
-  return progress === undefined
-    ? []
-    : [{ key: `progress:${step}:${progress}`, lines: render(`… ${progress}`, step, "    ") }];
+  if (progress === undefined) return [];
+  const parts = progress.includes("```") ? [progress] : progress.split("\n");
+  return parts.map((part, index) => ({
+    key: `progress:${step}:${part}`,
+    lines: render(index === 0 ? `… ${part}` : part, step, "    "),
+  }));
 }
 
 /** Prints every choice as a full command, because the reader may be at another terminal than the prompt. */

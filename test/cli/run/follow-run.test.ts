@@ -103,6 +103,27 @@ describe("followRun", () => {
     expect(fixture.out.join("\n").match(/sealed|unreachable/gu)).toEqual(["sealed", "unreachable", "sealed"]);
   });
 
+  it("prints advice again only if it has changed, and not with each figure above it", async () => {
+    const commands = [...toAttempted];
+    const fixture = follow(commands);
+    for (const text of ["index 1\nRestart.", "index 2\nRestart.", "index 3\nWait.", "index 4\nRestart."]) {
+      commands.push({ type: "record-progress", at: T0 + 7, attempt: attemptId, text });
+      await fixture.change(commands);
+    }
+    await fixture.change(resolved);
+    await fixture.code;
+
+    expect(fixture.out.join("\n").match(/(?<=index )\d|Restart|Wait/gu)).toEqual([
+      "1",
+      "Restart",
+      "2",
+      "3",
+      "Wait",
+      "4",
+      "Restart",
+    ]);
+  });
+
   it("prints each thing once, however often the run is loaded", async () => {
     const fixture = follow([start]);
     for (const commands of [toManual, toManual, toPlanning, toGate, [...toGate, yes("bob")], resolved]) {
