@@ -170,9 +170,9 @@ function isAsSafeAs(file: Stats, program: Stats): boolean {
 
 function validatedOf({ runbooks, parts = new Map() }: LoadedCatalog): Validated {
   return new Map(
-    [...runbooks, ...parts].map(([id, { runbook, included, text, digest }]) => [
+    [...runbooks, ...parts].map(([id, { runbook, included, outline, text, digest }]) => [
       `${id}.yaml`,
-      { runbook, included, text, digest },
+      { runbook, included, outline, text, digest },
     ]),
   );
 }

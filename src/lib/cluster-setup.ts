@@ -18,6 +18,10 @@ const ASPECTS: Readonly<Record<SetupTrait, keyof ClusterSetup>> = {
   openbao: "product",
 };
 
+export function oppositeOf(trait: SetupTrait): SetupTrait {
+  return SETUP_TRAITS.find((other) => other !== trait && ASPECTS[other] === ASPECTS[trait]) ?? trait;
+}
+
 export function appliesTo(setup: ClusterSetup, trait: SetupTrait | undefined): boolean {
   return trait === undefined || (setup[ASPECTS[trait]] ?? trait) === trait;
 }

@@ -1,6 +1,6 @@
 import { definitionPath, parentOf, stepAtPath, type RunbookWithIncludes } from "../runbook/steps.ts";
 
-/** The step ids that runbooks had before they shared the recovery loop. Any other unknown id is a mistake. */
+/** The step ids that runbooks had in a release, and may have lost since. Any other unknown id is a mistake. */
 const RELEASED_IDS: Readonly<Record<string, string>> = {
   "sealed-node":
     "look deliberate balancer answers left_out neighbour kube pod host events crash log pod_trouble silent has_data spare member seal leaderless already membership summary tolerance migration queue several each now platform its_pod key_shares kms unsealed after election led listed caught_up others caught done",
@@ -14,7 +14,7 @@ const RELEASED_IDS: Readonly<Record<string, string>> = {
   "high-latency":
     "look leaderless measure requests_before commits_before leases_before verdict audit leases key_service limit limited repair_client unlimit repair again hand_over caught_up step_down well stays_well still_well done left_quota",
   upgrade:
-    "look situation problems versions needed unfinished removed ready destination own_snapshot no_destination replication secondaries secondaries_first plugins no_plugins ceremonies audit kubernetes set pause between notes read notes_of_target rehearsed snapshot snapshot_source saved_by_hand storage_backup plan kept image rolling template pause_again on_delete steady order seal can_lead budget pod announce restart same_pod same_turn leader_platform stop_leader declined elected rescue outage_stop in_storage halt_all copy_data recover unrecovered rescued former others join_empty now platform its_pod key_shares recovered took_over node_platform replace_stop swap new_leads swap_leader started new_pod log unseal rejoin_stop back calm proof rollout resume mounts done left undo",
+    "look situation problems versions needed unfinished removed ready destination own_snapshot no_destination replication secondaries secondaries_first plugins no_plugins ceremonies audit kubernetes set pause between notes read notes_of_target rehearsed snapshot snapshot_source saved_by_hand storage_backup plan kept image rolling template pause_again on_delete steady order seal can_lead budget pod announce restart same_pod same_turn leader_platform stop_leader declined elected rescue outage_stop in_storage halt_all copy_data recover unrecovered rescued former others join_empty now platform its_pod key_shares recovered took_over node_platform replace_stop swap new_leads swap_leader started new_pod log unseal rejoin_stop back calm proof rollout resume mounts done left undo health_before backup backup_until health health_after",
   "rollback-upgrade":
     "look versions risky order kubernetes set image standbys safe template remove still_safe volumes delete pod restart same_pod by_hand_stop replace_pod replace rejoin seal unseal back restore_needed unfinished other_storage known held alone replication loss agreed image_for_all healing stop_healing scale_down stop_all aside emptied scale_to_one first empty throw_away temporary restore halt_pod start_pod halt reopen led same data scale_to_all join proof restore_healing done left undo",
   "reopen-after-seal":

@@ -91,7 +91,7 @@ export function lintRunbook(
   declarations: Declarations,
   surroundings: LintOptions = {},
 ): readonly Finding[] {
-  const { runbook, assembledSteps, mistakes } = parsed;
+  const { runbook, assembledSteps, origins, mistakes } = parsed;
   // Steps are missing then, and the rules would only report what follows from that.
   if (mistakes.length > 0) return distinct(mistakes);
   const { library = EMPTY_LIBRARY, groups, counts = () => true } = surroundings;
@@ -100,7 +100,7 @@ export function lintRunbook(
   const subject: LintSubject = { runbook, declarations, compilations, gives: of(runbook), library, groups };
   const findings = rules.flatMap((rule) =>
     [...first(MAX_FINDINGS_PER_RULE, rule.check(subject))].flatMap((problem) => {
-      const traced = traceBack({ source: parsed, at: [], inner: assembledSteps }, rule.name, problem);
+      const traced = traceBack({ source: parsed, at: [], inner: assembledSteps, origins }, rule.name, problem);
       if (traced === undefined) return [];
       const path = [...traced.at, ...traced.problem.path];
       return counts({ ...problem, path }, rule.name) ? [findingAt(traced, rule.name, traced.problem)] : [];

@@ -4,10 +4,24 @@ import { parseYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { nearest } from "../lib/nearest.ts";
-import { assemble, type AssembledRunbook, type ExtensionFile, type RunbookFile } from "./assembly/assemble.ts";
-import { PART_SUFFIX } from "./assembly/marks.ts";
+import { assemble, type AssembledRunbook } from "./assembly/assemble.ts";
+import type { ExtensionFile } from "./assembly/expand.ts";
+import { ownerOf, PART_SUFFIX } from "./assembly/marks.ts";
 import type { Source } from "./assembly/origins.ts";
-import { Block, Entry, Extension, Loop, Part, partAsRunbook, Point, Use, WrittenRunbook } from "./assembly/written.ts";
+import type { RunbookFile } from "./assembly/sections.ts";
+import {
+  Block,
+  Entry,
+  Extension,
+  Loop,
+  Part,
+  partAsRunbook,
+  Point,
+  Section,
+  Stops,
+  Use,
+  WrittenRunbook,
+} from "./assembly/written.ts";
 import {
   AskStep,
   CancelStep,
@@ -40,8 +54,13 @@ export function parseRunbook(file: string, text: string): ParseResult<ParsedRunb
 /** Reads any file of a runbook folder: a runbook, a part or an extension. Never throws. */
 export function parseFile(file: string, text: string): ParseResult<RunbookFile | ExtensionFile> {
   const id = /[^/\\]*(?=[.]yaml$)/u.exec(file)?.[0] ?? "";
-  if (id.endsWith(PART_SUFFIX))
-    return parseAs({ file, text }, Part, (part, source) => ({ ...source, written: partAsRunbook(id, part) }));
+  if (id.endsWith(PART_SUFFIX)) {
+    const schema = ownerOf(id.slice(0, -PART_SUFFIX.length)) === undefined ? Part : Section;
+    return parseAs<z.infer<typeof schema>, RunbookFile>({ file, text }, schema, (part, source) => ({
+      ...source,
+      written: partAsRunbook(id, part),
+    }));
+  }
   if (isExtension(file, text))
     return parseAs({ file, text }, Extension, (extension, source) => ({ ...source, extension }));
   return parseAs({ file, text }, WrittenRunbook, (written, source) => ({ ...source, written }));
@@ -140,6 +159,7 @@ const SCHEMAS: Readonly<Record<StepKind, z.ZodObject>> = {
 const CANCEL_KINDS = ["check", "say"] as const;
 
 function chooseSchema(union: z.ZodUnion, value: unknown): z.ZodType | string | undefined {
+  if (union.options === Stops.options) return Stops.options[Array.isArray(value) ? 1 : 0];
   const isText = union.options === Text.options || union.options === Shows.options;
   if (isText && Array.isArray(value)) return Sentences;
   if (typeof value !== "object" || value === null) return chooseStepSchema(union, value);

@@ -11,7 +11,9 @@ import {
   runbookDisplayKeys,
   stepDisplayKeys,
 } from "./presentation.ts";
+import { plainConditionKeys } from "./plain-conditions.ts";
 import { ByHandLine, Remedy } from "./remedy-schema.ts";
+import { summaryKeys } from "./summary-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 import { Input, AnswerSpec } from "./input-schema.ts";
 
@@ -58,7 +60,9 @@ const common = {
   id: Name.describe("Name of the step; later steps read its result as steps.<id>."),
   title: Template.optional().describe("What people see instead of the id."),
   ...stepDisplayKeys,
+  ...summaryKeys,
   when: Expression.optional().describe("The step is skipped unless this is true."),
+  ...plainConditionKeys,
   onFailure: z
     .enum(["ask", "stop", "continue"])
     .default("ask")
@@ -197,6 +201,7 @@ const OnCancel = z.strictObject({
 /** One thing that must be true for a run to end as resolved. */
 export const GoalCheck = CheckStep.pick({ check: true, with: true }).extend({
   when: Expression.optional().describe("This part of the goal applies only if this is true."),
+  ...plainConditionKeys,
   expect: Expression.describe("What must be true of `result`."),
   timeout: Interval.optional().describe(
     "How long to keep reading while it does not hold; default: one reading decides.",

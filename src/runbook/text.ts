@@ -1,11 +1,13 @@
 import { z } from "zod";
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { annotationKeys, type Declared } from "./annotations.ts";
+import { plainConditionKeys } from "./plain-conditions.ts";
 
 /** Text in which `${…}` holds expressions. */
 export const Template = z.string().min(1);
 
-const when = z.string().min(1).describe("Condition under which this is said.");
+const WHEN = "Condition under which this is said.";
+const when = z.string().min(1).describe(WHEN);
 const elseWhen = z.string().min(1).describe("Like `when`, but only if no condition above it was true.");
 const say = Template.describe("The sentence.");
 const cause = Template.describe("The sentence; it marks the row as a likely cause.");
@@ -20,11 +22,13 @@ const declared = {
   offer,
 };
 
+const conditional = { when: when.optional().describe(WHEN), ...plainConditionKeys };
+
 const SAYING = [
-  z.strictObject({ when: when.optional(), say, ...declared }),
+  z.strictObject({ ...conditional, say, ...declared }),
   z.strictObject({ elseWhen, say, ...declared }),
   Else.extend(declared),
-  z.strictObject({ when: when.optional(), warning, offer }),
+  z.strictObject({ ...conditional, warning, offer }),
   z.strictObject({ elseWhen, warning, offer }),
 ] as const;
 
@@ -37,7 +41,12 @@ export const CauseSentence = z.union([
   z.strictObject({ elseWhen, cause, ...declared }),
 ]);
 
-export const Command = z.union([Template, z.strictObject({ when, run }), z.strictObject({ elseWhen, run }), Else]);
+export const Command = z.union([
+  Template,
+  z.strictObject({ ...conditional, run }),
+  z.strictObject({ elseWhen, run }),
+  Else,
+]);
 
 /** People cannot check a longer list at a glance. */
 export const MAX_SENTENCES = 50;

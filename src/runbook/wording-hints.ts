@@ -2,7 +2,7 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import type { Finding } from "../lib/finding.ts";
 import { needsKeyHolders } from "../lib/site.ts";
 import { offersOf, type Declared } from "./annotations.ts";
-import type { Entry, WrittenRunbook } from "./assembly/written.ts";
+import type { Block, Entry, WrittenRunbook } from "./assembly/written.ts";
 import { maskTemplate } from "./expression/mask-values.ts";
 import { parseFile } from "./parse.ts";
 import type { CheckStep, ManualStep } from "./schema.ts";
@@ -62,8 +62,7 @@ function listHints(entries: readonly Entry[], at: DocumentPath): readonly Hint[]
 
 // oxlint-disable-next-line complexity -- one line a kind
 function entryHints(entry: Entry): readonly Hint[] {
-  if ("steps" in entry)
-    return [...textHints(entry.stop?.say, ["stop", "say"], entry.stop), ...listHints(entry.steps, ["steps"])];
+  if ("steps" in entry) return [...stopHints(entry), ...listHints(entry.steps, ["steps"])];
   if ("check" in entry) return checkHints(entry);
   if ("manual" in entry) return taskHints(entry);
   if ("ask" in entry) return textHints(entry.ask, ["ask"], entry);
@@ -75,6 +74,12 @@ function entryHints(entry: Entry): readonly Hint[] {
     ...entry.causes.flatMap(({ subject, sentences }) => textHints(sentences, ["causes", subject], entry, inferWarning)),
     ...textHints(entry.none, ["none"], entry, inferWarning),
   ];
+}
+
+function stopHints({ stop }: Block): readonly Hint[] {
+  return Array.isArray(stop)
+    ? stop.flatMap((each, index) => textHints(each.say, ["stop", index, "say"], each))
+    : textHints(stop?.say, ["stop", "say"], stop);
 }
 
 function checkHints(step: CheckStep): readonly Hint[] {

@@ -3,7 +3,9 @@ import { expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
-import { assemble, type ExtensionFile, type RunbookFile } from "../../src/runbook/assembly/assemble.ts";
+import { assemble } from "../../src/runbook/assembly/assemble.ts";
+import type { ExtensionFile } from "../../src/runbook/assembly/expand.ts";
+import type { RunbookFile } from "../../src/runbook/assembly/sections.ts";
 import { isExplicit } from "../../src/runbook/assembly/marks.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
@@ -53,10 +55,10 @@ it.each([
 
 it.each(["runbook", "extension", "part"])("applies `explicit` in a %s only to that file's steps", (chosen) => {
   const file = (id: string) => ({ explicit: id === chosen });
-  const part = assemble(parse("p.part.yaml", { ...file("part"), steps: [{ id: "part", say }] })).runbook;
+  const part = assemble(parse("p.part.yaml", { ...file("part"), steps: [{ id: "part", say }] }));
   const { runbook } = assemble(
     parse("own.yaml", { ...HEADER, ...file("runbook"), steps: [{ id: "runbook", say }, { point: "here" }] }),
-    { names: ["p"], get: () => part },
+    { names: ["p"], get: () => part, section: () => undefined },
     [
       parse("own.yaml", {
         ...file("extension"),

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { assemble, type AssembledRunbook } from "../../src/runbook/assembly/assemble.ts";
+import { ownerOf } from "../../src/runbook/assembly/marks.ts";
+import type { RunbookFile } from "../../src/runbook/assembly/sections.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
 
 const names = readdirSync(builtinRunbooks).flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
@@ -16,8 +18,16 @@ export function readShipped(id: string): AssembledRunbook {
 }
 
 function assembleShipped(id: string): AssembledRunbook {
+  return assemble(parseShipped(id), {
+    names,
+    get: (name) => readShipped(`${name}.part`),
+    section: (name) => (ownerOf(name) === undefined ? undefined : parseShipped(`${name}.part`)),
+  });
+}
+
+function parseShipped(id: string): RunbookFile {
   const file = join(builtinRunbooks, `${id}.yaml`);
   const parsing = parseFile(file, readFileSync(file, "utf8"));
   if (!parsing.ok || !("written" in parsing.parsed)) throw new Error(`${file} is no runbook`);
-  return assemble(parsing.parsed, { names, get: (name) => readShipped(`${name}.part`).runbook });
+  return parsing.parsed;
 }

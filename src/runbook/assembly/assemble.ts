@@ -1,243 +1,92 @@
-import type { DocumentPath } from "../../lib/document/positions.ts";
 import type { Finding } from "../../lib/finding.ts";
-import { nearest, suggestion } from "../../lib/nearest.ts";
-import { CLOCK } from "../expression/built-ins.ts";
-import { expandNames } from "../expression/expand-names.ts";
-import { references } from "../expression/syntax-tree.ts";
-import { RESERVED_NAMES } from "../expression/types.ts";
-import type { Runbook, Step } from "../schema.ts";
-import { MAX_STEPS } from "../steps.ts";
-import { PART_SUFFIX, type Marks, untilId } from "./marks.ts";
-import {
-  bracketed,
-  findingAt,
-  joinConditions,
-  type Condition,
-  type Origin,
-  type AssembledStep,
-  type Source,
-} from "./origins.ts";
-import { usePart } from "./use-part.ts";
-import {
-  allEntries,
-  type Block,
-  type Entry,
-  type Extension,
-  type Loop,
-  type Point,
-  type Use,
-  type WrittenRunbook,
-} from "./written.ts";
-
-export type RunbookFile = Source & { readonly written: WrittenRunbook };
-export type ExtensionFile = Source & { readonly extension: Extension };
-
-/** `get` gives undefined for a part that is missing or has findings. */
-export type Parts = { readonly names: readonly string[]; readonly get: (name: string) => Runbook | undefined };
+import { nearest } from "../../lib/nearest.ts";
+import type { Names } from "../expression/expand-names.ts";
+import type { Runbook } from "../schema.ts";
+import type { Context } from "./context.ts";
+import { expandAll, plainStep, type AssembledPart, type Assembly, type ExtensionFile, type Parts } from "./expand.ts";
+import { PART_SUFFIX } from "./marks.ts";
+import { interruptedNames } from "./on-fault.ts";
+import { findingAt, flatten, type AssembledStep, type Origins, type Source } from "./origins.ts";
+import { outlineLines, type Outline } from "./outline.ts";
+import { lowerConditions, lowerTexts } from "./plain-conditions.ts";
+import { collectDeclarations, type Declarations, type RunbookFile } from "./sections.ts";
 
 /** A runbook of plain steps. Do NOT use it if there are `mistakes`. */
-export type AssembledRunbook = Source & {
-  readonly runbook: Runbook;
-  readonly assembledSteps: readonly AssembledStep[];
-  readonly mistakes: readonly Finding[];
-};
+export type AssembledRunbook = Source &
+  AssembledPart & { readonly origins: Origins; readonly outline: Outline; readonly mistakes: readonly Finding[] };
 
-type Assembly = {
-  readonly written: WrittenRunbook;
-  readonly parts: Parts;
-  readonly extensions: readonly ExtensionFile[];
-  readonly points: Set<string>;
-  readonly keepsPoints: boolean;
-  readonly mistakes: Finding[];
-  /** How many steps have come from parts. */
-  readonly used: { count: number };
-};
-
-type Context = Assembly & Origin & { readonly conditions: readonly Condition[]; readonly marks: Marks };
-
-const NO_PARTS: Parts = { names: [], get: () => undefined };
+const NO_PARTS: Parts = { names: [], get: () => undefined, section: () => undefined };
 
 /**
- * Inlines the steps of blocks, parts and extensions. None of these shows in the path of a step, so a step that moves
- * into one keeps its name for people, tests and stored runs. With `keepsPoints`, a part has placeholders for its
- * points. Never throws.
+ * Inlines the steps of blocks, parts and extensions, and turns `onFault` and the plain conditions into what the engine
+ * knows. None of these shows in the path of a step, so a step that moves into one keeps its name for people, tests and
+ * stored runs. With `keepsPoints`, a part has placeholders for its points. Never throws.
  */
 export function assemble(
-  { written, ...source }: RunbookFile,
+  file: RunbookFile,
   parts: Parts = NO_PARTS,
   extensions: readonly ExtensionFile[] = [],
   keepsPoints = false,
 ): AssembledRunbook {
-  const assembly: Assembly = {
-    written,
-    parts,
-    extensions,
-    keepsPoints,
-    points: new Set(),
-    mistakes: [],
-    used: { count: 0 },
-  };
-  const assembledSteps = expandAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
-  const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(assembledSteps)];
+  const { written, ...source } = file;
+  const declared = collectDeclarations(file, parts.section);
+  const names = Object.fromEntries([...declared.names].map(([name, { value }]) => [name, value]));
+  const found = { points: new Set<string>(), sections: new Set<string>(), generated: {}, used: { count: 0 } };
+  const assembly: Assembly = { written, parts, extensions, keepsPoints, ...found };
+  const around = { conditions: [], marks: {}, lines: [], level: { parents: [], isSummarized: false } };
+  const top: Context = { ...around, source, at: ["steps"], names, mistakes: [...declared.mistakes], earlier: [] };
+  const assembledSteps = expandAll(written.steps, top, assembly);
+  const all = flatten(assembledSteps);
+  const steps = assembledSteps.map(({ step }) => step) as Runbook["steps"];
+  const runbook = { ...written, steps, ...endings(written, declared, top), names };
   return {
     ...source,
-    runbook: { ...written, steps: assembledSteps.map(({ step }) => step) as Runbook["steps"] },
+    runbook: withNames(runbook, { ...interruptedNames(all), ...assembly.generated }),
     assembledSteps,
-    mistakes,
+    origins: { names: declared.names, goal: new Map(declared.goal.entries()) },
+    outline: { lines: outlineLines(assembledSteps), recoveries: recoveriesIn(all) },
+    mistakes: [...top.mistakes, ...unknownPoints(assembly), ...clashes(all), ...unhandledFaults(written.id, all)],
   };
 }
 
-function refuse(context: Context, rule: string, path: DocumentPath, message: string): readonly never[] {
-  context.mistakes.push(findingAt(context, rule, { path, message }));
-  return [];
-}
-
-function expandAll(entries: readonly Entry[], around: Context): readonly AssembledStep[] {
-  return entries.flatMap((entry, index) => {
-    const at = [...around.at, index];
-    const own = entry.when === undefined ? [] : [{ source: around.source, at: [...at, "when"], text: entry.when }];
-    const context = { ...around, at, conditions: [...around.conditions, ...own] };
-    if ("forEach" in entry) return [expandLoop(entry, context)];
-    if (!("steps" in entry || "use" in entry || "point" in entry)) return [expandStep(entry, context)];
-    refuseClock(entry.when, context);
-    if ("point" in entry) return expandPoint(entry, context);
-    return inPhase("use" in entry ? expandPart(entry, context) : expandBlock(entry, context), entry.phase);
+/** The goal and `onCancel` come after all steps, and may read them. */
+function endings(
+  { onCancel }: RunbookFile["written"],
+  { goal }: Declarations,
+  top: Context,
+): Pick<Runbook, "goal" | "onCancel"> {
+  const checks = goal.map(({ value, ...origin }) => {
+    const context = { ...top, ...origin };
+    return lowerTexts(lowerConditions(value, context), context);
   });
+  const steps = (onCancel?.steps ?? []).map((step, index) => {
+    const context = { ...top, at: ["onCancel", "steps", index] };
+    const lowered = plainStep(lowerConditions(step, context), context);
+    top.earlier.push(lowered);
+    return lowered;
+  });
+  return { ...(checks.length > 0 && { goal: checks }), ...(onCancel && { onCancel: { ...onCancel, steps } }) };
 }
 
-function inPhase(expanded: readonly AssembledStep[], phase: string | undefined): readonly AssembledStep[] {
-  return expanded.map((each, index) =>
-    index > 0 || phase === undefined ? each : { ...each, step: { ...each.step, phase } },
+/** Adds the generated names that the runbook mentions. The author's own name of the same spelling wins. */
+function withNames({ names: own, ...runbook }: Runbook, generated: Names): Runbook {
+  const text = Object.keys(generated).length === 0 ? "" : JSON.stringify([runbook, own]);
+  const names = { ...Object.fromEntries(Object.entries(generated).filter(([name]) => text.includes(name))), ...own };
+  return { ...runbook, ...(Object.keys(names).length > 0 && { names }) };
+}
+
+function recoveriesIn(all: readonly AssembledStep[]): Outline["recoveries"] {
+  return Object.fromEntries(
+    all.flatMap(({ at, step }) => ("include" in step && at.at(-1) === "onFault" ? [[step.id, step.include]] : [])),
   );
 }
 
-function expandStep(step: Step & Marks, { source, at, conditions, marks }: Context): AssembledStep {
-  const when = joinConditions(conditions);
-  return { source, at, conditions, inner: [], step: { ...step, ...marks, ...(when !== undefined && { when }) } };
-}
-
-/** Each step evaluates the condition again, so one that reads the clock could end a block halfway. */
-function refuseClock(when: string | undefined, context: Context): void {
-  const read = references(expandNames(when ?? "", context.written.names ?? {}).text);
-  if (!read.some(({ path: [root] }) => root === "now" || root === CLOCK)) return;
-  const message = "a condition of several steps cannot read the clock; use an age that a check has read";
-  refuse(context, "block-condition", ["when"], message);
-}
-
-function expandLoop(loop: Loop, context: Context): AssembledStep {
-  const { stop: _stop, ...step } = loop;
-  const inner = expandBlock(loop, { ...context, conditions: [] });
-  return { ...expandStep({ ...step, steps: inner.map((each) => each.step) }, context), inner };
-}
-
-function marker(id: string, marks: Marks): Step & Marks {
-  return { id, say: "-", onFailure: "ask", ...marks };
-}
-
-function expandRepeat({ id, repeat, steps }: Block, context: Context): readonly AssembledStep[] {
-  const inside = { ...context, at: [...context.at, "steps"] };
-  if (repeat === undefined) return expandAll(steps, inside);
-  const marks: Marks = { ...context.marks, repeated: true };
-  const remembers = Object.keys(repeat.remember ?? {});
-  for (const name of remembers.filter((each) => each === "round" || RESERVED_NAMES.has(each)))
-    refuse(context, "reserved-name", ["repeat", "remember", name], `"${name}" is reserved; choose another name`);
-  const last = marker(untilId(id), { repeat: { ...repeat, block: id } });
-  return [
-    expandStep(marker(id, { remembers }), { ...context, marks }),
-    ...expandAll(steps, { ...inside, marks }),
-    expandStep({ ...last, title: "Repeat until done" }, { ...context, marks }),
-  ];
-}
-
-function expandBlock(block: Block, context: Context): readonly AssembledStep[] {
-  const { id, stop } = block;
-  const expanded = expandRepeat(block, context);
-  if (stop === undefined) return expanded;
-  const { when, say, offer, every, ends, title = STOP_TITLES[ends], ...call } = stop;
-  if (ends === "run" && say === undefined)
-    return refuse(context, "missing-key", ["stop"], 'a stop that ends the run needs "say": why, and what to do now');
-  const check: Step & Marks = {
-    ...call,
-    id: `${id}_stop`,
-    title,
-    onFailure: "ask",
-    expect: `!${bracketed(when)}`,
-    ...(say !== undefined && {
-      otherwise: { ...(ends === "run" && { finish: "stopped" }), say, ...(offer !== undefined && { offer }) },
-    }),
-    stops: { steps: expanded.map(({ step }) => step.id), every, ...(ends === "block" && { endsBlock: true }) },
-  };
-  return [expandStep(check, { ...context, at: [...context.at, "stop"] }), ...expanded];
-}
-
-const STOP_TITLES = { run: "Is it safe to go on?", block: "Is this still needed?" };
-
-function expandPart(use: Use, context: Context): readonly AssembledStep[] {
-  const { parts, written, used } = context;
-  const name = use.use;
-  if (!parts.names.includes(name))
-    return refuse(context, "unknown-part", ["use"], `there is no part "${name}"${suggestion(name, parts.names)}`);
-  const part = parts.get(name);
-  if (part === undefined)
-    return refuse(
-      context,
-      "broken-part",
-      ["use"],
-      `${name}${PART_SUFFIX}.yaml has findings, or uses itself; correct it first`,
-    );
-  // Parts multiply, so they are counted before they are copied.
-  used.count += allEntries(part.steps).length;
-  if (used.count > MAX_STEPS)
-    return refuse(context, "too-many-steps", ["use"], `the parts have more than ${MAX_STEPS} steps`);
-  const cluster = Object.entries(written.inputs).find(([, { type }]) => type === "cluster")?.[0] ?? "cluster";
-  const { steps, problems } = usePart(use, part, cluster);
-  context.mistakes.push(...problems.map((problem) => findingAt(context, "part-inputs", problem)));
-  // A part is explicit only if its own file says so.
-  const { explicit: _explicit, ...marks } = context.marks;
-  return expandUsed(steps, { ...context, marks }, use.prefix === undefined && marks.addedAt === undefined);
-}
-
-/** Replaces the placeholders of a part's points with the steps that are added there. */
-function expandUsed(steps: readonly (Step & Marks)[], around: Context, hasPoints: boolean): readonly AssembledStep[] {
-  const expanded = steps.map((step) => {
-    const { when, placeholderFor: point, repeated } = step;
-    const own = when === undefined ? [] : [{ source: around.source, at: around.at, text: when }];
-    const context = { ...around, conditions: [...around.conditions, ...own] };
-    if (point !== undefined)
-      return hasPoints
-        ? expandPoint({ point }, { ...context, marks: { ...around.marks, ...(repeated && { repeated }) } })
-        : [];
-    if (!("forEach" in step)) return [expandStep(step, context)];
-    const inner = expandUsed(step.steps, { ...around, conditions: [] }, hasPoints);
-    return [{ ...expandStep({ ...step, steps: inner.map((each) => each.step) }, context), inner }];
-  });
-  const ids = new Map(steps.map(({ id }, index) => [id, expanded[index]?.map(({ step }) => step.id)]));
-  return expanded.flat().map((each) => {
-    const { stops } = each.step;
-    if (stops === undefined) return each;
-    return {
-      ...each,
-      step: { ...each.step, stops: { ...stops, steps: stops.steps.flatMap((id) => ids.get(id) ?? id) } },
-    };
-  });
-}
-
-function expandPoint({ point }: Point, context: Context): readonly AssembledStep[] {
-  if (context.marks.addedAt !== undefined)
-    return refuse(context, "misplaced-point", ["point"], "only a runbook or a part has points, not an extension");
-  if (context.points.has(point))
-    return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);
-  context.points.add(point);
-  const steps = context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
-    const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
-    return expandAll(added, {
-      ...context,
-      source,
-      at: ["add", point],
-      marks: { ...context.marks, addedAt: point, ...(explicit && { explicit }) },
-    });
-  });
-  return context.keepsPoints ? [...steps, expandStep(marker(`$${point}`, { placeholderFor: point }), context)] : steps;
+/** A part cannot know where it is used. Outside a block with `onFault`, its stop ends only its own block. */
+function unhandledFaults(id: string, all: readonly AssembledStep[]): readonly Finding[] {
+  const message = 'no block with "onFault" is around this stop, inside the same loop; add one, or write "ends: block"';
+  return all
+    .filter(({ step }) => step.reportsFault && step.part === undefined && !id.endsWith(PART_SUFFIX))
+    .map((each) => findingAt(each, "on-fault", { path: [], message }));
 }
 
 function unknownPoints({ written: { id }, extensions, points }: Assembly): readonly Finding[] {
@@ -255,8 +104,7 @@ function unknownPoints({ written: { id }, extensions, points }: Assembly): reado
 }
 
 /** The rule duplicate-step-id blames the later step, which may be in a file that the author cannot change. */
-function clashes(expanded: readonly AssembledStep[]): readonly Finding[] {
-  const all = flatten(expanded);
+function clashes(all: readonly AssembledStep[]): readonly Finding[] {
   return all.flatMap((each, index) => {
     const { id, part } = each.step;
     const isTaken = (other: AssembledStep, at: number): boolean =>
@@ -271,8 +119,4 @@ function clashes(expanded: readonly AssembledStep[]): readonly Finding[] {
 /** Of two steps with one id, the one of higher rank must give way. */
 function rankOf({ step: { part, addedAt } }: AssembledStep): number {
   return (addedAt === undefined ? 0 : 2) + (part === undefined ? 0 : 1);
-}
-
-function flatten(expanded: readonly AssembledStep[]): readonly AssembledStep[] {
-  return expanded.flatMap((each) => [each, ...flatten(each.inner)]);
 }

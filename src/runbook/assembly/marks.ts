@@ -17,6 +17,8 @@ export type Marks = {
   readonly repeat?: Repeat & { readonly block: string };
   /** The step is one of these markers, or between them. */
   readonly repeated?: true;
+  /** The step is a `stop` with `ends: fault`, until a block with `onFault` takes it. */
+  readonly reportsFault?: true;
   /** The step stands for a point of a part, until a runbook uses the part. */
   readonly placeholderFor?: string;
 };
@@ -42,3 +44,11 @@ export function isExplicit(runbook: Runbook, { part, addedAt, explicit }: Step &
 
 /** The suffix after a part's name in its id, and in the names of its file and its test file. */
 export const PART_SUFFIX = ".part";
+
+/** For a section, such as `upgrade.backup`, the runbook or part that it belongs to. Undefined for any other part. */
+export function ownerOf(part: string): string | undefined {
+  return /^([^.]+)[.][^.]+$/u.exec(part)?.[1];
+}
+
+/** The runbook that recovers a cluster, and the part that has its steps. */
+export const RECOVERY = { runbook: "recover-cluster", part: "recovery-loop" } as const;

@@ -2,8 +2,10 @@ import type { DocumentPath, Positions } from "../../lib/document/positions.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { redact } from "../../lib/secret.ts";
 import type { RunbookProblem } from "../field-compiler.ts";
+import { plainConditionKeys } from "../plain-conditions.ts";
 import type { Step } from "../schema.ts";
 import type { Marks } from "./marks.ts";
+import type { Line } from "./outline.ts";
 
 export type Source = { readonly file: string; readonly text: string; readonly positions: Positions };
 
@@ -17,8 +19,17 @@ export type AssembledStep = Origin & {
   readonly step: Step & Marks;
   /** The conditions that its `when` was joined from, the outermost first. */
   readonly conditions: readonly Condition[];
+  /** The lines of the page that cover it, the outermost first. */
+  readonly lines: readonly Line[];
   readonly inner: readonly AssembledStep[];
 };
+
+/** The origins of a runbook's `names` and `goal`, by key and index. A name without one was generated. */
+export type Origins = Readonly<Record<"names" | "goal", ReadonlyMap<PropertyKey, Origin>>>;
+
+export function flatten(steps: readonly AssembledStep[]): readonly AssembledStep[] {
+  return steps.flatMap((each) => [each, ...flatten(each.inner)]);
+}
 
 const AND = " && ";
 
@@ -40,12 +51,27 @@ export function findingAt({ source, at }: Origin, rule: string, problem: Runbook
 /** A constant input makes some conditions of a part constant, and that is no mistake. */
 const FINE_IN_PARTS: ReadonlySet<string> = new Set(["unreachable-step", "unreachable-sentence"]);
 
+const CONDITION_KEYS: ReadonlySet<unknown> = new Set(["when", ...Object.keys(plainConditionKeys)]);
+
 /** Traces a problem of the assembled runbook back to its file. Undefined if it is not the author's mistake. */
 export function traceBack(
-  around: Origin & Pick<AssembledStep, "inner">,
+  around: Origin & Pick<AssembledStep, "inner"> & { readonly origins?: Origins },
   rule: string,
   problem: RunbookProblem,
 ): (Origin & { readonly problem: RunbookProblem }) | undefined {
+  const [key, index, ...path] = problem.path;
+  if (around.origins !== undefined && index !== undefined && (key === "names" || key === "goal")) {
+    const origin = around.origins[key].get(index);
+    return origin && { ...origin, problem: { ...problem, path } };
+  }
+  return traceToStep(around, rule, problem);
+}
+
+function traceToStep(
+  around: Origin & Pick<AssembledStep, "inner">,
+  rule: string,
+  problem: RunbookProblem,
+): ReturnType<typeof traceBack> {
   const [key, index, ...path] = problem.path;
   const assembled = key === "steps" && typeof index === "number" ? around.inner[index] : undefined;
   if (assembled === undefined) return { ...around, problem };
@@ -54,7 +80,7 @@ export function traceBack(
   if (path[0] === "steps" && path.length > 1) return traceBack(assembled, rule, inside);
   if (part !== undefined && FINE_IN_PARTS.has(rule) && path.length > 0) return undefined;
   const condition = path[0] === "when" ? inCondition(assembled, inside) : undefined;
-  if (condition?.at.at(-1) === "when") return condition;
+  if (condition !== undefined && CONDITION_KEYS.has(condition.at.at(-1))) return condition;
   if (part !== undefined)
     return { ...assembled, problem: { path: ["use"], message: `in the part "${part}": ${problem.message}` } };
   return stops === undefined ? traceBack(assembled, rule, inside) : { ...assembled, problem: inStop(inside) };

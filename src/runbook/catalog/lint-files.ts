@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import type { Finding } from "../../lib/finding.ts";
-import { assemble, type AssembledRunbook, type ExtensionFile, type Parts } from "../assembly/assemble.ts";
-import { PART_SUFFIX } from "../assembly/marks.ts";
+import { assemble, type AssembledRunbook } from "../assembly/assemble.ts";
+import type { ExtensionFile, Parts } from "../assembly/expand.ts";
+import { ownerOf, PART_SUFFIX } from "../assembly/marks.ts";
+import type { Outline } from "../assembly/outline.ts";
 import { includedIn, type Library } from "../library.ts";
 import { lintValidParts, lintRunbook } from "../lint.ts";
 import type { Runbook } from "../schema.ts";
@@ -13,6 +15,7 @@ export type LintedRunbook = {
   readonly runbook: Runbook;
   /** Every runbook that it includes, directly or through others, by its id. */
   readonly included: Readonly<Record<string, Runbook>>;
+  readonly outline: Outline;
   /** Its file, followed by those of its extensions and parts as further YAML documents. */
   readonly text: string;
   /** SHA-256 in hex of the text and of the digests of all included runbooks. */
@@ -71,10 +74,14 @@ function createLinter(files: Files, rules: Rules, listed: readonly string[], pla
   const parts: Parts = {
     names: ids.filter((id) => id.endsWith(PART_SUFFIX)).map((id) => id.slice(0, -PART_SUFFIX.length)),
     get: (name) => (lint(partFile(name)).ok ? withPoints(partFile(name)) : undefined),
+    section: (name) => {
+      const read = ownerOf(name) === undefined ? undefined : files.get(partFile(name));
+      return read?.ok === true ? read.parsed : undefined;
+    },
   };
-  const withPoints = cached<Runbook | undefined>(undefined, (name) => {
+  const withPoints = cached<AssembledRunbook | undefined>(undefined, (name) => {
     const read = files.get(name);
-    return read?.ok === true ? assemble(read.parsed, parts, read.extensions, true).runbook : undefined;
+    return read?.ok === true ? assemble(read.parsed, parts, read.extensions, true) : undefined;
   });
   const assembled = cached<AssembledRunbook | undefined>(undefined, (name) => {
     const read = files.get(name);
@@ -102,14 +109,23 @@ function createLinter(files: Files, rules: Rules, listed: readonly string[], pla
     }
     const parsed = assembled(name);
     if (parsed === undefined) return NOT_READ;
-    const findings = lintRunbook(parsed, declarations, surroundings);
+    const unread = unreadSections(name, files);
+    const findings = unread.length > 0 ? unread : lintRunbook(parsed, declarations, surroundings);
     if (findings.length > 0) return { ok: false, findings };
     const included = includedIn(parsed.runbook, library);
     const text = wholeText(name, sourcesOf(name).files);
     const digest = digestOf(text, Object.keys(included), (id) => lint(`${id}.yaml`));
-    return { ok: true, entry: { runbook: parsed.runbook, included, text, digest } };
+    return { ok: true, entry: { runbook: parsed.runbook, included, outline: parsed.outline, text, digest } };
   });
   return { files, parts, lint };
+}
+
+/** A section is linted only through its runbook, so that reports why the section cannot be read. */
+function unreadSections(name: string, files: Files): readonly Finding[] {
+  return filesUsedBy(name, files, (part) => ownerOf(part) !== undefined).flatMap((each) => {
+    const read = files.get(each);
+    return read?.ok === false ? read.findings : [];
+  });
 }
 
 /** `meanwhile` ends the recursion if files include or use each other, which the linter reports. */
@@ -136,16 +152,22 @@ export function filesBehind(name: string, validated: Validated): readonly string
 }
 
 function wholeText(first: string, files: Files): string {
+  const texts = filesUsedBy(first, files).flatMap((name) => {
+    const read = files.get(name);
+    return read?.ok === true ? [read.parsed, ...read.extensions].map(({ text }) => ({ name, text })) : [];
+  });
+  return texts.map(({ name, text }, index) => (index === 0 ? text : `${NEXT_FILE}${name}\n${text}`)).join("");
+}
+
+/** This file, and those of the parts that it uses, directly or through other parts that `count`. */
+function filesUsedBy(first: string, files: Files, counts: (part: string) => boolean = () => true): readonly string[] {
   const names = new Set([first]);
-  let whole = "";
   for (const name of names) {
     const read = files.get(name);
-    if (read?.ok !== true) continue;
-    for (const { text } of [read.parsed, ...read.extensions])
-      whole += whole === "" ? text : `${NEXT_FILE}${name}\n${text}`;
-    for (const entry of entriesOf(read)) if ("use" in entry) names.add(partFile(entry.use));
+    for (const entry of read === undefined ? [] : entriesOf(read))
+      if ("use" in entry && counts(entry.use)) names.add(partFile(entry.use));
   }
-  return whole;
+  return [...names];
 }
 
 /** YAML cannot contain NUL, so no text can imitate another runbook's text followed by its includes. */

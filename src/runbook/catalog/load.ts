@@ -7,7 +7,7 @@ import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
 import { isRunbookFile, listFolders, type Folder, type Folders, type Listing } from "./folders.ts";
 import { createFileLinter, filesBehind, type FileLinter, type LintedRunbook, type Validated } from "./lint-files.ts";
-import { atStart, INHERITED, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
+import { atStart, INHERITED, ownerOfFile, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
 
 /** A valid runbook with those that it includes, ready to be started. */
 export type CatalogEntry = LintedRunbook & {
@@ -63,7 +63,8 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   // With `only`, the file that cannot be read already reveals an unreadable `directory`.
   const broken = listing.unreadable.filter(({ layer }) => only === undefined || layer > 0).map(unreadableFolder);
   for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(locationsOf(name)[0].file, name));
-  const wanted = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));
+  const given = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));
+  const wanted = [...new Set(given.map((name) => lintedThrough(name, listing) ?? name))];
   const filesNamed = (name: string): readonly string[] => locationsOf(name).map(({ file }) => file);
   const reused = untouched(source.shipped ?? new Map(), (name) => isShipped(locationsOf(name)[0].file));
   // A part is assembled anew for each runbook that uses it, so it is read even if it need not be linted.
@@ -84,6 +85,12 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   }
   const findings = sortFindings(broken.flatMap((each) => each.findings));
   return { runbooks, ...(parts.size > 0 && { parts }), broken, findings };
+}
+
+/** For a section, the file of the runbook or part that it belongs to. */
+function lintedThrough(name: string, { all }: Listing): string | undefined {
+  const owner = ownerOfFile(name);
+  return owner && [`${owner}.yaml`, partFile(owner)].find((file) => all.includes(file));
 }
 
 function isPart(name: string): boolean {
@@ -164,6 +171,9 @@ function addRunbook(
   lint: FileLinter,
   runbooks: Map<string, CatalogEntry>,
 ): readonly Finding[] {
+  const owner = ownerOfFile(name);
+  if (owner !== undefined)
+    return [atStart(location.file, "unknown-runbook", `is named like a section of "${owner}", which does not exist`)];
   const linted = lint(name);
   if (!linted.ok) return linted.findings;
   const { entry } = linted;

@@ -2,8 +2,9 @@ import { createReadStream } from "node:fs";
 import { decodeYaml, MAX_CHARACTERS, parseYaml } from "../../lib/document/parse-yaml.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
-import type { ExtensionFile, RunbookFile } from "../assembly/assemble.ts";
-import { PART_SUFFIX } from "../assembly/marks.ts";
+import type { ExtensionFile } from "../assembly/expand.ts";
+import { ownerOf, PART_SUFFIX, RECOVERY } from "../assembly/marks.ts";
+import type { RunbookFile } from "../assembly/sections.ts";
 import { allEntries, type Entry } from "../assembly/written.ts";
 import { parseFile } from "../parse.ts";
 import { Runbook } from "../schema.ts";
@@ -35,7 +36,7 @@ type FileSource = {
 type ReadText = (file: string) => Promise<string>;
 
 /** Steps that a team adds to this runbook at this point guard peers.json, so every user of the part inherits them. */
-export const INHERITED = { from: "no-leader.yaml", point: "before-recovery", part: partFile("recovery-loop") };
+export const INHERITED = { from: "no-leader.yaml", point: "before-recovery", part: partFile(RECOVERY.part) };
 
 /** Reads and parses the wanted files and those that they include or use, each once. Never throws. */
 export async function readFiles(
@@ -48,12 +49,20 @@ export async function readFiles(
     const read = await readLayers(name, filesNamed(name), readText);
     files.set(name, read);
     if (name === INHERITED.part && filesNamed(INHERITED.from).length > 1) names.add(INHERITED.from);
-    for (const entry of entriesOf(read)) {
-      const needed = "use" in entry ? partFile(entry.use) : "include" in entry ? `${entry.include}.yaml` : "";
-      if (known.includes(needed)) names.add(needed);
-    }
+    for (const needed of entriesOf(read).flatMap(filesNeededBy)) if (known.includes(needed)) names.add(needed);
   }
   return files;
+}
+
+function filesNeededBy(entry: Entry): readonly string[] {
+  if ("use" in entry) return [partFile(entry.use)];
+  const included = "include" in entry ? entry : "steps" in entry ? entry.onFault : undefined;
+  return included === undefined ? [] : [`${included.include}.yaml`];
+}
+
+/** If the file is a section, the id of the runbook or the name of the part that it belongs to. */
+export function ownerOfFile(name: string): string | undefined {
+  return name.endsWith(partFile("")) ? ownerOf(name.slice(0, -partFile("").length)) : undefined;
 }
 
 export function partFile(name: string): string {

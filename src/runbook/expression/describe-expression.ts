@@ -1,9 +1,6 @@
 import { serialize, type ASTNode } from "@marcbachmann/cel-js";
-import type { Site } from "../../lib/site.ts";
-import { createEnvironment } from "./environment.ts";
-import { callCommand, COMMAND_FUNCTIONS } from "./server-commands.ts";
-import { splitTemplate } from "./split-template.ts";
-import { readChain } from "./syntax-tree.ts";
+import { foldConstants, truthOf } from "./fold-constants.ts";
+import { parseTree, readChain } from "./syntax-tree.ts";
 
 /** A chain of names, such as `steps.seal.type`. */
 export type Chain = readonly string[];
@@ -20,16 +17,16 @@ export type Vocabulary = {
   readonly equals: (chain: Chain, constant: string | boolean, holds: boolean) => string | undefined;
 };
 
-/** Parsing needs no declarations. */
-const PARSER = createEnvironment({});
+/** The tree without its constant terms. Undefined if the text does not parse. */
+export function parse(text: string): ASTNode | undefined {
+  const tree = parseTree(text);
+  return tree && foldConstants(tree);
+}
 
-/** Undefined if the text does not parse. */
-function parse(text: string): ASTNode | undefined {
-  try {
-    return PARSER.environment.parse(text).ast;
-  } catch {
-    return undefined;
-  }
+/** The value of a condition that is the same in every run, and otherwise undefined. */
+export function constantOf(condition: string | undefined): boolean | undefined {
+  const tree = condition === undefined ? undefined : parse(condition);
+  return tree && truthOf(tree);
 }
 
 /** Undefined unless the expression is a plain chain of names. */
@@ -57,7 +54,7 @@ export function describeValue(expression: string, vocabulary: Vocabulary): strin
 type Clause = { readonly text: string; readonly joint?: "and" | "or" };
 
 /** A negation moves inwards, because people misread "not (this and that)". */
-function clause(node: ASTNode, holds: boolean, vocabulary: Vocabulary): Clause {
+export function clause(node: ASTNode, holds: boolean, vocabulary: Vocabulary): Clause {
   if (node.op === "!_") return clause(node.args, !holds, vocabulary);
   if (node.op !== "&&" && node.op !== "||") return { text: fact(node, holds, vocabulary) };
   const joint = (node.op === "&&") === holds ? "and" : "or";
@@ -162,7 +159,7 @@ function hasArgumentOf(node: ASTNode): Chain | undefined {
 }
 
 /** The `x` of `x.size()` or `size(x)`. */
-function sizeArgumentOf(node: ASTNode): ASTNode | undefined {
+export function sizeArgumentOf(node: ASTNode): ASTNode | undefined {
   if (node.op === "rcall" && node.args[0] === "size") return node.args[1];
   return node.op === "call" && node.args[0] === "size" ? node.args[1][0] : undefined;
 }
@@ -170,56 +167,4 @@ function sizeArgumentOf(node: ASTNode): ASTNode | undefined {
 /** A backtick would end the code. */
 function code(text: string): string {
   return `\`${text.trim().replaceAll(/\s+/gu, " ").replaceAll("`", "'")}\``;
-}
-
-/**
- * Shows a template before any run: `${steps.seal.type}` as `<type>`, a choice as `[if …: …; otherwise: …]`, and what is
- * computed as `…`. `known` gives the values that are known already.
- */
-export function previewTemplate(
-  template: string,
-  vocabulary: Vocabulary,
-  known: (chain: Chain) => string | undefined,
-  site?: Site,
-): string {
-  const preview = (node: ASTNode): string => {
-    if (node.op === "value") return typeof node.args === "string" ? node.args : serialize(node);
-    if (node.op === "+" && hasText(node)) return node.args.map(preview).join("");
-    if (node.op === "?:") return `[if ${choices(node)}]`;
-    const sized = sizeArgumentOf(node);
-    if (sized !== undefined) return `<number of ${readChain(sized)?.at(-1) ?? "…"}>`;
-    if (node.op === "call") return previewCall(node.args[0], node.args[1].map(preview), site);
-    if (node.op === "rcall" && ["join", "map", "filter"].includes(node.args[0])) return preview(node.args[1]);
-    const chain = readChain(node);
-    return chain === undefined ? "…" : (known(vocabulary.expand(chain)) ?? placeholder(chain));
-  };
-  const choices = ({ args: [condition, yes, no] }: Extract<ASTNode, { op: "?:" }>): string => {
-    const first = `${clause(condition, true, vocabulary).text}: ${preview(yes).trim() || "nothing"}`;
-    if (no.op === "?:") return `${first} | else if ${choices(no)}`;
-    const rest = preview(no).trim();
-    return rest === "" ? first : `${first} | otherwise: ${rest}`;
-  };
-  const parts = splitTemplate(template).map((part) => {
-    if (part.kind === "text") return part.text;
-    const tree = part.kind === "expression" ? parse(part.text) : undefined;
-    return tree === undefined ? "…" : preview(tree);
-  });
-  return parts.join("");
-}
-
-/** An answer is known by the id of its question. */
-function placeholder(chain: Chain): string {
-  return `<${chain.slice(chain.at(-1) === "answer" ? -2 : -1).join(" ")}>`;
-}
-
-/** Whether a sum joins texts, and does not add numbers. */
-function hasText(node: ASTNode): boolean {
-  return node.op === "+" ? node.args.some(hasText) : node.op === "value" && typeof node.args === "string";
-}
-
-function previewCall(name: string, [first = "…", singular, plural]: readonly string[], site: Site | undefined): string {
-  const command = COMMAND_FUNCTIONS.get(name);
-  if (command !== undefined) return callCommand(command, { product: "either", site }, first, singular);
-  if (name === "count") return `${first} ${plural ?? `${singular}s`}`;
-  return ["string", "formatDuration", "formatDate"].includes(name) ? first : "…";
 }

@@ -215,7 +215,7 @@ function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: Histo
     throw new Error(`${step.kind} ${step.nodes.join(",")} ignores an error`);
 }
 
-/** The remedies that the tasks of recovery-loop.part.yaml declare. */
+/** The remedies that the tasks of the part recovery-loop declare. */
 const REMEDIES = {
   start: "unseal",
   unseal: "unseal",

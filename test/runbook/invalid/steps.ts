@@ -26,7 +26,7 @@ export const steps: readonly InvalidRunbook[] = [
   {
     name: "invalid-key-of-another-kind",
     findings: [
-      '14:5: unknown key "until"; known: check, expect, fold, help, id, offer, onFailure, otherwise, phase, shows, title, warning, when, with (unknown-key)',
+      '14:5: unknown key "until"; known: byHand, check, expect, fold, help, id, needs, offer, onFailure, only, otherwise, phase, shows, summary, title, unless, warning, when, with (unknown-key)',
     ],
   },
   { name: "invalid-no-steps", findings: ['10:8: "steps" must have at least 1 item (invalid-value)'] },

@@ -30,8 +30,8 @@ describe("the shell lines of the Markdown files", () => {
         /^(?:bash|zsh|fish|shell)$/u.test(language) || (/^(?:text)?$/u.test(language) && command.test(block)),
     );
 
-    // The timelines of real runs show what a runbook told a person, who is played by that runbook's drill.
-    expect(hiding.filter(({ file }) => !/^docs\/examples\/[^/]+\.md$/u.test(file))).toEqual([]);
+    // Timelines and runbooks' pages show what a runbook tells a person. The drills and page-commands run that.
+    expect(hiding.filter(({ file }) => !/^docs\/(?:examples|reference\/runbooks)\/[^/]+\.md$/u.test(file))).toEqual([]);
   });
 
   it.each(NOT_RUN.map(([form]) => form))("still have one of the form %s", (form) => {

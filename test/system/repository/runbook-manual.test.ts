@@ -15,7 +15,11 @@ const firstLook = Runbook.parse(parse((await readText("runbooks/first-look.yaml"
 
 function findingsIn(text: string): readonly string[] {
   const parsing = parseRunbook("manual", text);
-  const library = { ids: [firstLook.id, "sealed-node", "no-leader"], get: () => firstLook, isBroken: () => false };
+  const library = {
+    ids: [firstLook.id, "sealed-node", "no-leader", "recover-cluster"],
+    get: () => firstLook,
+    isBroken: () => false,
+  };
   const declarations = registryFor([]);
   return (parsing.ok ? lintRunbook(parsing.parsed, declarations, { library }) : parsing.findings).map(formatFinding);
 }

@@ -9,10 +9,10 @@ import { watchRealWork } from "../../../runbook-test/real-work.ts";
 import { RUNBOOKS } from "../../../support/results/subjects.ts";
 import { crashedSteps, ownSteps, planCrashes, type CrashKinds, type Scenario } from "./crash-plan.ts";
 
-/** Listed by runbook and not by test file, so that a runbook without tests fails. */
+/** Listed by runbook and not by test file, so that a runbook without tests fails. Its tests cover its sections. */
 export const SHIPPED = [
   ...RUNBOOKS.map((id) => `${id}.yaml`),
-  ...readdirSync(builtinRunbooks).filter((name) => name.endsWith(".part.yaml")),
+  ...readdirSync(builtinRunbooks).filter((name) => /^[^.]+[.]part[.]yaml$/u.test(name)),
 ].map((name) => join(builtinRunbooks, name));
 export const FIXTURES = ["every-action", "hand-over"].map((id) =>
   join(import.meta.dirname, `../../../fixtures/runbook-test/${id}.yaml`),
