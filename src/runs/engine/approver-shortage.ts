@@ -10,7 +10,7 @@ import {
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { RunEvent } from "./events.ts";
 import { gateTerms } from "./gate-terms.ts";
-import { declaredGates, gatesAhead, type Dangers } from "./gates-ahead.ts";
+import { declaredGates, gatesAhead, isExpected, type Dangers, type DeclaredGate } from "./gates-ahead.ts";
 import type { Gate, Note, OpenRun } from "./run.ts";
 import { noteKind } from "./stored-annotations.ts";
 
@@ -34,18 +34,21 @@ export function shortagesIn(
   actions: Dangers,
   team: Team,
   starter: Person,
-): readonly { readonly action: string; readonly why: string }[] {
+): readonly (DeclaredGate & { readonly why: string })[] {
   return declaredGates(book, actions, team).flatMap((gate) => {
     const lack = findShortage(team, gate, [starter]);
-    return lack === undefined ? [] : [{ action: gate.action, why: `${lack} ${describeRemedies(team, gate)}` }];
+    return lack === undefined ? [] : [{ ...gate, why: `${lack} ${describeRemedies(team, gate)}` }];
   });
 }
 
-/** Those of the open gate, and then of the gates that may follow. */
+/** Those of the open gate, and then of the gates that are expected, or that only the person in charge keeps closed. */
 export function shortagesOf(run: OpenRun, actions: Dangers, team: Team | undefined): readonly Shortage[] {
   if (team === undefined) return [];
   const open = run.phase.name === "gate" ? shortageAt(run, run.phase.gate, team) : undefined;
-  const ahead = gatesAhead(run, actions, team).map((gate) => evaluateGate(run, team, gate, "A later gate of this run"));
+  const ahead = gatesAhead(run, actions, team).map((gate) => {
+    const shortage = evaluateGate(run, team, gate, "A later gate of this run");
+    return shortage?.isDueToAssignee === true || isExpected(run, gate) ? shortage : undefined;
+  });
   return [open, ...ahead].filter((shortage) => shortage !== undefined);
 }
 
@@ -71,10 +74,11 @@ function evaluateGate(run: OpenRun, team: Team, gate: Approvals, subject: string
 const TOO_FEW = "Too few approvers.";
 
 export function warnAtStart(
-  start: RunbookWithIncludes & ShortageContext & { readonly by: Person },
+  start: Parameters<typeof isExpected>[0] & ShortageContext & { readonly by: Person },
   actions: Dangers,
 ): readonly RunEvent[] {
-  const [first] = start.team === undefined ? [] : shortagesIn(start, actions, start.team, start.by);
+  const all = start.team === undefined ? [] : shortagesIn(start, actions, start.team, start.by);
+  const first = all.find((gate) => isExpected(start, gate));
   return warningEvents(first && `${TOO_FEW} A gate of this runbook ${first.why}`, start.at);
 }
 

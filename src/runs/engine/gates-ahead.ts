@@ -1,6 +1,16 @@
 import type { Danger } from "../../lib/danger.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Approvals, Team } from "../../people/access/team.ts";
-import { allSteps, definitionPath, isRepeated, type RunbookWithIncludes } from "../../runbook/steps.ts";
+import { marksOf, RECOVERY } from "../../runbook/assembly/marks.ts";
+import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
+import {
+  allSteps,
+  definitionPath,
+  isRepeated,
+  parentOf,
+  stepAtPath,
+  type RunbookWithIncludes,
+} from "../../runbook/steps.ts";
 import { gateTerms } from "./gate-terms.ts";
 import { isCurrentRound } from "./rounds.ts";
 import type { OpenRun, Phase } from "./run.ts";
@@ -18,6 +28,27 @@ export function declaredGates(book: RunbookWithIncludes, actions: Dangers, team:
         : [],
     )
     .toSorted((left, right) => right.approvals - left.approvals);
+}
+
+/**
+ * Whether people should hear of a gate before it opens: the run reaches it in any case, or it belongs to a procedure
+ * that must not get stuck halfway. A recovery's gates are rarely reached, and those for Kubernetes never on hosts.
+ */
+export function isExpected(
+  book: RunbookWithIncludes & { readonly site?: Site | undefined },
+  gate: DeclaredGate,
+): boolean {
+  const placement = book.site?.placement;
+  if (gate.action.startsWith("kubernetes.") && placement !== undefined && placement.kubernetes === undefined)
+    return false;
+  if (marksOf(stepAtPath(book, gate.path)).part === RECOVERY.part) return false;
+  return chargeDeclarationOf(book.runbook) !== undefined || isUnconditional(book, gate.path);
+}
+
+function isUnconditional(book: RunbookWithIncludes, path: string | undefined): boolean {
+  return (
+    path === undefined || (stepAtPath(book, path)?.when === undefined && isUnconditional(book, parentOf(path)?.path))
+  );
 }
 
 /** In these phases, the current step's gate has opened already. */
