@@ -33,7 +33,7 @@ import { metricsPage } from "./docs/metrics-page.ts";
 import { problemsPage } from "./docs/problems-page.ts";
 import { referencePage } from "./docs/reference-page.ts";
 import { runbookJsonSchema } from "./docs/runbook-schema.ts";
-import { runbooksPage } from "./docs/runbooks-page.ts";
+import { runbookPages } from "./docs/runbooks-page.ts";
 import { manifestFiles } from "./docs/slack-manifests.ts";
 
 /** The commands are only described, and no variable of this shell may become a default. */
@@ -67,7 +67,7 @@ export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): P
     ["alerts/alertmanager.example.yaml", alertmanager],
     ["docs/reference/actions.md", actionsPage([...checks.values()], [...actions.values()])],
     ["docs/reference/runbook-reference.md", referencePage()],
-    ["docs/reference/runbooks.md", runbooksPage(sources.runbooks, rules)],
+    ...runbookPages([...runbooks.values()], rules, sources),
     ["docs/reference/cli.md", cliPage(createProgram(NO_TERMINAL))],
     ["docs/reference/configuration.md", configurationPage(configJsonSchema())],
     ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],

@@ -92,8 +92,8 @@ function addNewAndShow(runbook: Command, { io, env, signal, done }: Cli): void {
     });
   runbook
     .command("show <id-or-file>")
-    .description("describe a runbook: its steps, branches, gates and outcomes")
-    .option("--full", "add every text and command, and all steps of included runbooks", false)
+    .description("show a runbook as a procedure: its steps with their commands, and what sealwatch may change")
+    .option("--full", "show every step instead, with its conditions, texts and gate", false)
     .option(
       "-c, --config <file>",
       "configuration with your runbooks and calls (default: sealwatch.yaml, if it is there)",

@@ -9,7 +9,7 @@ import { showChanges } from "./routes/changes.ts";
 import { showIncident, showIncidents } from "./routes/incidents.ts";
 import { showOverview } from "./routes/overview.ts";
 import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
-import { showRunbook, startRun } from "./routes/runbook.ts";
+import { showRunbook, showRunbookSteps, startRun } from "./routes/runbook.ts";
 import { shownFailure, type Web, type WebOptions } from "./routes/web.ts";
 import { showWhy } from "./routes/why.ts";
 import { createSignInRouter } from "./sign-in/router.ts";
@@ -30,6 +30,7 @@ export function createWebRouter(options: WebOptions): Router {
   router.get("/incidents/:id/postmortem.md", sendExport(web, "postmortem", "incident"));
   router.get("/incidents/:id", showIncident(web));
   router.get("/runbooks/:id", showRunbook(web));
+  router.get("/runbooks/:id/steps", showRunbookSteps(web));
   router.get("/runs", showRuns(web));
   router.get("/runs/:id.json", showRunAsJson(web));
   router.get("/runs/:id/export.md", sendExport(web, "markdown"));

@@ -5,6 +5,7 @@ import type { Vital } from "../exporter/vitals.ts";
 import type { Audience, Incidents } from "../incidents/incident.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
+import type { Outline } from "../runbook/assembly/outline.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
 import type { Summaries } from "../runs/engine/flow-text.ts";
 import type { RunService } from "../runs/runner/ports.ts";
@@ -32,6 +33,7 @@ export type Sources = {
 };
 
 export type OfferedRunbook = RunbookWithIncludes & {
+  readonly outline: Outline;
   readonly digest?: string;
   readonly replaces?: string;
 };

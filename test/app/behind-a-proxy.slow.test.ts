@@ -5,6 +5,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
+import { offered } from "../support/offered-runbook.ts";
 import { RUNBOOKS } from "../support/results/subjects.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { fakeCluster, pollFakeCluster } from "../web/cluster-fixture.ts";
@@ -94,7 +95,7 @@ describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalU
           get: async (id) => (id === "none" ? undefined : loaded(id === "R1" ? atGate : lockedOut)),
         },
         exportRun: async () => "",
-        catalog: () => new Map([lostPeer.id, "sealed-node"].map((id) => [id, { runbook: lostPeer, included: {} }])),
+        catalog: () => new Map([lostPeer.id, "sealed-node"].map((id) => [id, offered(lostPeer)])),
         summaries: { checks, actions },
         clusters: () => [fakeCluster("prod", ["vault-2"])],
         poll: pollFakeCluster,

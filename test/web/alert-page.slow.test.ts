@@ -9,6 +9,7 @@ import { startHttpServer } from "../../src/web/server/server.ts";
 import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
 import { runbookOf } from "../slack/fake-bot.ts";
 import { WELL } from "../slack/status-views.ts";
+import { offered } from "../support/offered-runbook.ts";
 import { describeWith } from "../support/real.ts";
 import { openPage, PHONE, startChromium } from "./browser.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
@@ -34,7 +35,7 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
 
   beforeAll(async () => {
     const { runbooks } = await loadWithShipped({ directory: "runbooks", declarations });
-    const entries = [...runbooks.values(), { runbook: OWN, included: {} }];
+    const entries = [...runbooks.values(), offered(OWN)];
     const router = createWebRouter({
       runs: shownRuns(),
       exportRun: async () => undefined,

@@ -9,6 +9,7 @@ import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import type { Measures } from "../../src/web/sources.ts";
 import { nodeView, problemView, SEALED, WELL } from "../slack/status-views.ts";
+import { offered } from "../support/offered-runbook.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { loaded, lostPeer, manual, NIGHT, shownRuns } from "./runs.ts";
 
@@ -161,7 +162,7 @@ export async function serveFleet(
   const pages = createWebRouter({
     runs,
     exportRun: async (id, format) => `${format} of ${id}`,
-    catalog: () => new Map(runbooks.map((runbook) => [runbook.id, { runbook, included: {} }])),
+    catalog: () => new Map(runbooks.map((runbook) => [runbook.id, offered(runbook)])),
     summaries: { checks, actions },
     clusters: () => clusters,
     poll: async ({ name }) => viewOf(name, fleet[name] ?? "Unknown"),

@@ -5,6 +5,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { requireBinary } from "../support/binaries.ts";
+import { offered } from "../support/offered-runbook.ts";
 import { describeWith } from "../support/real.ts";
 import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
 import { atGate, loaded, lostPeer, manual, NIGHT, resolved, shownRuns } from "./runs.ts";
@@ -53,7 +54,7 @@ describeWith(["chromium"], "a run's page in a browser", () => {
         get: async (id) => (id === "R1" ? current : undefined),
       },
       exportRun: async () => undefined,
-      catalog: () => new Map([[lostPeer.id, { runbook: lostPeer, included: {} }]]),
+      catalog: () => new Map([[lostPeer.id, offered(lostPeer)]]),
       summaries: { checks, actions },
       clusters: () => [fakeCluster("prod", [])],
       poll: pollFakeCluster,

@@ -10,6 +10,7 @@ import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { evaluateSketch, NOW } from "../diagnosis/cluster-state.ts";
 import { IS_SEALED, SEALED, problemView } from "../slack/status-views.ts";
+import { offered } from "../support/offered-runbook.ts";
 import { positionOf } from "../support/position.ts";
 import { textLike } from "../support/text-matchers.ts";
 import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
@@ -38,7 +39,7 @@ async function start(changes: Partial<WebOptions> & { runbook?: Runbook } = {}) 
   const router = createWebRouter({
     runs: shownRuns(),
     exportRun: async () => undefined,
-    catalog: () => new Map([[runbook.id, { runbook, included: {} }]]),
+    catalog: () => new Map([[runbook.id, offered(runbook)]]),
     summaries: { checks, actions },
     clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"]), fakeCluster("staging", ["stage-0"])],
     poll: pollFakeCluster,
@@ -153,22 +154,35 @@ describe("a runbook's page", () => {
       "/vault runbook lost-peer cluster=prod node=vault-2",
       "sealwatch run lost-peer cluster=prod node=vault-2",
       "Done when Raft's configuration does not list the node any more.",
-      "Escalate Without a leader, wake the owner of the cluster.",
-      "Where this departs from the usual advice The usual advice calls remove-peer",
+      "Escalation Without a leader, wake the owner of the cluster.",
+      "Why not the usual way The usual advice calls remove-peer",
     ])
       expect(text).toContain(part);
     expect(text).not.toContain("Cluster staging");
   });
 
-  it("describes the steps, with the inputs filled in", async () => {
-    const text = visibleText((await (await start()).get(path)).html);
+  it("has the procedure with the inputs filled in, folded for an alert, and links to the details", async () => {
+    const { html } = await (await start()).get(path);
+    const [before, folded = ""] = html.split("<summary>The whole procedure</summary>");
+
+    expect(before).not.toContain('class="procedure"');
+    expect(visibleText(folded)).toMatch(/Is vault-2 silent\?.*ping vault-2.*2 approvers.*Remove a dead member/u);
+    expect(folded).toContain('href="/runbooks/lost-peer/steps"');
+  });
+
+  it("has no details of a runbook that does not exist", async () => {
+    expect((await (await start()).get("/runbooks/nope/steps")).status).toBe(404);
+  });
+
+  it("describes every step in its details", async () => {
+    const text = visibleText((await (await start()).get("/runbooks/lost-peer/steps")).html);
     for (const part of [
-      "1 Is vault-2 silent? Check: Read a node's health. → If reachable is true, the run ends here as stopped.",
+      "1 Is <node> silent? Check: Read a node's health. → If reachable is true, the run ends here as stopped.",
       "2 gone Only if down of step 1 is true. A person does this, and confirms it.",
-      "The work: Is the machine gone? Commands: ping vault-2",
-      "Uses vault.raft-remove-peer with node: vault-2. destructive 2 different approvers must approve within 15m.",
+      "The work: Is the machine gone? Commands: ping <node>",
+      "Uses vault.raft-remove-peer with node: <node>. destructive 2 different approvers must approve within 15m.",
       "Waits until peer_known is false. Fails after 1m.",
-      "Says: vault-2 is removed.",
+      "Says: <node> is removed.",
       "How it ends Resolved after the last step. Stopped in step 1.",
     ])
       expect(text).toContain(part);

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { Stops } from "../../src/runbook/assembly/written.ts";
+import { plainConditionKeys } from "../../src/runbook/plain-conditions.ts";
 import { CancelStep, CheckStep, Duration, Expression, Shows, Step } from "../../src/runbook/schema.ts";
 import { CauseSentence, Command, Template, Text } from "../../src/runbook/text.ts";
 import { markdownTable } from "./markdown.ts";
@@ -79,6 +81,8 @@ const NAMED: ReadonlyMap<unknown, string> = new Map<unknown, string>([
   [CancelStep.def, "`check` or `say` steps"],
   [CauseSentence.def, "[sentences](#texts)"],
   [Command.def, "[commands](#texts)"],
+  [plainConditionKeys.needs.unwrap().def, "a step's id, a list of ids, or `{ ID: ANSWER }`"],
+  [Stops.def, "map, or list of maps"],
 ]);
 
 function typeOf(field: z.core.$ZodType): string {

@@ -29,7 +29,7 @@ export function wrapProse(page: string): string {
 }
 
 function wrapLine(line: string): readonly string[] {
-  const indent = " ".repeat(/^ *(?:- )?/u.exec(line)?.[0].length ?? 0);
+  const indent = " ".repeat(/^ *(?:- |\d+[.] )?/u.exec(line)?.[0].length ?? 0);
   const [first = "", ...words] = line.split(BREAK);
   const lines = [first];
   for (const word of words) {

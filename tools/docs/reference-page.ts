@@ -151,14 +151,14 @@ function assemblySection(): string {
 
 Besides steps, \`steps\` may hold these three. They do not show in the names of steps.
 
-A block. A \`forEach\` takes the same \`stop\`:
+A block. A \`forEach\` takes the same \`stop\` and [\`onFault\`](runbook-steps.md#faults):
 
 ${keyTable({ ...Block.shape, steps: ForEachStep.shape.steps.describe("What is done, in order.") })}
 
 - With \`repeat\`, steps have the same names in every round, and approvals and confirmations are asked for again. Later
   steps read the last round's results. At \`max\`, the step \`<id>_until\` fails. A dry run does one round.
 - With \`ends: block\`, \`say\` takes the place of the step that waits; a task whose \`watch\` holds ends as done instead.
-  \`stopped\` is true only if a step was cut off. In a \`forEach\`, it ends the current item.
+  \`<id>_interrupted\` and \`steps.<id>_stop.stopped\` are true only if a step was cut off. In a \`forEach\`, it ends the current item.
 
 The use of a part:
 
@@ -168,9 +168,9 @@ A point. That of a part belongs to each runbook that uses the part without \`pre
 
 ${keyTable(Point.shape)}
 
-A part's file has \`steps\`, and may have \`inputs\` and \`names\`. A file that adds steps to a runbook has \`extends\` and
+A part's file has \`steps\`, and may have \`inputs\` and \`names\`. A section's has \`goal\` instead of \`inputs\`. A file that adds steps to a runbook has \`extends\` and
 \`add\`. Their mistakes are reported as \`unknown-part\`, \`broken-part\`, \`part-inputs\`, \`unknown-point\`,
-\`misplaced-point\` and \`block-condition\`.`;
+\`misplaced-point\`, \`block-condition\`, \`plain-condition\`, \`on-fault\` and \`by-hand\`.`;
 }
 
 function gateSection(): string {
@@ -202,7 +202,7 @@ function textSection(): string {
 A text is one template, or a list of sentences. A \`when\` and the \`elseWhen\` and \`else\` right below it form a chain, of
 which at most one sentence is said. If a condition cannot be evaluated, its chain says "(unknown)", never the \`else\`.
 The chosen sentences are joined by a space; a list item or a block of code stands on lines of its own. Any
-sentence may add \`warning\` and \`offer\`, and \`say\` and \`warning\` need no \`when\`.
+sentence may add \`warning\` and \`offer\`, and \`say\` and \`warning\` need no \`when\`. In place of \`when\`, a sentence or a command may have \`only\`, \`needs\` and \`unless\`.
 
 ${markdownTable(["an item of", "is one of"], items)}
 

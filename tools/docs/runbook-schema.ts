@@ -12,6 +12,8 @@ import {
   SayStep,
   WaitStep,
 } from "../../src/runbook/schema.ts";
+import { plainConditionKeys } from "../../src/runbook/plain-conditions.ts";
+import { summaryKeys } from "../../src/runbook/summary-schema.ts";
 import type { Declarations } from "../../src/runbook/scope.ts";
 import { Sentence } from "../../src/runbook/text.ts";
 
@@ -52,14 +54,23 @@ export function runbookJsonSchema(names?: CallNames): Readonly<Record<string, un
   const whole = { $schema, title: "sealwatch runbook", ...schema, $defs };
   return renamed(
     whole,
-    Object.keys($defs).filter((name) => name !== "sentence"),
+    Object.keys($defs).filter((name) => ![...SHARED.values()].includes(name)),
   );
 }
 
-/** Every text has sentences, so their schema is written once. */
+/** Every text or step has these, so their schemas are written once. */
+const SHARED = new Map<unknown, string>([
+  [Sentence, "sentence"],
+  [plainConditionKeys.needs.unwrap(), "requirement"],
+  [summaryKeys.byHand.unwrap(), "commands"],
+]);
+
 function sharedSchemas(): typeof z.globalRegistry {
   const registry = z.registry<z.GlobalMeta>();
-  registry.get = (schema) => (Object.is(schema, Sentence) ? { id: "sentence" } : z.globalRegistry.get(schema));
+  registry.get = (schema) => {
+    const id = SHARED.get(schema);
+    return id === undefined ? z.globalRegistry.get(schema) : { id };
+  };
   return registry;
 }
 

@@ -8,15 +8,17 @@ import type { CatalogEntry, CatalogSource } from "../../runbook/catalog/load.ts"
 import type { Declarations } from "../../runbook/scope.ts";
 import type { Summaries } from "../../runs/engine/flow-text.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
+import { procedureOf } from "../../runs/procedure/procedure.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 import { defaultConfigFile } from "../options.ts";
 import { renderFlow } from "../runbook/render-flow.ts";
+import { renderProcedure } from "../runbook/render-procedure.ts";
 import { withCalls, withSettings, type Env } from "../settings.ts";
 
 export type ShowOptions = { readonly config?: string; readonly full: boolean; readonly json: boolean };
 
 /**
- * Prints the flow of a runbook. A file is loaded as the linter loads it, and an id as the server does. Exit code 2 if
+ * Prints a runbook's page, or its details. A file is loaded as the linter loads it, and an id as the server does. Exit code 2 if
  * the runbook is missing or has mistakes.
  */
 export async function runbookShow(io: Io, env: Env, name: string, options: ShowOptions): Promise<number> {
@@ -58,13 +60,15 @@ async function loadId(io: Io, id: string, source: CatalogSource): Promise<Catalo
 
 function print(io: Io, entry: CatalogEntry, summaries: Summaries, { full, json }: ShowOptions): void {
   const { runbook, file } = entry;
-  const flow = flowOf(entry, summaries);
+  const style = { styled: io.styled === true };
   if (json) {
     const { id, title, alerts, meaning, impact, verify, escalate, rollback, departs, inputs } = runbook;
     const header = { id, title, file, alerts, meaning, impact, verify, escalate, rollback, departs, inputs };
-    io.out(JSON.stringify({ ...header, ...flow }, undefined, 2));
-    return;
+    const procedure = procedureOf(entry, summaries);
+    io.out(JSON.stringify({ ...header, ...flowOf(entry, summaries), procedure }, undefined, 2));
+  } else if (full) io.out(renderFlow(runbook, flowOf(entry, summaries), style).join("\n"));
+  else {
+    io.out(renderProcedure(runbook, procedureOf(entry, summaries), style).join("\n"));
+    io.err("\nCommands need VAULT_ADDR and a login. On OpenBao, type `bao` for `vault`. Add --full for every step.");
   }
-  io.out(renderFlow(runbook, flow, { full, styled: io.styled === true }).join("\n"));
-  if (!full) io.err("\nAdd --full to read every text and command.");
 }

@@ -4,6 +4,7 @@ import type { ForbiddableRemedy } from "../../lib/remedy.ts";
 import { marksOf, untilId } from "../../runbook/assembly/marks.ts";
 import {
   chainOf,
+  constantOf,
   type Chain,
   type Vocabulary,
   describeCondition,
@@ -12,6 +13,7 @@ import { references } from "../../runbook/expression/syntax-tree.ts";
 import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
+import type { ListedSentence } from "../../runbook/text.ts";
 import type { GateTerms } from "./gate-terms.ts";
 import { isFolded, type FlowStep } from "./flow-model.ts";
 
@@ -145,6 +147,17 @@ function describeProblem([is, key]: Chain, verdict: string, holds: boolean, read
   const phrase = is === "is" ? VERDICTS.get(verdict)?.[holds ? 0 : 1] : undefined;
   if (phrase === undefined || key === undefined) return undefined;
   return `the problem \`${key.replaceAll("_", "-")}\` ${phrase}${read === undefined ? "" : ` in step ${read.number}`}`;
+}
+
+/** A chain of sentences without those that are never said, and without a condition that always holds. */
+export function withoutConstants(chain: readonly ListedSentence[]): readonly ListedSentence[] {
+  const possible = chain.filter(({ condition }) => constantOf(condition) !== false);
+  const certain = possible.findIndex(({ condition }) => condition === undefined || constantOf(condition) === true);
+  return (certain === -1 ? possible : possible.slice(0, certain + 1)).map((sentence, index) =>
+    index === certain
+      ? { ...sentence, condition: undefined, keyword: index === 0 ? undefined : "else" }
+      : { ...sentence, keyword: index === 0 ? "when" : "elseWhen" },
+  );
 }
 
 export function describeGate({

@@ -2,7 +2,8 @@ import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Site } from "../../lib/site.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
-import { describeCondition, previewTemplate, describeValue } from "../../runbook/expression/describe-expression.ts";
+import { constantOf, describeCondition, describeValue } from "../../runbook/expression/describe-expression.ts";
+import { previewTemplate } from "../../runbook/expression/preview-template.ts";
 import {
   stepKind,
   type CheckStep,
@@ -12,7 +13,7 @@ import {
   type WaitStep,
 } from "../../runbook/schema.ts";
 import { CANCEL, type RunbookWithIncludes } from "../../runbook/steps.ts";
-import { sentencesOf, type Choice } from "../../runbook/text.ts";
+import { chainsOf, type Choice } from "../../runbook/text.ts";
 import { wantsLock } from "./advance.ts";
 import { gateTerms } from "./gate-terms.ts";
 import {
@@ -21,6 +22,7 @@ import {
   meaningsIn,
   numbered,
   vocabularyAt,
+  withoutConstants,
   type NumberedStep,
   type FlowPosition,
   type Summaries,
@@ -67,8 +69,11 @@ function ownSteps(steps: readonly NumberedStep[]): readonly NumberedStep[] {
   );
 }
 
-/** "step 4" or "steps 4, 7 and 9" */
+const MAX_NUMBERS = 6;
+
+/** "step 4", "steps 4, 7 and 9", or "40 steps" */
 function formatStepNumbers(steps: readonly FlowStep[], joint: "and" | "or"): string {
+  if (steps.length > MAX_NUMBERS) return `${joint === "or" ? "one of " : ""}${steps.length} steps`;
   const numbers = steps.map(({ number }) => number);
   const last = numbers.pop();
   if (numbers.length === 0) return `step ${last}`;
@@ -121,19 +126,20 @@ type Context = FlowPosition & {
 
 function describeSteps(steps: readonly NumberedStep[], around: Context): readonly FlowStep[] {
   const context = { ...around, visible: [...steps, ...around.visible] };
-  const described = steps.map(({ number, step }) => ({
+  const possible = steps.filter(({ step }) => constantOf(step.when) !== false);
+  const described = possible.map(({ number, step }) => ({
     number,
     path: `${context.path}${step.id}`,
     kind: stepKind(step),
     title: titleOf(step, context),
-    ...(step.when !== undefined && { onlyIf: condition(step.when, context) }),
+    ...(step.when !== undefined && constantOf(step.when) === undefined && { onlyIf: condition(step.when, context) }),
     onFailure: step.onFailure,
     texts: [],
     meanings: meaningsIn(step, context, context.summaries),
     steps: [],
     ...withFailure(step, describeKind({ number, step }, context)),
   }));
-  return nestRepeats(described, steps, context);
+  return nestRepeats(described, possible, context);
 }
 
 /** A title that is only a value says nothing before a run. */
@@ -194,7 +200,8 @@ function describeCheck(step: CheckStep, context: Context): StepDescription {
   const { expect, shows, otherwise } = step;
   const reads = `Check: ${callSummary(step.check, context)}.`;
   const call = describeCall(step.check, step.with, context);
-  if (expect === undefined) return { does: [reads], call, texts: showsOf(shows, "Shows", context) };
+  if (expect === undefined || constantOf(expect) === true)
+    return { does: [reads], call, texts: showsOf(shows, "Shows", context) };
   const ifNot = `If ${describeCondition(expect, vocabularyAt(context), false)},`;
   const texts = [
     ...showsOf(shows, `If ${condition(expect, context)}, shows`, context),
@@ -279,16 +286,18 @@ function text(label: string, given: string | readonly Choice[] | undefined, cont
 }
 
 function partsOf(given: string | readonly Choice[], context: Context): FlowText["parts"] {
-  return sentencesOf(given).map(({ keyword, condition: expression, template: first, addedWarning, isCause }) => {
-    const template = addedWarning === undefined ? first : `${first} ${addedWarning}`;
-    const shown = preview(template, context).trim();
-    if (keyword === undefined) return { text: shown, template };
-    const when =
-      expression === undefined
-        ? "otherwise"
-        : `${keyword === "when" ? "if" : "else if"} ${condition(expression, context)}`;
-    return { when: isCause ? `${when} (a likely cause)` : when, text: shown, template };
-  });
+  return chainsOf(given)
+    .flatMap(withoutConstants)
+    .map(({ keyword, condition: expression, template: first, addedWarning, isCause }) => {
+      const template = addedWarning === undefined ? first : `${first} ${addedWarning}`;
+      const shown = preview(template, context).trim();
+      if (keyword === undefined) return { text: shown, template };
+      const when =
+        expression === undefined
+          ? "otherwise"
+          : `${keyword === "when" ? "if" : "else if"} ${condition(expression, context)}`;
+      return { when: isCause ? `${when} (a likely cause)` : when, text: shown, template };
+    });
 }
 
 function condition(expression: string, context: Context): string {
@@ -297,10 +306,9 @@ function condition(expression: string, context: Context): string {
 
 function preview(template: string, context: Context): string {
   const { inputs } = context;
-  return previewTemplate(
-    template,
-    vocabularyAt(context),
-    ([root, name = ""]) => (root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined),
-    context.site,
-  );
+  return previewTemplate(template, {
+    vocabulary: vocabularyAt(context),
+    known: ([root, name = ""]) => (root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined),
+    commands: { product: "either", site: context.site },
+  });
 }

@@ -1,11 +1,19 @@
-import { html, type Html } from "../../lib/html.ts";
+import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatFilled } from "../../runbook/format-filled.ts";
 import { cleanText } from "../../runbook/formatting.ts";
+import type { Runbook } from "../../runbook/schema.ts";
 import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow-model.ts";
 import { inline, prose } from "./text.ts";
 
-/** The sections of a runbook's page that describe its flow. Each step's texts are collapsed. */
-export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
+/** Every step of a runbook, with its conditions and texts. */
+export function runbookStepsPage({ id, title }: Runbook, flow: Flow): Page {
+  const body = html`<h1>${title}: every step</h1>
+    <p><a href="/runbooks/${encodeURIComponent(id)}">Back to the procedure</a></p>${flowSections(flow)}`;
+  return { title, body };
+}
+
+/** Each step's texts are collapsed. */
+function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
   const meanings = names.map(({ name, means }) => html`<dt><code>${name}</code></dt><dd>${inline(means)}</dd>`);
   return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(explainedOnce(withinSize(steps), new Set()))}
       ${names.length > 0 && html`<h3>Names in the conditions</h3><dl>${meanings}</dl>`}</section>
@@ -48,7 +56,8 @@ function stepItem(step: FlowStep): Html {
   const inner = innerSteps(step);
   const tone = gate?.danger === "destructive" ? "bad" : gate?.danger === "disruptive" ? "warn" : "idle";
   const parts = [
-    includes !== undefined && html`<a class="soft" href="/runbooks/${encodeURIComponent(includes)}">its own page</a>`,
+    includes !== undefined &&
+      html`<a class="soft" href="/runbooks/${encodeURIComponent(includes)}/steps">its own page</a>`,
     onlyIf !== undefined && html`<p class="branch">Only if ${inline(onlyIf)}.</p>`,
     does.map((sentence) => html`<p class="soft">${inline(sentence)}</p>`),
     kind === "do" && call !== undefined && html`<p class="soft">Uses ${inline(call)}.</p>`,

@@ -3,12 +3,14 @@ import { covers } from "../../people/access/person.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
 import type { Flow } from "../../runs/engine/flow-model.ts";
 import { describeOpenRun } from "../../runs/engine/same-work.ts";
+import type { Procedure } from "../../runs/procedure/procedure.ts";
+import { sectionsOf, type ProcedureSection } from "../../runs/procedure/sections.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterBrief, isLong, type Brief } from "./cluster-brief.ts";
 import { actionText, clusterPanel, type ClusterPanelData } from "./cluster-panel.ts";
 import { joinForm } from "./run-forms.ts";
 import { runSection } from "./run-list.ts";
-import { flowSections } from "./runbook-flow.ts";
+import { procedureArticle } from "./runbook-procedure.ts";
 import { shortProcedure } from "./short-procedure.ts";
 import { startSection, type Start } from "./start-form.ts";
 import { prose, type StoreReadResult, type Reader } from "./text.ts";
@@ -16,14 +18,21 @@ import { prose, type StoreReadResult, type Reader } from "./text.ts";
 type RunbookContent = {
   readonly start: Start;
   readonly flow: Flow;
+  readonly procedure: Procedure;
+  /** The link has no values, so the reader has come to read the runbook, and not from an alert. */
+  readonly isBrowsed: boolean;
   readonly clusters: readonly ClusterPanelData[];
   /** The runs of this runbook. */
   readonly open: StoreReadResult<readonly LoadedRun[]>;
   readonly past: StoreReadResult<readonly LoadedRun[]>;
 };
 
-/** The page that an alert links to: state, Start and a short procedure. Everything else is collapsed. */
-export function runbookPage({ start, flow, clusters, open, past }: RunbookContent, reader: Reader): Page {
+/**
+ * The page that an alert links to: state, Start and a short procedure. Everything else is collapsed. A reader who only
+ * browses, while no advice applies, sees the whole procedure instead.
+ */
+export function runbookPage(content: RunbookContent, reader: Reader): Page {
+  const { start, flow, procedure, isBrowsed, clusters, open, past } = content;
   const {
     entry: { runbook },
     prepared,
@@ -32,15 +41,18 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   const node = Object.keys(runbook.inputs).find((name) => runbook.inputs[name]?.type === "node");
   const marked = node === undefined ? undefined : prepared.inputs[node];
   const brief = clusterBrief(clusters, reader, { runbook: runbook.id, node: marked, run: start.open?.id });
+  const sections = sectionsOf(runbook, procedure);
+  const isOpen = isBrowsed && reader.mayRead && brief.next === undefined && brief.forbidden.length === 0;
+  const article = procedureArticle(runbook.id, isOpen ? sections : sections.filter(({ isAbout }) => !isAbout));
   const body = html`<h1>${runbook.title}</h1>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was started: ${refusal}.</p>`}
     ${brief.state}
     ${openLine(start, reader)}
-    ${startAndProcedure({ start, flow, clusters }, brief, reader)}
-    ${fold("Meaning, impact and escalation", about(runbook))}
+    ${isOpen ? html`${startSection(start)}${article}` : startAndProcedure({ start, flow, clusters }, brief, reader)}
+    ${!isOpen && fold("Meaning, impact and escalation", about(runbook, sections))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
-    ${reader.mayRead && fold("All steps", procedure(runbook, flow))}`;
+    ${!isOpen && reader.mayRead && fold("The whole procedure", article)}`;
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };
 }
 
@@ -77,14 +89,7 @@ function openLine({ open, actor }: Start, { mayRead, now }: Reader): Html | unde
     ${covers(actor?.role, "responder") && joinForm(open.id)}`;
 }
 
-function about({ id, alerts, meaning, impact, verify, escalate }: Start["entry"]["runbook"]): Html {
+function about({ id, alerts }: Start["entry"]["runbook"], sections: readonly ProcedureSection[]): Html {
   return html`<section><p class="soft"><code>${id}</code>${alerts.length > 0 && html` for ${alerts.join(", ")}`}</p>
-    <h2>What it means</h2>${prose(formatWritten(meaning))}<h3>Impact</h3>${prose(formatWritten(impact))}
-    <h3>Done when</h3>${prose(formatWritten(verify))}<h3>Escalate</h3>${prose(formatWritten(escalate))}</section>`;
-}
-
-function procedure({ rollback, departs }: Start["entry"]["runbook"], flow: Flow): Html {
-  return html`${flowSections(flow)}
-    ${rollback !== undefined && html`<section><h2>How to go back</h2>${prose(formatWritten(rollback))}</section>`}
-    ${departs !== undefined && html`<section><h2>Where this departs from the usual advice</h2>${prose(formatWritten(departs))}</section>`}`;
+    ${sections.map((section) => section.isAbout === true && "text" in section && html`<h2>${section.heading}</h2>${prose(formatWritten(section.text))}`)}</section>`;
 }

@@ -37,7 +37,7 @@ export function shortProcedure(
   if (shown.some(({ remedies }) => remedies.some((remedy) => forbidden.includes(remedy))))
     return html`<section><h2>By hand</h2><p>The usual procedure is not safe now. Follow the advice above.</p></section>`;
   return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ rendered }) => html`<li>${rendered}</li>`)}</ol>
-    ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "All steps".</p>`}</section>`;
+    ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "The whole procedure".</p>`}</section>`;
 }
 
 /** A link's values end up in commands, so only plain names and addresses are filled in. */

@@ -5,9 +5,11 @@ import { whyMissing } from "../../runbook/broken-runbook.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { findSameWork, type Work } from "../../runs/engine/same-work.ts";
+import { procedureOf } from "../../runs/procedure/procedure.ts";
 import type { RunResponse } from "../../runs/runner/ports.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage, unavailablePage } from "../pages/error-pages.ts";
+import { runbookStepsPage } from "../pages/runbook-flow.ts";
 import { runbookPage } from "../pages/runbook-page.ts";
 import { INPUT_FIELD } from "../pages/start-form.ts";
 import { prepareStart } from "../prepare-start.ts";
@@ -39,15 +41,7 @@ async function sendRunbook(
 ): Promise<void> {
   const visitor = visitorOf(response);
   const entry = web.catalog().get(id);
-  if (entry === undefined) {
-    const why = whyMissing(id, web.files);
-    const reason = visitor.mayRead ? why : "it is broken, or not loaded yet";
-    const missing = notFoundPage({ kind: "runbook", name: id, known: [...web.catalog().keys()] });
-    return sendPage(
-      response,
-      why === undefined ? missing : unavailablePage(reason ?? why, "This runbook cannot be started"),
-    );
-  }
+  if (entry === undefined) return sendMissing(web, response, id);
   const known = web.clusters();
   const prepared = prepareStart(entry.runbook, given, known);
   const readRuns = async (open: boolean, limit: number) =>
@@ -73,16 +67,30 @@ async function sendRunbook(
     drill,
     open: await findOpen(web, { runbook: id, cluster: prepared.cluster?.name, inputs: prepared.inputs, drill }),
   };
-  const flow = flowOf(
-    entry,
-    web.summaries,
-    prepared.inputs,
-    visitor.mayRead ? web.site?.(prepared.cluster?.name) : undefined,
-  );
-  sendPage(
-    response,
-    runbookPage({ start, flow, clusters, open, past }, { now: web.clock.now(), mayRead: visitor.mayRead }),
-  );
+  const site = visitor.mayRead ? web.site?.(prepared.cluster?.name) : undefined;
+  const flow = flowOf(entry, web.summaries, prepared.inputs, site);
+  const setup = clusters.length === 1 ? clusters[0]?.view.setup : undefined;
+  const procedure = procedureOf(entry, web.summaries, { inputs: prepared.inputs, setup, site });
+  const content = { start, flow, procedure, isBrowsed: Object.keys(given).length === 0, clusters, open, past };
+  sendPage(response, runbookPage(content, { now: web.clock.now(), mayRead: visitor.mayRead }));
+}
+
+/** A visitor who may not read a runbook's steps gets its page, which offers the sign-in. */
+export function showRunbookSteps(web: Web): RequestHandler<Params> {
+  return ({ params: { id } }, response) => {
+    const entry = web.catalog().get(id);
+    if (entry === undefined) sendMissing(web, response, id);
+    else if (!visitorOf(response).mayRead) redirect(response, `/runbooks/${encodeURIComponent(id)}`);
+    else sendPage(response, runbookStepsPage(entry.runbook, flowOf(entry, web.summaries, {}, web.site?.(undefined))));
+  };
+}
+
+function sendMissing(web: Web, response: Response, id: string): void {
+  const why = whyMissing(id, web.files);
+  if (why === undefined)
+    return sendPage(response, notFoundPage({ kind: "runbook", name: id, known: [...web.catalog().keys()] }));
+  const reason = visitorOf(response).mayRead ? why : "it is broken, or not loaded yet";
+  sendPage(response, unavailablePage(reason, "This runbook cannot be started"));
 }
 
 /** The page reports a store that fails with its lists of runs. */

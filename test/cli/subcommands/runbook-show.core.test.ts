@@ -6,6 +6,7 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import { renderFlow } from "../../../src/cli/runbook/render-flow.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { marksOf } from "../../../src/runbook/assembly/marks.ts";
+import { constantOf } from "../../../src/runbook/expression/describe-expression.ts";
 import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { flowOf } from "../../../src/runs/engine/flow.ts";
@@ -60,45 +61,21 @@ calls:
     await rm(directory, { recursive: true });
   });
 
-  it("gives an overview of a file: steps, branches, gates and outcomes, and no control character", async () => {
+  it("shows a file as a procedure, with its commands and gates, and no control character", async () => {
     const { code, out } = await show(file("hand-over"));
-    expect([code, out]).toEqual([
-      0,
-      `Hand  [31mover (hand-over)
-sealwatch changes something only in step 2, after approval. From its first change on, the run has
-the cluster to itself. It may need a person's work or answer in step 3.
 
-Inputs
-  \`cluster\`
-
-Steps
-  1  Who leads?
-     Check: Ask every node for the leader.
-     → If \`known\` is false, the run ends here as stopped.
-  2  Step down
-     Action: Make the active node step down.
-     Uses \`vault.step-down\` with node: <node>.
-     *Gate, disruptive:* 2 different approvers must approve within 30m. The person who started the
-       run or is in charge of it may not, unless \`access.starterMayApprove\` is set. An approval
-       lasts 10m.
-  3  look
-     Only if step 2 ran.
-     A person does this, and confirms it.
-
-How it ends
-  *Resolved* after the last step.
-  *Stopped* in step 1.
-  If a step fails, the run waits until a person retries, skips or aborts. A gate that is rejected or
-  expires fails its step.
-
-If a person aborts
-  Nothing is undone. The run ends as aborted.`,
-    ]);
+    expect(code).toBe(0);
+    expect(out).not.toContain("\u001B");
+    expect(out).toMatch(
+      /The leader is slow[^]*1\. Who leads\?[^]*2\. Step down[^]*3\. .*Look at it\.[^]*\$ vault status/u,
+    );
+    expect(out).toMatch(/2 approvers other than the starter.*\n +- Make the active node step down/u);
+    expect(out).not.toMatch(/steps\.|is (?:true|false)/u);
   });
 
   it("adds every text with its alternatives with --full", async () => {
     const { out } = await show(file("hand-over"), "--full");
-    expect(out).toContain("What it means\n  The leader is slow.");
+    expect(out).toContain("Meaning\n  The leader is slow.");
     expect(out).toContain(`
      The work:
      │ Look at it.
@@ -110,9 +87,9 @@ If a person aborts
      │ $ <program> status`);
   });
 
-  it("folds a long include away, but never its gates", async () => {
+  it("shows an include as one line with a link, but never hides its gates", async () => {
     const { out } = await show(file("outer"));
-    expect(out).toMatch(/Its steps are 1.1 to 1.2; --full shows them. These have a gate:\s+1.2.2 {2}Step down/u);
+    expect(out).toMatch(/runbook show long[^]*Make the active node step down/u);
     expect(out).not.toContain("Who leads?");
     expect((await show(file("outer"), "--full")).out).toContain("1.2.1  Who leads?");
   });
@@ -122,18 +99,21 @@ If a person aborts
       id: "hand-over",
       file: file("hand-over"),
       steps: [{ end: { outcome: "stopped" } }, { gate: { danger: "disruptive", approvals: 2 } }, { kind: "manual" }],
+      procedure: { steps: [{ text: "Who leads?" }, { text: "Step down." }, { who: "you" }] },
     });
   });
 
   it("finds a shipped runbook without a configuration, and a team's own with one", async () => {
-    expect((await show("first-look")).out).toContain("sealwatch only reads, and changes nothing.");
+    expect((await show("first-look")).out).toContain("sealwatch only reads");
     expect((await show("hand-over")).code).toBe(2);
-    expect((await show("hand-over", "-c", join(directory, "sealwatch.yaml"))).out).toContain("2  Step down");
+    expect((await show("hand-over", "-c", join(directory, "sealwatch.yaml"))).out).toContain("2. Step down");
   });
 
   it("shows a custom call with its description and danger, though its program is not on this machine", async () => {
     for (const name of ["tidy", file("tidy")]) {
-      const { out } = await show(name, "-c", join(directory, "sealwatch.yaml"));
+      const config = ["-c", join(directory, "sealwatch.yaml")];
+      expect((await show(name, ...config)).out).toMatch(/other than the starter.*\n +- Deletes old logs\./u);
+      const { out } = await show(name, ...config, "--full");
       expect(out).toMatch(/Action: Deletes old logs\.\s+Uses `clean`\.\s+\*Gate, disruptive:/u);
     }
   });
@@ -149,19 +129,23 @@ If a person aborts
     expect(await show(...args())).toEqual({ code: 2, out: "", err: expect.stringContaining(says) });
   });
 
-  it("describes every step of every shipped runbook, with nothing left unfilled", async () => {
+  it("describes every step of every shipped runbook, with nothing left unfilled and no constant condition", async () => {
     const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations: { checks, actions } });
     expect(runbooks.size).toBeGreaterThan(12);
     for (const entry of runbooks.values()) {
       const flow = flowOf(entry, { checks, actions });
       const described = flatten([...flow.steps, ...flow.onAbort.steps]).map(({ path }) => path);
+      const never = allSteps(entry).flatMap(({ path, step }) => (constantOf(step.when) === false ? `${path}.` : []));
       expect(described).toEqual(
         allSteps(entry)
-          .filter(({ step }) => marksOf(step).repeat === undefined)
+          .filter(
+            ({ path, step }) =>
+              marksOf(step).repeat === undefined && !never.some((each) => `${path}.`.startsWith(each)),
+          )
           .map(({ path }) => path),
       );
-      expect(renderFlow(entry.runbook, flow, { full: true, styled: false }).join("\n")).not.toMatch(
-        /undefined|\[object/u,
+      expect(renderFlow(entry.runbook, flow, { styled: false }).join("\n").replaceAll(/\s+/gu, " ")).not.toMatch(
+        /undefined|\[object|\b(?:true|false)`? is (?:true|false)|"[\w-]*" is (?:not )?"|[(` ](?:true|false) (?:&&|\|\||\?)/u,
       );
     }
   });
