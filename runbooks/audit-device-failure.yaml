@@ -30,34 +30,12 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  leader: steps.look.leader
-  # The problems describe the leader. On OpenBao each standby has its own devices, so `answer` asks every node.
-  answer: steps.answer
-  first_slow: has(steps.judged) && steps.judged.is.slow_requests == "there"
-  only_slow: first_slow || has(steps.judged_again) && steps.judged_again.is.slow_requests == "there"
-  blocks: answer.hung.size() > 0 && !only_slow
-  none_writes: "!blocks && answer.failed.size() > 0"
-  idle_devices: steps.counted.idle
-  all_answer: result.fast && result.hung.size() == 0 && result.failed.size() == 0
-  stuck_node: steps.still.hung[0]
-goal:
-  - check: vault.answer-time
-    with: &reads { reads: 3 }
-    expect: result.node != "" && !result.suspected && result.hung.size() + result.failed.size() == 0
-    shows:
-      yes: Audited requests are answered.
-      no:
-        - { when: result.node == "", say: "${inputs.cluster} has no leader." }
-        - else: audited requests are still slow or failing.
-  - check: cluster.problems
-    when: "!has(steps.grows)"
-    expect: result.is.audit_device_fails != "there" && result.is.audit_device_left_out != "there"
-    shows:
-      yes: No audit device is known to fail.
-      no: not every device writes. ${result.says} ${result.helps}
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Find out whether audited reads hang, fail or are slow, and on which nodes.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!leader.known"
@@ -67,7 +45,7 @@ steps:
   - id: answer
     title: Are audited reads slow or failing?
     check: vault.answer-time
-    with: *reads
+    with: &reads { reads: 3 }
     expect: result.suspected || result.hung.size() > 0 || result.failed.size() > 0
     otherwise:
       finish: resolved
@@ -91,7 +69,7 @@ steps:
     onFailure: continue
     fold: true
   # A slower read has ended by now, and so has one that `judged` began after a restart of sealwatch.
-  - { id: judged_again, title: Check that again, when: has(steps.judged), check: cluster.problems, fold: true }
+  - { id: judged_again, title: Check that again, needs: judged, check: cluster.problems, fold: true }
   - id: finding
     title: Likely cause
     say:
@@ -100,13 +78,17 @@ steps:
       - elseWhen: none_writes
         say: "No audit device can write on ${answer.failed}: audited reads fail."
       - else: >-
-          An audit device is slow on ${answer.node}: audited read ${answer.answer_ms} ms, `sys/health` ${answer.health_ms} ms.
-      - { when: product == "vault", say: "Standbys forward requests, so only the leader's devices count." }
+          An audit device is slow on ${answer.node}: audited read ${answer.answer_ms} ms, `sys/health`
+          ${answer.health_ms} ms.
+      - { only: vault, say: "Standbys forward requests, so only the leader's devices count." }
       - { elseWhen: answer.answered.size() > 0, say: "Audited reads are still answered by ${answer.answered}." }
 
   - id: counted
     phase: Fix
     title: Find the blocked device (30 s)
+    summary: >-
+      On HashiCorp Vault, if a device is blocked and another writes: decide whether to disable it. That destroys its
+      salt.
     when: product == "vault" && answer.outcome == "hung" && blocks
     check: vault.audit-writes
     onFailure: continue
@@ -120,11 +102,14 @@ steps:
     labels: { disable it: Disable the device, repair it: Fix its reader }
   - id: unblock
     title: Disable `${idle_devices[0]}`
-    when: has(steps.take_away) && steps.take_away.answer == "disable it"
+    needs: { take_away: disable it }
     do: vault.audit-disable
     with: { device: "${idle_devices[0]}" }
   - id: blocked
     title: Unblock the audit device on ${answer.hung}
+    summary: >-
+      If a device is blocked: bring back the reader of its pipe or socket. Do not restart the node, step down or send
+      SIGHUP.
     when: blocks && (!has(steps.unblock) || idle_devices.size() > 1)
     commands: [ls -l AUDIT_TARGET, fuser -v AUDIT_TARGET, ss -tnp dst RECEIVER]
     manual: >-
@@ -132,7 +117,7 @@ steps:
       disk. For a named pipe any new reader will do. Do not restart the node, step down or send SIGHUP, even to rotate
       logs.
     help:
-      - when: product == "vault"
+      - only: vault
         say: |-
           - The device's target is in your configuration management, or in the server log after the last start.
           - While another device writes, `vault audit disable -address=${leader.address} DEVICE` works within a minute. It destroys the device's salt.
@@ -152,6 +137,8 @@ steps:
         - &timed { else: "Audited read: ${result.outcome}, ${result.answer_ms} ms." }
   - id: failing
     title: Get one audit device writing on ${answer.failed}
+    summary: >-
+      If no device can write: free its disk, or start its receiver. Send SIGHUP only if no other device hangs.
     when: none_writes
     commands: [df -h AUDIT_DIRECTORY, "journalctl -u ${service} --since -15min", kill -HUP SERVER_PID]
     manual: |-
@@ -162,13 +149,14 @@ steps:
       Before you send SIGHUP, make sure that no other device's pipe or mount hangs.
     textFirst: true
     help:
-      - when: product == "vault"
+      - only: vault
         say: In the log, the lines after `failed to audit request` name the device and the error.
       - else: In the log, `backend failed to log request` names the device and the error.
       - A file that the server holds open frees no space until SIGHUP.
     watch: *until_all_answer
   - id: slow
     title: Look for a slow audit device on ${answer.node}
+    summary: "If a device is slow: check its disk, or the network to its receiver."
     when: "!blocks && !none_writes"
     commands: [df -h AUDIT_DIRECTORY, iostat -x 1 5]
     manual:
@@ -185,10 +173,13 @@ steps:
     until: all_answer
     progress: [*hung, *failed, *timed, { when: result.hung.size() > 0, say: Skip this wait for the last resort. }]
     timeout: 2m
-  - { id: still, title: Do reads still hang?, when: "!has(steps.steady)", check: vault.answer-time }
+  - { id: still, title: Do reads still hang?, unless: steady, check: vault.answer-time }
 
   # A blocked device forbids a restart, because the nodes may share it. Only a person can rule that out.
   - id: last_resort
+    summary: >-
+      As a last resort, if the device works on the other nodes and the cluster can spare one: kill the blocked node, and
+      start it again.
     when: has(steps.still) && steps.still.hung.size() > 0 && !only_slow
     stop:
       check: vault.cluster-nodes
@@ -207,32 +198,38 @@ steps:
         commands: [kill -KILL SERVER_PID]
         rollback: Its data stays. The next steps start `${stuck_node}` again.
         manual:
-          - when: product == "vault"
+          - only: vault
             say: Use this only if `vault audit disable` hangs. The server then ignores SIGTERM too.
           - else: First give the device another target in this node's configuration.
           - warning: Do not stop a second node.
         textFirst: true
-  - { id: platform, title: Is the cluster on Kubernetes?, when: has(steps.kill), check: kubernetes.access }
+  - { id: platform, title: Is the cluster on Kubernetes?, needs: kill, check: kubernetes.access }
   - id: start_again
     title: Start `${stuck_node}`
-    when: has(steps.platform) && !steps.platform.configured
+    needs: platform
+    only: hosts
     remedy: { kind: restart, node: "${stuck_node}" }
     commands: ["${startCommand(stuck_node)}"]
     manual:
-      - { when: product == "vault", say: First disable the device on the new leader. }
+      - { only: vault, say: First disable the device on the new leader. }
       - Start the server with its existing data.
     textFirst: product == "vault"
     watch: { check: vault.health, with: { node: "${stuck_node}" }, until: result.reachable }
   - id: killed
     title: Follow-up
-    when: has(steps.kill)
+    needs: kill
     say:
-      - { when: product == "vault", say: Make sure that the device is disabled on the new leader. }
+      - { only: vault, say: Make sure that the device is disabled on the new leader. }
       - say: Start the runbook sealed-node for `${stuck_node}`. Tell security that audit records may be missing.
         offer: sealed-node
     finish: stopped
 
-  - { id: listed, phase: Verify, title: List the audit devices again, check: vault.audit-devices }
+  - id: listed
+    phase: Verify
+    title: List the audit devices again
+    summary: >-
+      Verify that every device gets new records. On HashiCorp Vault, you may disable a device that will fail again.
+    check: vault.audit-devices
   - { id: failures, title: Count the audit failures again, check: vault.metric, with: *failures, onFailure: continue }
   - id: grows
     title: Check that every device writes
@@ -255,7 +252,7 @@ steps:
     with: { device: "${steps.which.answer}" }
   - id: flat
     title: Is the failure count flat?
-    when: has(steps.failures)
+    needs: failures
     check: vault.metric
     with: *failures
     expect: result.sum <= steps.failures.sum
@@ -282,7 +279,33 @@ steps:
       - when: steps.listed.count <= 1 || (steps.listed.count == 2 && has(steps.disable))
         say: "- There is only one audit device. Add a second on another disk."
       - "- Monitor the audit log's disk, and the receiver of any socket or pipe."
-      - when: product == "openbao"
+      - only: openbao
         warning: "- To remove a device, delete its stanza on *every* node, and send each SIGHUP."
-      - when: has(steps.unblock)
+      - needs: unblock
         say: "- The stalled requests hold memory on `${leader.node}` until its next planned restart."
+goal:
+  - check: vault.answer-time
+    with: *reads
+    expect: result.node != "" && !result.suspected && result.hung.size() + result.failed.size() == 0
+    shows:
+      yes: Audited requests are answered.
+      no:
+        - { when: result.node == "", say: "${inputs.cluster} has no leader." }
+        - else: audited requests are still slow or failing.
+  - check: cluster.problems
+    unless: grows
+    expect: result.is.audit_device_fails != "there" && result.is.audit_device_left_out != "there"
+    shows:
+      yes: No audit device is known to fail.
+      no: not every device writes. ${result.says} ${result.helps}
+names:
+  leader: steps.look.leader
+  # The problems describe the leader. On OpenBao each standby has its own devices, so `answer` asks every node.
+  answer: steps.answer
+  first_slow: has(steps.judged) && steps.judged.is.slow_requests == "there"
+  only_slow: first_slow || has(steps.judged_again) && steps.judged_again.is.slow_requests == "there"
+  blocks: answer.hung.size() > 0 && !only_slow
+  none_writes: "!blocks && answer.failed.size() > 0"
+  idle_devices: steps.counted.idle
+  all_answer: result.fast && result.hung.size() == 0 && result.failed.size() == 0
+  stuck_node: steps.still.hung[0]

@@ -20,27 +20,12 @@ foldChecks: true
 inCharge: { procedure: online, fromPhase: Generate, explains: [open-ceremony] }
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  before: steps.before
-  address: steps.before.address
-  locked_out: has(steps.login) && !steps.login.answer
-  needs_outage: steps.look.nodes.quorum >= steps.look.nodes.expected
-  # OpenBao's `operator generate-root` knows only the path that requires a login.
-  by_api: product == "openbao" && !before.needs_login
-  attempt: "has(steps.begin) ? steps.begin.attempt : before.attempt"
-  looked_up: has(steps.found) && steps.found.root
-  still_open: locked_out && !has(steps.close)
-  replaced: has(steps.shares) && steps.shares.started
-  variable: 'product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"'
-  has_token: has(steps.got) && steps.got.answer
-  is_ours: has(steps.ours) && steps.ours.answer
-goal:
-  - check: vault.token
-    with: &token { accessor: "${steps.accessor.answer}" }
-    expect: "!result.exists"
-    shows: { yes: The root token is revoked., no: the root token is still valid. }
 steps:
-  - { id: look, phase: Prepare, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Prepare
+    title: Check the cluster
+    summary: Check that there is a leader, and tell the channel why you need root.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -52,19 +37,23 @@ steps:
     title: Why root?
     ask: Which work needs root, and why can no login do it? The whole channel will read your answer.
     answer: { type: string }
-  - { id: no_reason, title: No reason, when: "!has(steps.reason)", say: A reason is required., finish: stopped }
+  - { id: no_reason, title: No reason, unless: reason, say: A reason is required., finish: stopped }
   - id: announce
     title: Tell the channel
     say: "*A root token is about to be generated for ${inputs.cluster}.* The reason: ${steps.reason.answer}"
     warning: true
     loud: true
-  - { id: way, title: Do the key holders need a login?, check: vault.root-generation }
+  - id: way
+    title: Do the key holders need a login?
+    summary: >-
+      If the key holders need a login and have none: allow root generation without one, in the servers' configuration.
+    check: vault.root-generation
   - id: login
     title: Can the key holders log in?
     when: steps.way.needs_login && !steps.way.started
     ask:
       - Can you and each key holder log in with `read`, `update` and `delete` on
-      - { when: product == "vault", say: "`sys/generate-root/*`?" }
+      - { only: vault, say: "`sys/generate-root/*`?" }
       - else: "`sys/generate-root-token/*`?"
     answer: { type: bool }
     labels: { "yes": We can log in, "no": "No: reconfigure the servers" }
@@ -74,7 +63,7 @@ steps:
     # No name stands for any voter: the task is withdrawn whenever one more restart would cost the quorum.
     remedy: &rolling { kind: restart, when: product != "vault", node: '${""}', outage: needs_outage }
     manual:
-      - when: product == "vault"
+      - only: vault
         say: >-
           On `${steps.way.node}`, add `enable_unauthenticated_access = ["generate-root"]` at the top level of the
           configuration, and send the server SIGHUP.
@@ -88,11 +77,13 @@ steps:
       check: vault.root-generation
       until: "!result.needs_login"
       progress:
-        [{ when: result.needs_login, say: "`${result.node}` still requires a login." }, else: No login is required.]
+        - { when: result.needs_login, say: "`${result.node}` still requires a login." }
+        - { else: No login is required. }
       every: 2s
   - id: before
     phase: Generate
     title: Is a root generation in progress?
+    summary: "If someone else has started a root generation: cancel it, and do not enter a key share."
     check: vault.root-generation
   - id: ours
     title: A root generation is in progress
@@ -123,6 +114,11 @@ steps:
   # Each `_unseen` step is the same task, confirmed by people where sealwatch may not watch it.
   - id: begin
     title: Start the root generation
+    summary: Start the root generation with a throwaway PGP key. Tell the key holders its nonce by voice.
+    byHand:
+      - mkdir -m 700 break-glass && gpg --homedir break-glass --batch --passphrase '' --quick-generate-key break-glass
+      - gpg --homedir break-glass --export | base64 > break-glass/public
+      - ${program} operator generate-root -address=${address} -init -pgp-key=break-glass/public
     when: before.seen && !before.started
     manual: &begin >-
       Use one terminal on a trusted machine, and keep it open. The last command prints a *nonce*: tell it to the key
@@ -149,6 +145,9 @@ steps:
     finish: stopped
   - id: shares
     title: Enter the key shares
+    summary: Each key holder enters a share. The last one sends you the encoded token.
+    byHand:
+      - ${program} operator generate-root -address=${address}
     when: before.seen
     manual: &shares
       - Each key holder runs this, and enters their unseal key or, with auto-unseal, recovery key at the prompt.
@@ -198,6 +197,9 @@ steps:
     steps:
       - id: take
         title: Decode the token
+        summary: Decode the token in your terminal.
+        byHand:
+          - export VAULT_TOKEN="$(base64 -d | gpg --homedir break-glass --quiet --decrypt)"
         manual: >-
           In the same terminal, run the `export`, paste the encoded token, and press Enter and Ctrl-D. Only this shell then
           has the root token. The second command prints its *accessor*, which is not secret.
@@ -219,9 +221,9 @@ steps:
         answer: { type: string, pattern: "[A-Za-z0-9]{24}" }
       - id: found
         title: Is it a root token?
-        when: has(steps.accessor)
+        needs: accessor
         check: vault.token
-        with: *token
+        with: &token { accessor: "${steps.accessor.answer}" }
         onFailure: continue
         shows:
           - { when: result.root, say: It is a root token. }
@@ -231,6 +233,7 @@ steps:
             warning: true
       - id: work
         title: Do the work
+        summary: Do only the work that needs root.
         manual:
           - "Do only this: ${steps.reason.answer}"
           - "- If administrators cannot log in, fix that now, and test it in another terminal."
@@ -240,9 +243,15 @@ steps:
       - id: revoke
         phase: Revoke
         title: Revoke the root token
+        summary: Revoke the root token, and verify that it is refused.
+        byHand:
+          - ${program} token revoke -address=${address} -self
+          - ${program} read -address=${address} -field=accessor auth/token/lookup-self
+          - unset VAULT_TOKEN; rm -rf break-glass
         when: looked_up
         manual: &revoke >-
-          Run these in the same terminal; a new one needs the token decoded again. The second must answer `permission denied`.
+          Run these in the same terminal; a new one needs the token decoded again. The second must answer `permission
+          denied`.
         secrets: true
         commands: &revoke_commands
           - ${program} token revoke -address=${address} -self
@@ -263,10 +272,11 @@ steps:
         labels: { "yes": Permission denied, "no": Something else }
   - id: close
     title: Require a login again
+    summary: "If you changed the servers' configuration: change it back."
     when: locked_out
     remedy: *rolling
     manual:
-      - { when: product == "vault", say: "Remove `enable_unauthenticated_access` again, and send the server SIGHUP." }
+      - { only: vault, say: "Remove `enable_unauthenticated_access` again, and send the server SIGHUP." }
       - else: Remove `disable_unauthed_generate_root_endpoints` on every node. Restart one at a time, the active node last.
       - *one_by_one
       - *outage
@@ -283,7 +293,7 @@ steps:
       - id: unproven
         title: What is left to do
         say:
-          - when: has(steps.revoke)
+          - needs: revoke
             say: &revoked The root token of ${inputs.cluster} is revoked (accessor `${steps.accessor.answer}`).
           - elseWhen: has(steps.word) && steps.word.answer
             warning: >-
@@ -307,8 +317,14 @@ steps:
   - id: done
     title: Follow up
     say:
-      [*revoked, "Orphan tokens, logins and policies created with it stay. Have a second person review the audit log."]
+      - *revoked
+      - Orphan tokens, logins and policies created with it stay. Have a second person review the audit log.
     loud: true
+goal:
+  - check: vault.token
+    with: *token
+    expect: "!result.exists"
+    shows: { yes: The root token is revoked., no: the root token is still valid. }
 onCancel:
   steps:
     - id: left
@@ -318,10 +334,10 @@ onCancel:
       fold: false
     - id: undo
       title: What may be left
-      when: has(steps.reason)
+      needs: reason
       say:
         - The run for a root token on ${inputs.cluster} was aborted.
-        - { when: has(steps.revoke), say: Its token is revoked. }
+        - { needs: revoke, say: Its token is revoked. }
         - else: >-
             A generated token works until you revoke it: `${program} token revoke -self`. Cancel a generation in progress:
             `${program} operator generate-root -cancel`.
@@ -329,3 +345,17 @@ onCancel:
           say: "Without a login, cancel with `bao delete sys/generate-root/attempt`."
         - *revert
       loud: true
+names:
+  before: steps.before
+  address: steps.before.address
+  locked_out: has(steps.login) && !steps.login.answer
+  needs_outage: steps.look.nodes.quorum >= steps.look.nodes.expected
+  # OpenBao's `operator generate-root` knows only the path that requires a login.
+  by_api: product == "openbao" && !before.needs_login
+  attempt: "has(steps.begin) ? steps.begin.attempt : before.attempt"
+  looked_up: has(steps.found) && steps.found.root
+  still_open: locked_out && !has(steps.close)
+  replaced: has(steps.shares) && steps.shares.started
+  variable: 'product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"'
+  has_token: has(steps.got) && steps.got.answer
+  is_ours: has(steps.ours) && steps.ours.answer

@@ -30,26 +30,13 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   days: { type: int, min: 0, max: 3650, default: 0, description: Also renew those that expire within so many days }
-names:
-  due: steps.shown.nodes.filter(each, each.name in steps.shown.due_names)
-  # In the loop: the node's certificate before the work, and what the watch sees.
-  old: steps.shown.nodes.filter(each, each.name == node)[0]
-  is_seen: result.nodes.exists(each, each.name == node)
-  new: result.nodes.filter(each, each.name == node)[0]
-  lost_names: old.names.filter(name, old.verdict != "other-name" && !(name in new.names))
-  got_sealed: new.state == "sealed" && old.state != "sealed"
-  is_renewed: is_seen && new.verdict == "good" && lost_names.size() == 0
-goal:
-  - check: vault.certificates
-    with: &days { days: "${inputs.days}" }
-    expect: &all_good size(result.due_names + result.unseen_names) == 0 && result.nodes.all(each, each.state == "unsealed")
-    shows: { yes: No certificate is due., no: not every node is unsealed with a valid certificate. }
 steps:
   - id: shown
     phase: Check
     title: Certificates in use
+    summary: Read which certificate each node serves.
     check: vault.certificates
-    with: *days
+    with: &days { days: "${inputs.days}" }
     fold: false
     shows:
       - |
@@ -59,6 +46,7 @@ steps:
   - id: prepare
     phase: Renew
     title: Renew the certificates, and check the new files
+    summary: Renew the certificates that are due, with the same names and CA. Check the new files.
     when: due.size() > 0
     manual:
       - |
@@ -78,11 +66,13 @@ steps:
   - id: each
     phase: Reload
     title: One node at a time
+    summary: "For each of these nodes, one at a time:"
     forEach: steps.shown.due_names
     as: node
     steps:
       - id: safe
         title: Is SIGHUP safe on `${node}`?
+        summary: "Check that no audit device is blocked: SIGHUP is not safe then."
         check: cluster.problems
         with: { node: "${node}" }
         expect: result.forbids.sighup == ""
@@ -92,6 +82,7 @@ steps:
           offer: [diagnose, self]
       - id: reload
         title: Reload the certificate on `${node}`
+        summary: Put the new files at the same paths, and send SIGHUP. Do not restart the server.
         manual:
           - >
             First copy the old certificate and key aside, and put the new ones at *the same paths*, readable by the
@@ -135,9 +126,10 @@ steps:
   - id: after
     phase: Verify
     title: Is every certificate valid now?
+    summary: Verify that every node serves a valid certificate.
     check: vault.certificates
     with: *days
-    expect: *all_good
+    expect: &all_good size(result.due_names + result.unseen_names) == 0 && result.nodes.all(each, each.state == "unsealed")
     otherwise:
       finish: stopped
       say:
@@ -160,3 +152,17 @@ steps:
       - else: To renew earlier, start this runbook with `days`.
         offer: self
       - If clients still report TLS errors, check the load balancer's certificate. sealwatch sees only the nodes.
+goal:
+  - check: vault.certificates
+    with: *days
+    expect: *all_good
+    shows: { yes: No certificate is due., no: not every node is unsealed with a valid certificate. }
+names:
+  due: steps.shown.nodes.filter(each, each.name in steps.shown.due_names)
+  # In the loop: the node's certificate before the work, and what the watch sees.
+  old: steps.shown.nodes.filter(each, each.name == node)[0]
+  is_seen: result.nodes.exists(each, each.name == node)
+  new: result.nodes.filter(each, each.name == node)[0]
+  lost_names: old.names.filter(name, old.verdict != "other-name" && !(name in new.names))
+  got_sealed: new.state == "sealed" && old.state != "sealed"
+  is_renewed: is_seen && new.verdict == "good" && lost_names.size() == 0

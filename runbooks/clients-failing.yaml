@@ -36,100 +36,23 @@ inputs:
     default: ""
     description: The caller or the path that fails, if you know it
   alert: { type: string, label: alertname, default: "", description: "The alert or problem, if the mount has several" }
-names:
-  found: steps.clients
-  is_seen: found.is_problem
-  # A request that hangs is a surer sign than a failure that raises no alert.
-  is_audited: found.cause != "" && (is_seen || !hangs)
-  is_certain: '!(found.cause in ["", "changed", "request-differs", "unknown"])'
-  is_explained: found.problem in ["pki-expiry-imminent", "token-expiry-imminent", "mount-unavailable"]
-  hangs: has(steps.waiting) && steps.waiting.stuck > 0
-  is_ambiguous: hangs && size(steps.waiting.candidates) > 0
-  has_mount: has(steps.status)
-  mount: "has_mount ? steps.status.mount : hangs ? steps.waiting.mount : found.mount"
-  target: 'mount == "" || is_ambiguous ? "the cause" : mount'
-  plugin: 'has_mount ? steps.status.type : ""'
-  backend: 'has_mount && steps.status.backend != "" ? steps.status.backend : "its backend"'
-  connection: 'has_mount && steps.status.connection != "" ? steps.status.connection : "CONNECTION"'
-  has_lockout: has_mount && steps.status.cause == "lockout"
-  # The audit log has the error that came before a lockout.
-  reported: 'has_mount && !(found.cause != "" && has_lockout) ? steps.status.cause : ""'
-  # Without a mount, most of what a node logs has nothing to do with its clients.
-  logged: 'has(steps.log) && (has_mount || steps.log.cause == "descriptors") ? steps.log.cause : ""'
-  # The log is read beside a lockout, which often only follows from another cause.
-  cause: >-
-    hangs ? "hangs" : found.quota != "" ? "quota" : reported != "" && logged in ["", "other"] ? reported : logged
-  sees_nothing: '!is_seen && !is_audited && cause == ""'
-  is_unexplained: cause in ["", "other"] && !is_explained && !is_audited
-  undoes: found.has_commands && !hangs && !from_status
-  unlocks: cause == "lockout" || found.locked_out || (is_audited && has_lockout)
-  finds_alias: unlocks && !(found.has_commands && found.locked_out)
-  accessor: 'has_mount && steps.status.accessor != "" ? steps.status.accessor : "MOUNT_ACCESSOR"'
-  may_log_lockout: found.locked_out && logged == "other"
-  from_status: reported != "" && cause == reported
-  from_log: logged != "" && cause == logged
-  # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
-  standbys_lock: unlocks && product != "vault" && steps.look.nodes.unsealed > 1
-  is_watched: is_seen && !standbys_lock
-  clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
-  needs_log: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain
-  checks_delivery: found.watches_delivery && inputs.mount == "" && inputs.client == ""
-  delivery: steps.delivery
-  is_delivery_alert: has(steps.delivery) && delivery.is_alerted
-  # A secret may have been broken for months, so a failure in Vault goes first.
-  is_delivery: >-
-    has(steps.delivery) && delivery.state == "there" && (delivery.is_alerted || (!is_seen && cause == "" && mount == ""))
-goal:
-  - when: is_delivery
-    check: cluster.secret-delivery
-    with: &fault { id: "${delivery.id}" }
-    expect: result.state == "not-there"
-    shows: { yes: Kubernetes no longer reports the fault., no: "${result.says}" }
-    timeout: 2m
-    unverified:
-      - when: delivery.problem == "injector-failing" && !has(steps.recreate_pods)
-        say: Pods that were created meanwhile may still have no secrets.
-  - when: is_audited && !is_delivery
-    check: cluster.client-recovery
-    with: &callers { ids: "${found.log_topics}", is_problem: "${is_seen}" }
-    expect: result.state != "failing"
-    shows: { yes: "${result.says}", no: "${result.says}" }
-    unverified: [{ when: result.state == "unknown", say: "${result.says}" }]
-  - when: "!is_audited && !is_delivery"
-    check: cluster.client-problems
-    with: &wanted { mount: "${inputs.mount}", alert: "${inputs.alert}" }
-    expect: result.state == "not-there"
-    shows: { yes: "${result.says}", no: "${result.says}" }
-    timeout: 1m
-  - when: hangs
-    check: vault.oldest-requests
-    with: &there { mount: "${mount}" }
-    expect: result.permitted && result.stuck == 0
-    shows: { yes: No request hangs., no: "requests to `${mount}` still hang." }
-  - when: from_status && !clients_may_have_moved
-    check: vault.mount-status
-    with: *there
-    expect: result.cause == "" && result.type != ""
-    shows: { yes: "`${mount}` reports no fault.", no: "${result.finding}" }
-  - when: from_log && !is_seen
-    check: vault.server-log
-    with: *there
-    expect: result.permitted && result.cause != logged
-    shows: { yes: The error is no longer logged., no: "the log still has `${result.error}`." }
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Find out which clients fail and why, from the audit log, the mount and the server's log.
+    byHand: ["sealwatch why --cluster ${inputs.cluster}"]
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
     say: Clients fail because there is no leader. Start the runbook recover-cluster.
     offer: recover-cluster
     finish: stopped
-  - {
-      id: clients,
-      title: Which clients fail?,
-      check: cluster.client-problems,
-      with: { mount: "${inputs.mount}", alert: "${inputs.alert}", client: "${inputs.client}" },
-    }
+  - id: clients
+    title: Which clients fail?
+    check: cluster.client-problems
+    with: { mount: "${inputs.mount}", alert: "${inputs.alert}", client: "${inputs.client}" }
   - id: delivery
     title: Do secrets reach Kubernetes?
     when: checks_delivery
@@ -152,14 +75,14 @@ steps:
     title: Listen to the log
     when: needs_log && !is_delivery_alert
     check: vault.server-log
-    with: *there
+    with: &there { mount: "${mount}" }
     onFailure: continue
     fold: true
   - id: nothing
     title: No failure found
     when: "!is_delivery && (is_delivery_alert || sees_nothing)"
     say:
-      - { when: has(steps.delivery), say: "${delivery.says}" }
+      - { needs: delivery, say: "${delivery.says}" }
       - { elseWhen: checks_delivery, say: Secret delivery could not be checked. }
       - ${found.says}
       - when: steps.look.problems.critical > 0
@@ -177,6 +100,9 @@ steps:
   - id: fix
     phase: Fix
     title: Fix ${target}
+    summary: >-
+      If Vault refuses or fails their requests: fix the cause, and wait until they succeed. Do not restart a node or
+      step down.
     when: is_watched && !is_audited && !is_delivery
     manual: &advice
       - when: from_status
@@ -259,10 +185,8 @@ steps:
       - when: found.has_audit_log
         say: "`sealwatch changes ${inputs.cluster}` lists what was changed, and by whom."
       - *connect
-      - {
-          when: finds_alias,
-          say: "ALIAS is the user's name or the role ID, as `sys/locked-users` lists it. Unlock each.",
-        }
+      - when: finds_alias
+        say: ALIAS is the user's name or the role ID, as `sys/locked-users` lists it. Unlock each.
       - { when: is_audited, say: "The run waits for a success of this caller. If it has given up, have it try again." }
       - "Watch the log while a client tries: `${program} monitor -log-level=debug`."
       - when: standbys_lock
@@ -282,11 +206,11 @@ steps:
         say: "All problems: ${steps.look.problems.says}"
     watch:
       check: cluster.client-problems
-      with: *wanted
+      with: &wanted { mount: "${inputs.mount}", alert: "${inputs.alert}" }
       until: result.state == "not-there"
       progress:
         - { when: result.problem == found.problem && result.mount == found.mount, say: Still failing. }
-        - else: ${result.says} ${result.helps}
+        - else: "${result.says}\n${result.helps}"
       every: 5s
   # sealwatch cannot watch for the recovery: it has no usual rate to compare with, or standbys refuse unseen.
   - id: fix_unwatched
@@ -312,13 +236,14 @@ steps:
     ifSkipped: Unless the caller has succeeded by then, the run ends unresolved.
     watch:
       check: cluster.client-recovery
-      with: *callers
+      with: &callers { ids: "${found.log_topics}", is_problem: "${is_seen}" }
       until: result.state == "recovered"
       progress: ${result.says}
       every: 5s
   - id: fix_delivery
     phase: Fix
     title: Fix secret delivery
+    summary: "If secrets do not reach Kubernetes: fix the injector or the secret store. Do not delete the Secrets."
     when: is_delivery
     manual:
       - >
@@ -330,15 +255,11 @@ steps:
       - { else: Do not delete the Secrets., warning: true }
       - { when: delivery.cause == "scaled-to-zero", say: "Unless it was stopped on purpose, start the Deployment:" }
       - { elseWhen: delivery.cause == "unavailable", say: "Find out why the Deployment's pods are not ready:" }
-      - {
-          elseWhen: delivery.cause == "missing",
-          say: "Apply the Helm release again, or correct `secretDelivery.injector`.",
-        }
+      - elseWhen: delivery.cause == "missing"
+        say: Apply the Helm release again, or correct `secretDelivery.injector`.
       - { elseWhen: delivery.cause == "auto-tls", say: "Restart the injector, which then writes a new CA:" }
-      - {
-          elseWhen: delivery.cause == "tls",
-          say: "Give the injector a valid certificate, and set `injector.certs.caBundle` to its CA.",
-        }
+      - elseWhen: delivery.cause == "tls"
+        say: Give the injector a valid certificate, and set `injector.certs.caBundle` to its CA.
       - { elseWhen: delivery.cause == "store", say: "Check the store's address, CA and role:" }
       - else: "Check the path, role and policy. The events have the full error:"
     textFirst: true
@@ -358,7 +279,7 @@ steps:
       - { when: delivery.others != "", say: "Also: ${delivery.others}" }
     watch:
       check: cluster.secret-delivery
-      with: *fault
+      with: &fault { id: "${delivery.id}" }
       until: result.state == "not-there"
       progress:
         - { when: result.says == delivery.says, say: Still failing. }
@@ -367,6 +288,7 @@ steps:
   - id: recreate_pods
     phase: Fix
     title: Recreate pods without secrets
+    summary: "If the injector was down: restart the workloads whose pods were created meanwhile."
     when: has(steps.fix_delivery) && steps.fix_delivery.state == "not-there" && delivery.problem == "injector-failing"
     manual: "Pods that were created meanwhile never get an agent. List them, and restart their workloads:"
     textFirst: true
@@ -388,3 +310,84 @@ steps:
     when: has(steps.fix_caller) && steps.fix_caller.others > 0
     say: Other callers still fail. Start this runbook again.
     offer: self
+goal:
+  - when: is_delivery
+    check: cluster.secret-delivery
+    with: *fault
+    expect: result.state == "not-there"
+    shows: { yes: Kubernetes no longer reports the fault., no: "${result.says}" }
+    timeout: 2m
+    unverified:
+      - when: delivery.problem == "injector-failing" && !has(steps.recreate_pods)
+        say: Pods that were created meanwhile may still have no secrets.
+  - when: is_audited && !is_delivery
+    check: cluster.client-recovery
+    with: *callers
+    expect: result.state != "failing"
+    shows: { yes: "${result.says}", no: "${result.says}" }
+    unverified: [{ when: result.state == "unknown", say: "${result.says}" }]
+  - when: "!is_audited && !is_delivery"
+    check: cluster.client-problems
+    with: *wanted
+    expect: result.state == "not-there"
+    shows: { yes: "${result.says}", no: "${result.says}" }
+    timeout: 1m
+  - when: hangs
+    check: vault.oldest-requests
+    with: *there
+    expect: result.permitted && result.stuck == 0
+    shows: { yes: No request hangs., no: "requests to `${mount}` still hang." }
+  - when: from_status && !clients_may_have_moved
+    check: vault.mount-status
+    with: *there
+    expect: result.cause == "" && result.type != ""
+    shows: { yes: "`${mount}` reports no fault.", no: "${result.finding}" }
+  - when: from_log && !is_seen
+    check: vault.server-log
+    with: *there
+    expect: result.permitted && result.cause != logged
+    shows: { yes: The error is no longer logged., no: "the log still has `${result.error}`." }
+names:
+  found: steps.clients
+  is_seen: found.is_problem
+  # A request that hangs is a surer sign than a failure that raises no alert.
+  is_audited: found.cause != "" && (is_seen || !hangs)
+  is_certain: '!(found.cause in ["", "changed", "request-differs", "unknown"])'
+  is_explained: found.problem in ["pki-expiry-imminent", "token-expiry-imminent", "mount-unavailable"]
+  hangs: has(steps.waiting) && steps.waiting.stuck > 0
+  is_ambiguous: hangs && size(steps.waiting.candidates) > 0
+  has_mount: has(steps.status)
+  mount: "has_mount ? steps.status.mount : hangs ? steps.waiting.mount : found.mount"
+  target: 'mount == "" || is_ambiguous ? "the cause" : mount'
+  plugin: 'has_mount ? steps.status.type : ""'
+  backend: 'has_mount && steps.status.backend != "" ? steps.status.backend : "its backend"'
+  connection: 'has_mount && steps.status.connection != "" ? steps.status.connection : "CONNECTION"'
+  has_lockout: has_mount && steps.status.cause == "lockout"
+  # The audit log has the error that came before a lockout.
+  reported: 'has_mount && !(found.cause != "" && has_lockout) ? steps.status.cause : ""'
+  # Without a mount, most of what a node logs has nothing to do with its clients.
+  logged: 'has(steps.log) && (has_mount || steps.log.cause == "descriptors") ? steps.log.cause : ""'
+  # The log is read beside a lockout, which often only follows from another cause.
+  cause: >-
+    hangs ? "hangs" : found.quota != "" ? "quota" : reported != "" && logged in ["", "other"] ? reported : logged
+  sees_nothing: '!is_seen && !is_audited && cause == ""'
+  is_unexplained: cause in ["", "other"] && !is_explained && !is_audited
+  undoes: found.has_commands && !hangs && !from_status
+  unlocks: cause == "lockout" || found.locked_out || (is_audited && has_lockout)
+  finds_alias: unlocks && !(found.has_commands && found.locked_out)
+  accessor: 'has_mount && steps.status.accessor != "" ? steps.status.accessor : "MOUNT_ACCESSOR"'
+  may_log_lockout: found.locked_out && logged == "other"
+  from_status: reported != "" && cause == reported
+  from_log: logged != "" && cause == logged
+  # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
+  standbys_lock: unlocks && product != "vault" && steps.look.nodes.unsealed > 1
+  is_watched: is_seen && !standbys_lock
+  clients_may_have_moved: is_seen && cause in ["not-mounted", "half-disabled"]
+  needs_log: reported in ["", "lockout"] && !hangs && found.quota == "" && !is_certain
+  checks_delivery: found.watches_delivery && inputs.mount == "" && inputs.client == ""
+  delivery: steps.delivery
+  is_delivery_alert: has(steps.delivery) && delivery.is_alerted
+  # A secret may have been broken for months, so a failure in Vault goes first.
+  is_delivery: >-
+    has(steps.delivery) && delivery.state == "there" && (delivery.is_alerted || (!is_seen && cause == "" && mount ==
+    ""))

@@ -21,29 +21,15 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   alert: { type: string, label: alertname, default: "", description: "The name of the alert that fires, if one does" }
-names:
-  found: steps.look
-  unconfirmed: found.alert_beyond || found.alert_is == "unknown"
-  # A problem that can no longer be checked is not gone.
-  lost_sight: found.worst_names.exists(name, name in result.unknown_names)
-  warnings_settled: result.count == 0 || found.critical > 0 # after a critical problem, warnings may stay
-  seen_fixed: '!lost_sight && (warnings_settled || found.alert_is == "there")'
-  first_problem_gone: 'found.alert_is == "there" ? result.alert_is == "not-there" : warnings_settled'
-goal:
-  - check: cluster.problems
-    with: &alert { alert: "${inputs.alert}" }
-    expect: result.critical == 0 && result.alert_is in ["", "not-there"] && (unconfirmed || seen_fixed)
-    shows:
-      yes: sealwatch finds no critical problem.
-      no:
-        - when: result.count > 0
-          say: ${result.says}
-        - else: sealwatch cannot check ${count(result.unknown_names, "problem")}. `sealwatch status` says why.
-    unverified:
-      - when: unconfirmed && result.alert_is == "" && !has(steps.follow)
-        say: the task was skipped, and sealwatch cannot check `${inputs.alert}`.
 steps:
-  - { id: look, phase: Check, title: Check the cluster, check: cluster.problems, with: *alert, fold: true }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Read which problems the cluster has.
+    byHand: ["sealwatch status ${inputs.cluster}"]
+    check: cluster.problems
+    with: &alert { alert: "${inputs.alert}" }
+    fold: true
   - id: nothing
     title: No problem found
     when: found.count == 0 && !unconfirmed
@@ -57,6 +43,7 @@ steps:
   - id: mend
     phase: Fix
     title: Fix ${inputs.cluster}
+    summary: "If sealwatch finds a problem: follow its advice, the most urgent problem first."
     when: found.critical > 0 || (found.count > 0 && !unconfirmed)
     manual:
       - Follow the current advice. It changes with the cluster.
@@ -83,6 +70,7 @@ steps:
           warning: "*Do not do this now:* ${result.forbidden}"
   - id: follow
     title: Do what the alert says
+    summary: "If sealwatch cannot check the alert: do what the alert's description says."
     when: unconfirmed
     manual:
       - >
@@ -97,6 +85,7 @@ steps:
   - id: gone
     phase: Verify
     title: Is the alert's problem gone?
+    summary: Verify that the alert's problem is gone.
     when: found.alert_is != ""
     check: cluster.problems
     with: *alert
@@ -107,3 +96,24 @@ steps:
         - when: result.alert_is == "there"
           say: The problem behind `${inputs.alert}` is still there.
         - else: sealwatch cannot check the problem behind `${inputs.alert}`. `sealwatch status` says why.
+goal:
+  - check: cluster.problems
+    with: *alert
+    expect: result.critical == 0 && result.alert_is in ["", "not-there"] && (unconfirmed || seen_fixed)
+    shows:
+      yes: sealwatch finds no critical problem.
+      no:
+        - when: result.count > 0
+          say: ${result.says}
+        - else: sealwatch cannot check ${count(result.unknown_names, "problem")}. `sealwatch status` says why.
+    unverified:
+      - when: unconfirmed && result.alert_is == "" && !has(steps.follow)
+        say: the task was skipped, and sealwatch cannot check `${inputs.alert}`.
+names:
+  found: steps.look
+  unconfirmed: found.alert_beyond || found.alert_is == "unknown"
+  # A problem that can no longer be checked is not gone.
+  lost_sight: found.worst_names.exists(name, name in result.unknown_names)
+  warnings_settled: result.count == 0 || found.critical > 0 # after a critical problem, warnings may stay
+  seen_fixed: '!lost_sight && (warnings_settled || found.alert_is == "there")'
+  first_problem_gone: 'found.alert_is == "there" ? result.alert_is == "not-there" : warnings_settled'

@@ -30,42 +30,16 @@ inputs:
   node: { type: string, label: vault_node, default: "", description: "The node, if you know it" }
   mountpoint: { type: string, label: mountpoint, default: "", description: "The file system, if you know it" }
   percent: { type: int, min: 1, max: 99, default: 85, description: A disk that is fuller than this needs space }
-names:
-  full_nodes: steps.disks.full_names
-  is_named: steps.disks.nodes.exists(each, each.name == inputs.node)
-  must_ask: '!is_named && (inputs.node != "" || full_nodes.size() == 0)'
-  node: "is_named ? inputs.node : must_ask ? steps.which.answer : full_nodes[0]"
-  # The node's disk at the start, and in a step's own reading.
-  disk: steps.disks.nodes.filter(each, each.name == node)[0]
-  read: result.nodes.filter(each, each.name == node)[0]
-  needs_room: disk.state != "room"
-  room_was_seen: >-
-    !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
-  room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
-  others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
-  audit_blocks: steps.look.problems.is.audit_device_blocks == "there"
-  must_fail_over: disk.state == "failing" && others_can_lead && !has(steps.room)
-  mount: 'disk.mountpoint != "" ? disk.mountpoint : "MOUNTPOINT"'
-  kube: steps.platform
-  # A node that is down cannot report its seal type.
-  witnesses: "steps.runs.reachable ? [node] : steps.look.nodes.unsealed_nodes.filter(name, name != node)"
-  auto_unseals: has(steps.seal) && steps.seal.auto_unseal
-goal:
-  - check: vault.disks
-    with: &asked { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
-    expect: result.full_names.size() == 0
-    shows: { yes: No node reports a full disk., no: "the disk is still full on ${result.full_names}." }
-  - check: vault.health
-    when: has(steps.platform)
-    with: &node { node: "${node}" }
-    expect: result.unsealed
-    shows: { yes: "${node} is unsealed.", no: "${node} is sealed or down." }
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Find the node whose disk is full.
+    include: first-look
   - id: disks
     title: Disk usage
     check: vault.disks
-    with: *asked
+    with: &asked { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
     expect: inputs.node != "" || result.full_names.size() + result.untold_names.size() > 0
     fold: false
     shows:
@@ -94,6 +68,8 @@ steps:
   - id: hurry
     phase: Free space
     title: Should `${node}` step down first?
+    summary: "If it is the active node, and more than 95 % full: decide whether it steps down first."
+    byHand: ["${program} operator step-down"]
     when: disk.leads && disk.percent > 95.0 && others_can_lead
     ask: >-
       It is the active node, and may fail every request once ${disk.mountpoint} is full. An election costs a few seconds,
@@ -103,11 +79,13 @@ steps:
     labels: { make room: Free space now, hand over: Step down first }
   - id: step_down
     title: Make `${node}` step down
-    when: has(steps.hurry) && steps.hurry.answer == "hand over"
+    needs: { hurry: hand over }
     do: vault.step-down
-    with: *node
+    with: &node { node: "${node}" }
   - id: find
     title: Find what fills the disk of `${node}`
+    summary: Find what fills the disk. Do not delete or move `vault.db`, or anything in `raft/`.
+    byHand: [df -h; df -i]
     when: needs_room
     commands:
       - { when: disk.mountpoint != "", run: "df -h ${mount}; df -i ${mount}" }
@@ -120,11 +98,13 @@ steps:
     labels: { done: Found it }
   - id: room
     title: Free space on `${node}`
+    summary: Grow the volume, or move rotated logs and saved snapshots to another disk. Do not delete audit logs.
     when: disk.state == "full" || disk.state == "failing"
     manual:
       - &free
         say: >-
-          Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another disk.
+          Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another
+          disk.
         warning: Do not delete or truncate audit logs.
       - when: audit_blocks
         say: &no_sighup "Do not send SIGHUP: an audit device is blocked. Start the runbook audit-device-failure first."
@@ -177,7 +157,15 @@ steps:
     help: *ways
     labels: { done: Space is freed }
 
-  - { id: runs, phase: Recover, title: "Is `${node}` running?", check: vault.health, with: *node }
+  - id: runs
+    phase: Recover
+    title: "Is `${node}` running?"
+    summary: "If the node has stopped: start and unseal it. Wait until it has caught up."
+    byHand:
+      - { only: hosts, run: '${startCommand("")}' }
+      - { only: shamir, run: '${unsealCommand("")}' }
+    check: vault.health
+    with: *node
   - id: seal
     title: Which seal does it use?
     when: "!steps.runs.unsealed && witnesses.size() > 0"
@@ -207,11 +195,9 @@ steps:
     wait: vault.answer-time
     until: result.outcome == "answered" && !(node in result.failed) && !(node in result.hung)
     progress:
-      - {
-          when: result.node == "",
-          say: "No leader. If that lasts, start the runbook recover-cluster.",
-          offer: recover-cluster,
-        }
+      - when: result.node == ""
+        say: No leader. If that lasts, start the runbook recover-cluster.
+        offer: recover-cluster
       - elseWhen: result.failed.size() + result.hung.size() > 0
         say: Reads fail or hang on ${result.failed + result.hung}. If that lasts, start the runbook audit-device-failure.
         offer: audit-device-failure
@@ -221,7 +207,7 @@ steps:
   - { id: mark, title: Read the leader's commit index, check: vault.caught-up, with: *node }
   - id: caught_up
     title: Wait for `${node}` to catch up
-    when: has(steps.mark)
+    needs: mark
     wait: vault.caught-up
     with: *node
     until: result.caught_up && result.index >= steps.mark.leader_index
@@ -235,13 +221,14 @@ steps:
   - id: records
     phase: Verify
     title: Check each audit file on `${node}`
+    summary: Verify that each audit file gets new records, and that the disk still has space.
     when: needs_room && (product != "vault" || disk.leads)
     commands: [tail -c 300 AUDIT_FILE, lsof -nP -a +L1 -p SERVER_PID]
     manual:
       - >-
         Vault answers as soon as one device writes. Each file should end with a recent record, and `lsof` should list no
         deleted one. SIGHUP reopens a missing or stalled file. Do not send it while requests hang.
-      - { when: product == "vault", say: A standby writes no records. }
+      - { only: vault, say: A standby writes no records. }
     labels: { done: Files are fine }
   # Asked this late, because catching up takes space too.
   - id: df
@@ -277,3 +264,33 @@ steps:
       - else: "`${node}` reports no disk usage, so this result relies on your reading of `df`."
       - Rotate and ship the logs, and give the audit log its own disk.
       - { when: needs_room, say: "If the audit log's disk was full, tell security that records may be missing." }
+goal:
+  - check: vault.disks
+    with: *asked
+    expect: result.full_names.size() == 0
+    shows: { yes: No node reports a full disk., no: "the disk is still full on ${result.full_names}." }
+  - check: vault.health
+    needs: platform
+    with: *node
+    expect: result.unsealed
+    shows: { yes: "${node} is unsealed.", no: "${node} is sealed or down." }
+names:
+  full_nodes: steps.disks.full_names
+  is_named: steps.disks.nodes.exists(each, each.name == inputs.node)
+  must_ask: '!is_named && (inputs.node != "" || full_nodes.size() == 0)'
+  node: "is_named ? inputs.node : must_ask ? steps.which.answer : full_nodes[0]"
+  # The node's disk at the start, and in a step's own reading.
+  disk: steps.disks.nodes.filter(each, each.name == node)[0]
+  read: result.nodes.filter(each, each.name == node)[0]
+  needs_room: disk.state != "room"
+  room_was_seen: >-
+    !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
+  room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
+  others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
+  audit_blocks: steps.look.problems.is.audit_device_blocks == "there"
+  must_fail_over: disk.state == "failing" && others_can_lead && !has(steps.room)
+  mount: 'disk.mountpoint != "" ? disk.mountpoint : "MOUNTPOINT"'
+  kube: steps.platform
+  # A node that is down cannot report its seal type.
+  witnesses: "steps.runs.reachable ? [node] : steps.look.nodes.unsealed_nodes.filter(name, name != node)"
+  auto_unseals: has(steps.seal) && steps.seal.auto_unseal

@@ -24,24 +24,13 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  own: steps.own
-  address: steps.look.leader.address
-  logs_in: own.kind != "token" && own.kind != "none"
-  by_agent: has(steps.how) && steps.how.answer == "an agent writes it"
-  to_approle: own.kind == "none" || (has(steps.how) && steps.how.answer == "AppRole")
-  part: 'has(steps.use) && steps.use.answer == "runbooks too" ? "all" : "exporter"'
-  policy: '"sealwatch-" + part'
-  # Its token has the right policy by name, so the policy is only out of date.
-  outdated: own.state == "too-small" && policy in own.policies
-  lasts: result.state == "good" || (by_agent && result.state == "short-lived")
-  superseded: own.kind == "token" && own.accessor != "" && own.accessor != steps.again.accessor && !by_agent
-goal:
-  - check: sealwatch.read-access
-    expect: lasts
-    shows: { yes: sealwatch's token works., no: sealwatch has no lasting token. `sealwatch doctor` says why. }
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Find out whether the token has expired, expires soon or lacks a permission.
+    byHand: [sealwatch doctor]
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -74,6 +63,7 @@ steps:
     labels: { a new token: Create a new token, AppRole: Switch to AppRole, an agent writes it: Fix the agent }
   - id: rewrite
     title: Update the policy `${policy}`
+    summary: "If its policy is out of date: write the policy again. PART is `exporter` or `all`, and POLICY is its name."
     when: outdated
     manual: Run this as a Vault administrator, where sealwatch's configuration is. It applies at once.
     commands:
@@ -81,6 +71,7 @@ steps:
     watch: { check: sealwatch.read-access, until: result.accessor != "" && result.state != "too-small", every: 2s }
   - id: replace
     title: Give sealwatch a new token
+    summary: "If sealwatch has a token: give it a new one, fix the agent that writes it, or switch to AppRole."
     when: own.kind == "token" && !outdated && !by_agent && !to_approle
     manual:
       - &as_admin Run these as a Vault administrator, where sealwatch's configuration is.
@@ -142,6 +133,7 @@ steps:
     watch: { check: sealwatch.read-access, until: result.kind == "approle" && lasts, every: 2s }
   - id: login
     title: Fix sealwatch's login
+    summary: "If sealwatch logs in: fix its login, or add the policy to its role."
     when: logs_in && own.state in ["unreadable", "refused"]
     manual:
       - when: own.kind == "approle"
@@ -197,11 +189,13 @@ steps:
   - id: again
     phase: Verify
     title: Does the token work, and will it last?
+    summary: Verify that the token works, and will last.
     check: sealwatch.read-access
     expect: lasts
     otherwise: { finish: stopped, say: The token is not fixed yet. Start this runbook again., offer: self }
   - id: retire
     phase: Clean up
+    summary: "If a new token has replaced the old one: revoke the old one."
     when: superseded
     steps:
       - id: old
@@ -224,7 +218,7 @@ steps:
         watch: { check: vault.token, with: *old, until: "!result.exists", every: 2s }
       - id: revoke_unseen
         title: Revoke the old token
-        when: "!has(steps.old)"
+        unless: old
         manual: *revoke
         textFirst: true
         secrets: true
@@ -255,3 +249,19 @@ steps:
         say: sealwatch cannot see whether the old token is revoked. Its accessor is `${own.accessor}`.
       - elseWhen: own.kind == "token" && own.accessor == "" && own.state != "refused"
         say: sealwatch could not look up the old token. If it still exists, find it and revoke it.
+goal:
+  - check: sealwatch.read-access
+    expect: lasts
+    shows: { yes: sealwatch's token works., no: sealwatch has no lasting token. `sealwatch doctor` says why. }
+names:
+  own: steps.own
+  address: steps.look.leader.address
+  logs_in: own.kind != "token" && own.kind != "none"
+  by_agent: has(steps.how) && steps.how.answer == "an agent writes it"
+  to_approle: own.kind == "none" || (has(steps.how) && steps.how.answer == "AppRole")
+  part: 'has(steps.use) && steps.use.answer == "runbooks too" ? "all" : "exporter"'
+  policy: '"sealwatch-" + part'
+  # Its token has the right policy by name, so the policy is only out of date.
+  outdated: own.state == "too-small" && policy in own.policies
+  lasts: result.state == "good" || (by_agent && result.state == "short-lived")
+  superseded: own.kind == "token" && own.accessor != "" && own.accessor != steps.again.accessor && !by_agent

@@ -13,13 +13,10 @@ reviewed: 2026-12-26
 explicit: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-gives:
-  problems: steps.problems
-  nodes: steps.nodes
-  leader: steps.leader
 steps:
   - id: problems
     title: What is wrong?
+    summary: Read which problems the cluster has.
     check: cluster.problems
     shows:
       - when: result.on_purpose != "" && result.forbids.unseal != ""
@@ -30,14 +27,21 @@ steps:
       - { when: result.in_charge != "", warning: "${result.in_charge}" }
   - id: nodes
     title: Check all nodes
+    summary: Count the unsealed, sealed and unreachable nodes.
+    byHand: ['${statusCommand("")}']
     check: vault.cluster-nodes
     shows:
       - { when: result.blind_spot != "", say: "${result.blind_spot} What it can see:" }
       - ${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable.
   - id: leader
     title: Is there a leader?
+    summary: Find the active node.
     check: vault.leader
     shows:
       - when: result.known
         say: "`${result.node}` is the leader."
       - else: No leader.
+gives:
+  problems: steps.problems
+  nodes: steps.nodes
+  leader: steps.leader

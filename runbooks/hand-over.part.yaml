@@ -9,7 +9,7 @@ steps:
     with: { node: "${inputs.node}" }
   - id: settled
     title: Wait for a stable leader
-    when: has(steps.step_down)
+    needs: step_down
     wait: vault.stability
     # A node that has stepped down stands for election again after 10 s.
     until: result.stable && result.leads_seconds >= 15

@@ -2,9 +2,6 @@
 explicit: true
 inputs:
   node: { type: node, description: The node whose pod is read. }
-names:
-  pod_unhealthy: steps.pod.restarts > 0 || steps.pod.phase != "Running" || steps.pod.waiting != ""
-  host_unhealthy: has(steps.host) && steps.host.troubles.size() > 0
 steps:
   - { id: pod, title: Pod, check: kubernetes.pod, with: &node { node: "${inputs.node}" }, onFailure: continue }
   - id: host
@@ -49,3 +46,6 @@ steps:
           ```
       - elseWhen: has(steps.events) && steps.events.count > 0
         say: Its warning events are under Details.
+names:
+  pod_unhealthy: steps.pod.restarts > 0 || steps.pod.phase != "Running" || steps.pod.waiting != ""
+  host_unhealthy: has(steps.host) && steps.host.troubles.size() > 0

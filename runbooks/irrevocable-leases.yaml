@@ -32,22 +32,12 @@ inputs:
     label: mount_accessor
     default: ""
     description: The mount's path or accessor; without it, the mount with the most irrevocable leases
-names:
-  leader: steps.look.leader
-  found: steps.found
-goal:
-  - check: vault.irrevocable-leases
-    with: &mount { mount: "${found.mount}" }
-    expect: result.leases == 0
-    shows:
-      yes: No irrevocable lease is left there.
-      no:
-        - say: &left >-
-            `${result.mount}` still has ${count(result.leases, "irrevocable lease")}: *treat these credentials as valid.*
-            Tell the backend's owner, and start this runbook again after the fix.
-          offer: self
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Find the mount that has irrevocable leases.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!leader.known"
@@ -77,6 +67,7 @@ steps:
   - id: repair
     phase: Fix the backend
     title: Fix the backend of `${found.mount}`
+    summary: Read the error of each lease, and fix the backend with its owner.
     commands:
       - &list ${program} read -address=${leader.address} -format=json sys/leases type=irrevocable
     manual: |-
@@ -86,7 +77,12 @@ steps:
       - *Cannot drop the user:* reassign what it owns (PostgreSQL: `REASSIGN OWNED`, then `DROP OWNED`), or correct the role's revocation statements.
     labels: { done: Backend is fixed, skip: It cannot be fixed }
     ifSkipped: The credentials stay valid in the backend until someone removes them there.
-  - { id: before, phase: Revoke, title: Are they still there?, check: vault.irrevocable-leases, with: *mount }
+  - id: before
+    phase: Revoke
+    title: Are they still there?
+    summary: Retry the revocations.
+    check: vault.irrevocable-leases
+    with: &mount { mount: "${found.mount}" }
   - id: revoke
     title: Retry the revocations
     when: steps.before.leases > 0
@@ -97,6 +93,8 @@ steps:
   - { id: after, title: Are any left?, check: vault.irrevocable-leases, with: *mount }
   - id: removed
     title: Remove the credentials in the backend
+    summary: >-
+      If the backend can never accept them: remove each credential there by hand. Only then force-revoke its lease.
     when: steps.after.leases > 0
     ask: >-
       The last resort is to force-revoke ${count(steps.after.leases, "lease")}. *Vault then forgets them and the alert
@@ -107,7 +105,7 @@ steps:
     labels: { not yet: Keep the leases, all are removed: All are removed }
   - id: force
     title: Force-revoke each lease of `${found.mount}`
-    when: has(steps.removed) && steps.removed.answer == "all are removed"
+    needs: { removed: all are removed }
     remedy:
       kind: discard
       typed: true
@@ -126,20 +124,25 @@ steps:
   - id: end
     phase: Verify
     title: Are they all gone?
+    summary: Verify that the mount has no irrevocable lease.
     check: vault.irrevocable-leases
     with: *mount
     expect: result.leases == 0 && result.node == steps.before.node
     otherwise:
       finish: stopped
       say:
-        - { when: result.leases > 0, say: *left, offer: self }
+        - when: result.leases > 0
+          say: &left >-
+            `${result.mount}` still has ${count(result.leases, "irrevocable lease")}: *treat these credentials as valid.*
+            Tell the backend's owner, and start this runbook again after the fix.
+          offer: self
         - else: "`${result.node}` is a new leader, and may still be loading leases. Start this runbook again in a few minutes."
           offer: self
         - *elsewhere
   - id: done
     title: Result
     say:
-      - when: has(steps.force)
+      - needs: force
         say: The last leases were force-revoked, so sealwatch has only your word that their credentials are gone.
       - elseWhen: has(steps.revoke)
         say: The backend of `${found.mount}` accepted every revocation.
@@ -147,3 +150,15 @@ steps:
       - when: steps.end.elsewhere > 0
         warning: "*Other mounts still have some:* ${steps.end.other_mounts}. Start this runbook for each."
         offer: self
+goal:
+  - check: vault.irrevocable-leases
+    with: *mount
+    expect: result.leases == 0
+    shows:
+      yes: No irrevocable lease is left there.
+      no:
+        - say: *left
+          offer: self
+names:
+  leader: steps.look.leader
+  found: steps.found

@@ -3,9 +3,6 @@ explicit: true
 inputs:
   node: { type: string, pattern: ".*", default: "", description: "The node that restarts next, if it is known." }
   unfinished: { type: string, pattern: ".*", description: What people must know if the run ends here. }
-names:
-  # A check that failed and was skipped does not show that the test is needless.
-  is_due: steps.?guard.?needs_kms_test.orValue(true)
 steps:
   - { id: guard, title: Must the KMS be tested?, check: cluster.next-step }
   - use: kms-test
@@ -21,3 +18,6 @@ steps:
     say: "Do not stop any node: the KMS was not seen to work. ${inputs.unfinished}"
     offer: kms-unavailable
     finish: stopped
+names:
+  # A check that failed and was skipped does not show that the test is needless.
+  is_due: steps.?guard.?needs_kms_test.orValue(true)

@@ -8,8 +8,6 @@ inputs:
   reason: { type: string, pattern: ".*", description: Why it matters now. }
   seal: { type: string, pattern: ".*", description: The type of the seal. }
   node: { type: string, pattern: ".*", default: "", description: The node whose log may have the KMS error. }
-names:
-  kms_test: kmsTestCommand("", inputs.seal)
 steps:
   - id: works
     title: Does the KMS work?
@@ -40,3 +38,5 @@ steps:
     labels: { done: It works, skip: Cannot fix it }
     ifSkipped: The run ends here. No node can unseal until the KMS works.
     help: *kms_help
+names:
+  kms_test: kmsTestCommand("", inputs.seal)

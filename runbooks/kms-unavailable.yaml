@@ -33,63 +33,14 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  nodes: steps.look.nodes
-  leader: steps.look.leader
-  all_unsealed: nodes.unsealed == nodes.expected
-  was_healthy: all_unsealed && leader.known
-  is_shamir: has(steps.seal) && !steps.seal.auto_unseal
-  on_kubernetes: steps.kube.configured
-  # Older servers report `shamir` with auto-unseal too.
-  provider: 'has(steps.seal) && steps.seal.type != "shamir" ? steps.seal.type : "unknown"'
-  aws: provider in ["awskms", "unknown"]
-  gcp: provider in ["gcpckms", "unknown"]
-  azure: provider in ["azurekeyvault", "unknown"]
-  transit: provider in ["transit", "unknown"]
-  # States of the key itself. Any other may be true for sealwatch alone, so people are asked.
-  key_faults: '["pending-deletion", "missing", "disabled", "unavailable"]'
-  fault_seen: has(steps.key) && steps.key.state in key_faults
-  key_test: kmsTestCommand("", provider)
-  answer: steps.?state.?answer.orValue("unknown")
-  key_works: answer == "works"
-  key_destroyed: answer == "destroyed" || (has(steps.gone) && steps.gone.answer)
-  leader_misses_key: has(steps.metric) && steps.metric.max > 0.0
-  has_healed: steps.?question_stop.?stopped.orValue(false)
-  is_broken: "!is_shamir && !key_works && !has_healed"
-  # The active node's verdict on the KMS, once that has changed.
-  report: 'steps.?watched_stop.?stopped.orValue(false) ? steps.watched_stop.is.key_service_away : ""'
-  needs_leader: all_unsealed || key_works
-  nothing_to_watch: (all_unsealed && !leader_misses_key) || report == "unknown"
-  node_came_back: has(steps.still) && steps.still.unsealed_nodes.exists(n, !(n in nodes.unsealed_nodes))
-  was_proven: has(steps.heals) || report == "not-there" || node_came_back
-  was_tested: key_works || has(steps.told)
-  # People have skipped `returns`. Their word is enough for a start, which harms nothing.
-  was_called_fixed: is_broken && !all_unsealed && nodes.sealed == 0
-  kms_works: was_proven || was_tested || was_called_fixed
-  key_in_doubt: fault_seen && !has(steps.key_back)
-  was_given_up: key_in_doubt || (is_broken && !kms_works)
-  nodes_are_fine: has(steps.state_now) && steps.state_now.leader != "" && steps.state_now.unhealthy_names.size() == 0
-goal:
-  - check: vault.cluster-nodes
-    expect: result.unsealed == result.expected
-    shows:
-      yes: Every node is unsealed.
-      no:
-        - only ${result.unsealed} of ${result.expected} nodes are unsealed.
-        - { when: is_broken, say: "Keep every unsealed node running, and automatic restarts paused." }
-  - check: vault.leader
-    expect: result.known
-    shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
-  - check: cluster.problems
-    # Without the active node's report, it takes a node that has unsealed itself, or a person's own test.
-    when: "!is_shamir"
-    expect: >-
-      !("there" in [result.is.key_service_away, result.is.seal_backend_fails])
-      && (result.is.key_service_away == "not-there" || !all_unsealed || kms_works)
-    timeout: 90s
-    shows: { yes: No node reports a KMS failure., no: the KMS was not seen to work. Do not restart any node. }
 steps:
-  - { id: look, phase: Diagnose, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Diagnose
+    title: Check the cluster
+    summary: >-
+      Read the KMS error in a node's log, and test the key with that node's identity. Do not restart an unsealed node.
+    byHand: ['${logCommand("")}']
+    include: first-look
   - id: seal
     title: Read the seal type
     when: nodes.unsealed + nodes.sealed > 0
@@ -185,6 +136,7 @@ steps:
             That is safe only one standby at a time, the active node last, and while each unseals itself.
   - id: broken
     phase: Fix KMS
+    summary: "If the KMS fails: pause whatever restarts nodes, and the rotation of backups."
     when: is_broken
     steps:
       - id: restarters
@@ -196,7 +148,7 @@ steps:
         title: Pause automatic restarts
         manual:
           - "Tell your team: a node that restarts now stays sealed."
-          - { when: on_kubernetes, say: "Pause rollouts, drains, node upgrades and the autoscaler." }
+          - { only: kubernetes, say: "Pause rollouts, drains, node upgrades and the autoscaler." }
           - else: Pause deployments, autoscaling, unattended upgrades and configuration management.
           - when: has(steps.restarters) && steps.restarters.managers.size() > 0
             say: Pause ${steps.restarters.managers} for this release.
@@ -206,8 +158,8 @@ steps:
             say: The liveness probe may restart a slow node.
           - "Pause backup rotation too: snapshots taken now cannot be restored."
         commands:
-          - { when: on_kubernetes, run: "kubectl get pdb,pods -n ${steps.kube.namespace} -o wide" }
-          - { when: on_kubernetes, run: kubectl get nodes }
+          - { only: kubernetes, run: "kubectl get pdb,pods -n ${steps.kube.namespace} -o wide" }
+          - { only: kubernetes, run: kubectl get nodes }
         labels: { done: Paused }
         help:
           - "- Do not upgrade or seal a node either. On the hosts, pause reboots and Ansible, Puppet, Chef or Salt."
@@ -215,10 +167,11 @@ steps:
             - Pods: a PodDisruptionBudget with `maxUnavailable: 0` blocks evictions. Pause Argo CD or Flux; a changed
             ConfigMap or Secret may roll the pods too. Remove a liveness probe that fails on sealed or slow nodes only under
             the update strategy `OnDelete`; running pods keep it.
-          - { when: product == "openbao", say: "- Backups seem to work, but OpenBao answers 200 and sends 10 bytes." }
+          - { only: openbao, say: "- Backups seem to work, but OpenBao answers 200 and sends 10 bytes." }
           - else: "- Backups seem to work and have nearly their usual size, but `tar -tzf FILE` shows them truncated."
   - id: key_back
     title: Restore the KMS key
+    summary: "If the key is disabled or pending deletion: have its owner restore it. Do not create a new key."
     when: fault_seen
     manual:
       - when: steps.key.state == "pending-deletion"
@@ -249,6 +202,8 @@ steps:
     labels: { "yes": Destroyed for good, "no": Not confirmed }
   - id: rescue
     title: Export the secrets
+    summary: >-
+      If the key is destroyed: export the secrets from the active node, which holds the only readable copy.
     when: key_destroyed
     manual:
       - "Get a second opinion first: a key that is disabled or pending deletion can be restored."
@@ -271,6 +226,7 @@ steps:
     finish: stopped
   # One task with three proofs: a node unseals itself, the active node's test passes, or a person tests the key.
   - id: watched
+    summary: Restore the nodes' access to the KMS.
     when: is_broken || key_works
     stop:
       title: What does the active node report?
@@ -295,7 +251,7 @@ steps:
         title: Restore KMS access
         when: is_broken && !all_unsealed
         manual: &fix
-          - { when: has(steps.key_back), say: The key is enabled. That does not yet prove that the nodes can use it. }
+          - { needs: key_back, say: The key is enabled. That does not yet prove that the nodes can use it. }
           - { elseWhen: answer == "disabled", say: *enable }
           - { elseWhen: answer == "deletion-pending", say: *undelete }
           - elseWhen: answer == "denied"
@@ -355,6 +311,7 @@ steps:
     help: *help
   - id: retries
     phase: Unseal
+    summary: Wait until the sealed nodes unseal themselves. Start the nodes that have exited.
     when: "!is_shamir && !all_unsealed"
     steps:
       - id: back
@@ -376,6 +333,7 @@ steps:
   - id: key_end
     phase: Verify
     title: Is the KMS key enabled?
+    summary: Verify that the key is enabled. Resume what you paused, and take a new snapshot.
     when: "!is_shamir && (!has(steps.key) || steps.key.configured)"
     check: kms.keys
     # A key that was at fault and can no longer be read is not fixed.
@@ -388,10 +346,29 @@ steps:
     title: If the KMS was down
     when: "!is_shamir"
     say:
-      - { when: has(steps.freeze), say: Resume what you paused. }
+      - { needs: freeze, say: Resume what you paused. }
       - warning: Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
       - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }
       - { elseWhen: nodes.sealed > 0, say: "Find out why a node was sealed: search the audit log for `sys/seal`." }
+goal:
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - only ${result.unsealed} of ${result.expected} nodes are unsealed.
+        - { when: is_broken, say: "Keep every unsealed node running, and automatic restarts paused." }
+  - check: vault.leader
+    expect: result.known
+    shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
+  - check: cluster.problems
+    # Without the active node's report, it takes a node that has unsealed itself, or a person's own test.
+    when: "!is_shamir"
+    expect: >-
+      !("there" in [result.is.key_service_away, result.is.seal_backend_fails])
+      && (result.is.key_service_away == "not-there" || !all_unsealed || kms_works)
+    timeout: 90s
+    shows: { yes: No node reports a KMS failure., no: the KMS was not seen to work. Do not restart any node. }
 onCancel:
   steps:
     - id: left
@@ -399,3 +376,37 @@ onCancel:
       check: cluster.next-step
       shows: ${result.summary} ${result.warning}
       fold: false
+names:
+  nodes: steps.look.nodes
+  leader: steps.look.leader
+  all_unsealed: nodes.unsealed == nodes.expected
+  was_healthy: all_unsealed && leader.known
+  is_shamir: has(steps.seal) && !steps.seal.auto_unseal
+  # Older servers report `shamir` with auto-unseal too.
+  provider: 'has(steps.seal) && steps.seal.type != "shamir" ? steps.seal.type : "unknown"'
+  aws: provider in ["awskms", "unknown"]
+  gcp: provider in ["gcpckms", "unknown"]
+  azure: provider in ["azurekeyvault", "unknown"]
+  transit: provider in ["transit", "unknown"]
+  # States of the key itself. Any other may be true for sealwatch alone, so people are asked.
+  key_faults: '["pending-deletion", "missing", "disabled", "unavailable"]'
+  fault_seen: has(steps.key) && steps.key.state in key_faults
+  key_test: kmsTestCommand("", provider)
+  answer: steps.?state.?answer.orValue("unknown")
+  key_works: answer == "works"
+  key_destroyed: answer == "destroyed" || (has(steps.gone) && steps.gone.answer)
+  leader_misses_key: has(steps.metric) && steps.metric.max > 0.0
+  is_broken: "!is_shamir && !key_works && !question_interrupted"
+  # The active node's verdict on the KMS, once that has changed.
+  report: 'watched_interrupted ? steps.watched_stop.is.key_service_away : ""'
+  needs_leader: all_unsealed || key_works
+  nothing_to_watch: (all_unsealed && !leader_misses_key) || report == "unknown"
+  node_came_back: has(steps.still) && steps.still.unsealed_nodes.exists(n, !(n in nodes.unsealed_nodes))
+  was_proven: has(steps.heals) || report == "not-there" || node_came_back
+  was_tested: key_works || has(steps.told)
+  # People have skipped `returns`. Their word is enough for a start, which harms nothing.
+  was_called_fixed: is_broken && !all_unsealed && nodes.sealed == 0
+  kms_works: was_proven || was_tested || was_called_fixed
+  key_in_doubt: fault_seen && !has(steps.key_back)
+  was_given_up: key_in_doubt || (is_broken && !kms_works)
+  nodes_are_fine: has(steps.state_now) && steps.state_now.leader != "" && steps.state_now.unhealthy_names.size() == 0

@@ -30,31 +30,12 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  problems: steps.look.problems
-  at_first: steps.numbers
-  culprits: steps.culprits
-  target: steps.target
-  minutes_left: count(target.longest_seconds / 60, "minute")
-  wants_to_revoke: has(steps.next) && steps.next.answer == "revoke"
-  is_counted: result.total_known && has(steps.stopped) && steps.stopped.total_known
-  # 2 % and 5 leases more are normal traffic.
-  is_flat: is_counted && result.total <= steps.stopped.total + steps.stopped.total / 50 + 5
-  quota_is_set: has(steps.quota) && !has(steps.clear)
-goal:
-  - check: vault.leases-count
-    expect: (culprits.complete && culprits.prefix == "") || is_flat
-    shows:
-      yes: The lease count is not growing.
-      no:
-        - when: is_counted
-          say: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
-        - else: the lease count is unknown, so it may still be growing.
-    unverified:
-      - when: has(target) && !has(steps.source) && !has(steps.client) && !quota_is_set
-        say: the count is flat for now, but the client was not stopped and no quota limits it. Check again in an hour.
 steps:
-  - { id: look, phase: Find the source, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Find the source
+    title: Check the cluster
+    summary: Find the prefix that holds the leases, and the client that creates them.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -130,6 +111,7 @@ steps:
   - id: source
     phase: Stop it
     title: Stop the client of `${target.prefix}`
+    summary: Have the client's owner stop it.
     manual:
       - { when: has(steps.caller) && steps.caller.found, say: "1. ${steps.caller.says}" }
       - else: "1. Find it: the audit log has the token, entity and address of each request to `${target.path}`."
@@ -141,6 +123,7 @@ steps:
     ifSkipped: The client keeps creating leases. The run offers a rate limit next.
   - id: limit
     title: Rate limit `${target.path}`?
+    summary: "If the client cannot be stopped now: limit the rate of its path."
     ask: >-
       Each client address gets one request a minute there, and 429 beyond that. This hits healthy clients too. The run
       removes the quota at the end.
@@ -148,7 +131,7 @@ steps:
     labels: { limit it: Set the quota, it is stopped: Continue without }
   - id: quota
     title: Rate limit `${target.path}`
-    when: has(steps.limit) && steps.limit.answer == "limit it"
+    needs: { limit: limit it }
     do: vault.rate-limit-quota-set
     with: { name: sealwatch-lease-explosion, path: "${target.path}", rate: 1, interval_seconds: 60, strict: true }
   - { id: stopped, title: Count the leases again, check: vault.leases-count }
@@ -156,6 +139,8 @@ steps:
   - id: next
     phase: Drain
     title: Let them expire, or revoke?
+    summary: >-
+      Let the leases expire, or revoke this one prefix of a secrets engine. Do not revoke a whole mount or `auth/`.
     ask:
       - >-
         `${target.prefix}` has ${target.count}. A sample of up to three expires within ${minutes_left}. Waiting is safe
@@ -195,7 +180,7 @@ steps:
     timeout: 5m
   - id: left
     title: Are revocations still queued?
-    when: has(steps.revoke)
+    needs: revoke
     check: vault.metric
     with: *queue
     onFailure: continue
@@ -203,14 +188,15 @@ steps:
   - id: client
     phase: Clean up
     title: Have the client fixed
-    when: has(steps.quota)
+    summary: "If you set a limit: have the client fixed, and remove the limit."
+    needs: quota
     manual: >-
       It must cache or renew its credentials until they expire. The next step removes the quota, and everything that it
       held back then arrives at once.
     labels: { done: Client is fixed }
   - id: clear
     title: Remove the quota
-    when: has(steps.quota)
+    needs: quota
     do: vault.rate-limit-quota-clear
     with: &quota { name: sealwatch-lease-explosion }
   - id: kept_quota
@@ -220,6 +206,7 @@ steps:
       When the client is fixed, remove the quota: `${program} delete sys/quotas/rate-limit/sealwatch-lease-explosion`.
   - id: end
     title: Have leases become irrevocable?
+    summary: Verify that the count has stopped growing, and that no lease has become irrevocable.
     check: vault.leases-count
     expect: result.irrevocable <= at_first.irrevocable
     otherwise:
@@ -232,7 +219,7 @@ steps:
     say:
       - when: at_first.total_known && steps.end.total_known
         say: ${count(at_first.total, "lease")} at the start, ${steps.end.total} now.
-      - when: has(steps.revoke)
+      - needs: revoke
         say: "`${target.prefix}` was revoked."
       - else: Nothing was revoked. The sampled leases expire within ${minutes_left}.
       - Give the role a short TTL, and the path a quota that healthy clients never reach. Check the count again in an hour.
@@ -242,6 +229,18 @@ steps:
     say: ${culprits.gap} There may be another source, so start this runbook again when the count has fallen.
     offer: self
     finish: stopped
+goal:
+  - check: vault.leases-count
+    expect: (culprits.complete && culprits.prefix == "") || is_flat
+    shows:
+      yes: The lease count is not growing.
+      no:
+        - when: is_counted
+          say: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
+        - else: the lease count is unknown, so it may still be growing.
+    unverified:
+      - when: has(target) && !has(steps.source) && !has(steps.client) && !quota_is_set
+        say: the count is flat for now, but the client was not stopped and no quota limits it. Check again in an hour.
 onCancel:
   steps:
     - id: left_quota
@@ -251,3 +250,14 @@ onCancel:
       expect: "!result.exists"
       shows: { yes: No quota is left., no: "It still limits `${result.path}`." }
       otherwise: { say: *remove_quota }
+names:
+  problems: steps.look.problems
+  at_first: steps.numbers
+  culprits: steps.culprits
+  target: steps.target
+  minutes_left: count(target.longest_seconds / 60, "minute")
+  wants_to_revoke: has(steps.next) && steps.next.answer == "revoke"
+  is_counted: result.total_known && has(steps.stopped) && steps.stopped.total_known
+  # 2 % and 5 leases more are normal traffic.
+  is_flat: is_counted && result.total <= steps.stopped.total + steps.stopped.total / 50 + 5
+  quota_is_set: has(steps.quota) && !has(steps.clear)

@@ -22,22 +22,25 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  still_lost: result.lost_members.map(member, member.id)
-  one_is_removed: has(steps.before) && steps.before.lost_members.size() > still_lost.size()
-goal:
-  - check: vault.raft-peers
-    expect: still_lost.size() == 0 || one_is_removed
-    shows:
-      yes: [{ when: still_lost.size() > 0, say: "Still lost: ${still_lost}." }, else: No replaced machine is a member.]
-      no: raft still lists ${still_lost}.
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Compare raft's members with your machines.
+    byHand: ["${program} operator raft list-peers"]
+    include: first-look
   - { id: before, title: Which members are lost?, when: steps.look.leader.known, check: vault.raft-peers }
-  - { use: recovery-loop, phase: Recover, ids: { next: next_step } }
+  - use: recovery-loop
+    phase: Recover
+    summary: >-
+      If the member's machine is gone for good, and all other voters are healthy: remove the member from raft.
+    byHand:
+      - ${program} operator raft remove-peer NODE_ID
+    ids: { next: next_step }
   - id: members
     phase: Verify
     title: Is every node matched to a member?
+    summary: Verify that every member is one of your nodes.
     check: vault.raft-peers
     expect: result.unmatched_names.size() == 0
     otherwise:
@@ -53,6 +56,14 @@ steps:
     say:
       - 'Failure tolerance: ${steps.members.margin}, with ${count(steps.members.voters, "voter")}.'
       - When you replace a machine, remove its member from raft as well.
+goal:
+  - check: vault.raft-peers
+    expect: still_lost.size() == 0 || one_is_removed
+    shows:
+      yes:
+        - { when: still_lost.size() > 0, say: "Still lost: ${still_lost}." }
+        - { else: No replaced machine is a member. }
+      no: raft still lists ${still_lost}.
 onCancel:
   steps:
     - id: left
@@ -60,3 +71,6 @@ onCancel:
       check: cluster.next-step
       shows: ${result.summary} ${result.warning}
       fold: false
+names:
+  still_lost: result.lost_members.map(member, member.id)
+  one_is_removed: has(steps.before) && steps.before.lost_members.size() > still_lost.size()

@@ -35,32 +35,29 @@ inputs:
     description: >-
       The node that is down. When the alert names none, choose the one that does not answer. If all answer, or it
       is not listed because its pod never got an address, start lost-member.
-names:
-  problems: steps.look.problems
-  is_healthy: result.peer_healthy && result.peer_answers && !(inputs.node in result.unhealthy_names)
-  was_healthy: steps.recovery.round == 1 && has(steps.next_step) && steps.next_step.full_strength
-goal:
-  - check: vault.raft-peers
-    with: { node: "${inputs.node}" }
-    expect: "!result.peer_known || is_healthy"
-    timeout: 20s
-    shows:
-      yes: ${inputs.node} is no longer a lost member.
-      no: [{ say: "${inputs.node} is still a member, and not healthy.", offer: recover-cluster }]
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Ask every node for its state.
+    byHand: ['${statusCommand("")}']
+    include: first-look
   - use: recovery-loop
     phase: Recover
+    summary: >-
+      Start the node with its data. Only if its machine or data is gone for good: remove it from raft, and let it join
+      again empty.
+    byHand: [{ only: hosts, run: "${startCommand(inputs.node)}" }]
     # A dry run has one round, and spends it on the removal. A real run starts the node first.
     with: { node: "${inputs.node}", suspects: '${dry_run ? "node" : "nothing"}' }
     ids: { next: next_step, old_pod: pod, pod_host: host, pod_events: events, pod_log: log }
-  - {
-      id: whole,
-      phase: Verify,
-      title: Read the failure tolerance,
-      check: vault.raft-peers,
-      with: { node: "${inputs.node}" },
-    }
+  - id: whole
+    phase: Verify
+    title: Read the failure tolerance
+    summary: Verify that the failure tolerance is as before.
+    byHand: ["${program} operator raft autopilot state"]
+    check: vault.raft-peers
+    with: { node: "${inputs.node}" }
   - id: silent
     title: "`${inputs.node}` is not lost"
     when: was_healthy && steps.whole.peer_known
@@ -77,6 +74,14 @@ steps:
       - when: "!steps.whole.peer_known"
         say: "`${inputs.node}` is not a member of raft. If its replacement has a new address, update sealwatch's configuration."
       - { when: steps.whole.raft, warning: Do not let a replaced machine start with its old raft data. }
+goal:
+  - check: vault.raft-peers
+    with: { node: "${inputs.node}" }
+    expect: "!result.peer_known || is_healthy"
+    timeout: 20s
+    shows:
+      yes: ${inputs.node} is no longer a lost member.
+      no: [{ say: "${inputs.node} is still a member, and not healthy.", offer: recover-cluster }]
 onCancel:
   steps:
     - id: left
@@ -84,3 +89,7 @@ onCancel:
       check: cluster.next-step
       shows: ${result.summary} ${result.warning}
       fold: false
+names:
+  problems: steps.look.problems
+  is_healthy: result.peer_healthy && result.peer_answers && !(inputs.node in result.unhealthy_names)
+  was_healthy: steps.recovery.round == 1 && has(steps.next_step) && steps.next_step.full_strength

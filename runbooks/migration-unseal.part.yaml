@@ -26,7 +26,7 @@ steps:
       - "- Do not put a share on the command line. Use this node's own address."
       - when: steps.seal_of.migration
         say: "- This node has not seen the migration yet. Without `-migrate` it refuses the share, and nothing is lost."
-      - when: product == "openbao"
+      - only: openbao
         say: "- `barrier seal type … does not match` after the last share is harmless: OpenBao has accepted the share."
     watch:
       check: vault.seal-migration

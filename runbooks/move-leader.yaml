@@ -17,6 +17,31 @@ explicit: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node: { type: node, label: vault_node, description: The node that should not be active. }
+steps:
+  - id: leader
+    title: Which node is active?
+    summary: Find the active node. If it is another node already, there is nothing to do.
+    check: vault.leader
+  - id: move
+    when: steps.leader.node == inputs.node
+    steps:
+      - id: versions
+        title: Do all nodes run one version?
+        summary: Check that no standby runs an older version.
+        check: vault.versions
+        expect: "!result.skew || result.nodes.exists(n, n.name == inputs.node && n.version == result.oldest)"
+        otherwise:
+          finish: stopped
+          say: >-
+            Do not move the leader now: a standby with ${result.oldest} could take over from a newer version. Finish the
+            runbook upgrade first.
+      - point: before-step-down
+      - use: hand-over
+        summary: Make the node step down, and wait until a leader has stayed active for 15 s.
+        byHand: ["${program} operator step-down"]
+        with: { node: "${inputs.node}" }
+      - point: after-step-down
+        when: has(steps.settled) && steps.settled.leader != inputs.node
 goal:
   - check: vault.leader
     expect: result.known && result.node != inputs.node
@@ -30,24 +55,3 @@ goal:
           say: "`${inputs.node}` stepped down, and won the election again. Start this runbook again."
           offer: self
         - else: "`${inputs.node}` is still the active node."
-steps:
-  - id: leader
-    title: Which node is active?
-    check: vault.leader
-  - id: move
-    when: steps.leader.node == inputs.node
-    steps:
-      - id: versions
-        title: Do all nodes run one version?
-        check: vault.versions
-        expect: "!result.skew || result.nodes.exists(n, n.name == inputs.node && n.version == result.oldest)"
-        otherwise:
-          finish: stopped
-          say: >-
-            Do not move the leader now: a standby with ${result.oldest} could take over from a newer version. Finish the
-            runbook upgrade first.
-      - point: before-step-down
-      - use: hand-over
-        with: { node: "${inputs.node}" }
-      - point: after-step-down
-        when: has(steps.settled) && steps.settled.leader != inputs.node

@@ -4,17 +4,6 @@ inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version that is being installed. }
   nodes: { type: int, description: How many nodes the cluster has. }
   stable: { type: duration, description: How long it must stay healthy. }
-names:
-  k8s: steps.rollout_platform
-  is_complete: result.settled && result.done_names.size() >= inputs.nodes && result.stable_seconds >= inputs.stable
-  has_moved: is_complete || result.done_names.size() > steps.so_far.done_names.size()
-  has_quorum: result.voters - result.lost_names.size() >= result.quorum
-  needs_shares: steps.?replacing_stop.?stopped.orValue(false)
-  has_stalled: "!needs_shares && (!has(replaced) || replaced.voters - replaced.lost_names.size() < replaced.quorum)"
-  replaced: steps.replaced
-  is_over: >-
-    needs_shares ? !has(steps.shares_entered)
-    : (has_stalled && !has(steps.stalled)) || steps.so_far.done_names.size() >= inputs.nodes
 steps:
   - { id: rollout_platform, title: What runs the StatefulSet?, check: kubernetes.access }
   - id: watching
@@ -67,3 +56,14 @@ steps:
           - "- Check that the operator runs, and is not paused."
           - "- If the image cannot be pulled, correct it in the owner. Then delete the pod that waits for it."
         watch: { check: vault.upgrade-order, with: *target, until: has_moved && has_quorum, every: 2s }
+names:
+  k8s: steps.rollout_platform
+  is_complete: result.settled && result.done_names.size() >= inputs.nodes && result.stable_seconds >= inputs.stable
+  has_moved: is_complete || result.done_names.size() > steps.so_far.done_names.size()
+  has_quorum: result.voters - result.lost_names.size() >= result.quorum
+  needs_shares: replacing_interrupted
+  has_stalled: "!needs_shares && (!has(replaced) || replaced.voters - replaced.lost_names.size() < replaced.quorum)"
+  replaced: steps.replaced
+  is_over: >-
+    needs_shares ? !has(steps.shares_entered)
+    : (has_stalled && !has(steps.stalled)) || steps.so_far.done_names.size() >= inputs.nodes

@@ -21,6 +21,8 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
+steps:
+  - { use: recovery-loop, phase: Recover }
 goal:
   # While nodes are down, the cards of other alerts lead here too. An upgrade or rollback judges for itself.
   - check: cluster.problems
@@ -28,7 +30,7 @@ goal:
     expect: result.critical == 0 || result.upgrade != ""
     timeout: 20s
     shows:
-      yes: [{ when: result.critical == 0, say: sealwatch finds no critical problem. }, else: "${result.first_says}"]
+      yes: [{ when: result.critical == 0, say: sealwatch finds no critical problem. }, { else: "${result.first_says}" }]
       no:
         - say: |
             ${result.first_says}
@@ -46,15 +48,11 @@ goal:
         - { when: has(steps.next) && steps.next.needs_snapshot, say: Take a snapshot. }
         - { when: result.target_version != "", say: "Do not leave the change to ${result.target_version} unfinished." }
     unverified:
-      [{ when: "!result.verified", say: "sealwatch cannot list the cluster's members. `sealwatch status` says why." }]
-steps:
-  - { use: recovery-loop, phase: Recover }
+      - { when: "!result.verified", say: "sealwatch cannot list the cluster's members. `sealwatch status` says why." }
 onCancel:
   steps:
-    - {
-        id: left,
-        title: What is left?,
-        check: cluster.next-step,
-        shows: "${result.summary} ${result.warning}",
-        fold: false,
-      }
+    - id: left
+      title: What is left?
+      check: cluster.next-step
+      shows: ${result.summary} ${result.warning}
+      fold: false

@@ -2,8 +2,6 @@
 explicit: true
 inputs:
   node: { type: node, description: The node that returns. }
-names:
-  after: steps.after
 steps:
   - id: unsealed
     title: Wait until `${inputs.node}` is unsealed
@@ -44,8 +42,10 @@ steps:
         clients away from it. It can rejoin only with empty raft data. Do not wipe any other node.
   - id: caught_up
     title: Wait until `${inputs.node}` has caught up
-    when: has(steps.listed)
+    needs: listed
     wait: vault.caught-up
     with: *node
     until: result.caught_up && result.healthy
     timeout: 3m
+names:
+  after: steps.after

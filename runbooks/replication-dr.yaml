@@ -35,18 +35,18 @@ inCharge: { procedure: online, fromPhase: Fix, explains: [replication-broken, re
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   replication:
-    { type: enum, options: [dr, performance], default: dr, label: replication, description: Replication type }
-names:
-  status: steps.status
-  lost: has(steps.primary) && steps.primary.answer == "lost for good"
-  alone: lost || (status.mode == "primary" && status.secondaries == 0)
-goal:
-  - check: vault.replication
-    with: &kind { kind: "${inputs.replication}" }
-    expect: result.healthy
-    shows: { yes: Replication is healthy., no: "replication is not healthy (${result.state})." }
+    type: enum
+    options: [dr, performance]
+    default: dr
+    label: replication
+    description: Replication type
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: >-
+      Read the state of replication. If a secondary cannot reach its primary, find out whether the primary is lost.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -58,7 +58,7 @@ steps:
   - id: status
     title: Does this cluster replicate?
     check: vault.replication
-    with: *kind
+    with: &kind { kind: "${inputs.replication}" }
     expect: result.mode in ["primary", "secondary"]
     otherwise:
       finish: stopped
@@ -89,6 +89,8 @@ steps:
     labels: { it serves or can be repaired: It is up or can be fixed, lost for good: It is permanently lost }
   - id: repair
     phase: Fix
+    summary: >-
+      If the primary is up or can be fixed: fix the link, and let the secondary catch up. Do not promote it.
     when: "!alone"
     steps:
       - id: link
@@ -131,6 +133,7 @@ steps:
           - *reindex
         watch: { check: vault.replication, with: *kind, until: result.healthy }
   - id: failover
+    summary: "If the primary is lost for good:"
     when: lost
     steps:
       - id: not_dr
@@ -142,6 +145,7 @@ steps:
         finish: stopped
       - id: loss
         title: Has the owner of Vault decided to promote `${inputs.cluster}`?
+        summary: Have the owner of Vault accept the loss of the newest writes.
         ask:
           - "*A promotion cannot be undone, and loses all writes after WAL index ${status.wal}.*"
           - Newer secrets, tokens and leases are gone, revoked tokens work again, and rotated passwords are wrong here.
@@ -155,7 +159,8 @@ steps:
       # The old primary is another cluster, so the diagnosis of this one cannot guard its fencing.
       - id: fence
         title: Is the old primary fenced?
-        when: has(steps.loss) && steps.loss.answer == "promote"
+        summary: Fence the old primary, so that no client or database can reach it.
+        needs: { loss: promote }
         ask: |-
           sealwatch cannot check this. It must hold even if the old primary's hosts come back:
           - It is out of the load balancer and DNS, with ports 8200 and 8201 blocked.
@@ -167,7 +172,7 @@ steps:
         labels: { not yet: Not yet, it is fenced: It is fenced }
       - id: unready
         title: Not ready to promote
-        when: '!has(steps.fence) || steps.fence.answer != "it is fenced"'
+        unless: { fence: it is fenced }
         say: >-
           Do not promote until the loss is accepted and the old primary is fenced. Then start this runbook again.
           `${inputs.cluster}` stays a secondary, and serves no client.
@@ -175,6 +180,7 @@ steps:
         finish: stopped
       - id: operation
         title: Get a DR operation token
+        summary: Get a DR operation token.
         manual: |-
           1. Begin, and keep the OTP out of Slack.
           2. Holders of the *primary's* unseal or recovery keys each enter a share. The last gets the encoded token.
@@ -203,6 +209,7 @@ steps:
         steps:
           - id: promote
             title: Promote `${inputs.cluster}`
+            summary: Promote the secondary. That cannot be undone.
             remedy:
               kind: discard
               typed: true
@@ -214,7 +221,9 @@ steps:
             commands:
               - printf %s "$DR_TOKEN" | vault write -address=${status.address} sys/replication/dr/secondary/promote dr_operation_token=-
             watch:
-              { check: vault.replication, with: *kind, until: result.mode == "primary" && result.state == "running" }
+              check: vault.replication
+              with: *kind
+              until: result.mode == "primary" && result.state == "running"
       - id: promoted
         title: Is it the primary?
         check: vault.replication
@@ -226,6 +235,7 @@ steps:
           offer: self
       - id: clients
         title: Move the clients to `${inputs.cluster}`
+        summary: Move the clients to the new primary, and revoke a DR operation token that you generated.
         manual: |-
           1. Point the load balancer or DNS name here. Replicated tokens and leases still work.
           2. Log in as on the old primary. Give sealwatch a login, and move the backups here.
@@ -237,6 +247,9 @@ steps:
         labels: { done: A client has read a secret }
   - id: old
     title: Can an old primary become the secondary?
+    summary: >-
+      If the old primary runs again: save a snapshot of it, demote it, and connect it as the secondary. That discards
+      its unreplicated data.
     when: alone && inputs.replication == "dr"
     ask: >-
       `${inputs.cluster}` needs a secondary. A primary that it has replaced must be running and unsealed, reachable only
@@ -244,7 +257,7 @@ steps:
     answer: { type: enum, options: [not now, "it runs, fenced"] }
     labels: { not now: Not now, "it runs, fenced": Make it the secondary }
   - id: bring_back
-    when: has(steps.old) && steps.old.answer == "it runs, fenced"
+    needs: { old: "it runs, fenced" }
     steps:
       - id: demote
         title: Back up and demote the old primary
@@ -282,6 +295,7 @@ steps:
   - id: end
     phase: Verify
     title: Is replication healthy?
+    summary: Verify that replication is healthy.
     check: vault.replication
     with: *kind
     expect: result.healthy
@@ -306,3 +320,12 @@ steps:
         say: "Every secondary is connected. Check on each that it has caught up: its state must be `stream-wals`."
       - else: "`${inputs.cluster}` is streaming its primary's writes."
       - *aftermath
+goal:
+  - check: vault.replication
+    with: *kind
+    expect: result.healthy
+    shows: { yes: Replication is healthy., no: "replication is not healthy (${result.state})." }
+names:
+  status: steps.status
+  lost: has(steps.primary) && steps.primary.answer == "lost for good"
+  alone: lost || (status.mode == "primary" && status.secondaries == 0)

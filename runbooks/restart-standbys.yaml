@@ -13,28 +13,23 @@ foldChecks: true
 inCharge: { procedure: rolling, fromPhase: Restart }
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-goal:
-  - check: vault.cluster-nodes
-    expect: result.unsealed == result.expected
-    shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
-  - check: vault.leader
-    expect: result.known
-    shows:
-      yes: "`${result.node}` is active."
-      no: [{ say: there is no leader. Start the runbook recover-cluster., offer: recover-cluster }]
 steps:
   - id: nodes
     phase: Check
     title: Is every node unsealed?
+    summary: Check that every node is unsealed.
     check: vault.cluster-nodes
     expect: result.unsealed == result.expected
     otherwise:
-      { finish: stopped, say: Do not restart a node yet. Start the runbook recover-cluster., offer: recover-cluster }
+      finish: stopped
+      say: Do not restart a node yet. Start the runbook recover-cluster.
+      offer: recover-cluster
   - { id: leader, title: Which node is active?, check: vault.leader }
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: each
     phase: Restart
     title: One standby at a time
+    summary: "For each standby, as long as the same node stays active:"
     forEach: steps.nodes.unsealed_nodes.filter(name, name != steps.leader.node)
     as: node
     stop:
@@ -44,25 +39,32 @@ steps:
       say: The leader has changed or is gone. Do not restart another node. Start the runbook diagnose.
       offer: diagnose
     steps:
-      - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: &node { node: "${node}" } }
+      - id: seal
+        title: "Read the seal of `${node}`"
+        summary: "With auto-unseal: test the KMS."
+        check: vault.seal-status
+        with: &node { node: "${node}" }
       - use: kms-guard
         with: { node: "${node}", unfinished: "Fix that, and start this runbook again." }
       - id: restart
         title: Restart `${node}`
+        summary: Restart the node, and keep its data.
         remedy: { kind: restart, node: "${node}" }
         manual:
           - Restart only `${node}`, and keep its data.
-          - when: "!steps.seal.auto_unseal"
+          - only: shamir
             say: It comes back sealed, so have ${count(steps.seal.threshold, "key holder")} ready before you run this.
-          - when: steps.kube.configured
+          - only: kubernetes
             say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's current image."
         textFirst: true
         commands:
-          - { when: steps.kube.configured, run: "${deletePodCommand(node)}" }
+          - { only: kubernetes, run: "${deletePodCommand(node)}" }
           - else: ${restartCommand(node)}
         labels: { done: Restarted }
       - id: comeback
-        when: has(steps.restart)
+        summary: With a Shamir seal, the key holders unseal it. Wait until it has caught up.
+        byHand: [{ only: shamir, run: "${unsealCommand(node)}" }]
+        needs: restart
         steps:
           - id: up
             title: Wait for `${node}` to start
@@ -89,3 +91,12 @@ steps:
         say: "`${node}` was not seen to restart and rejoin. Do not restart another node until it is healthy."
         offer: diagnose
         finish: stopped
+goal:
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: [{ say: there is no leader. Start the runbook recover-cluster., offer: recover-cluster }]

@@ -22,17 +22,13 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   destination: { type: string, label: destination, description: Name of the backup destination in the configuration. }
-goal:
-  - check: backup.last-drill
-    with: &destination { destination: "${inputs.destination}" }
-    expect: has(steps.drill) && result.passed
-    shows: { yes: The restore drill passed., no: no restore drill passed in this run. }
 steps:
   - id: whole
     phase: Check
     title: Is there an intact snapshot?
+    summary: Find the newest intact snapshot, and check that a drill can run here.
     check: backup.last-good
-    with: *destination
+    with: &destination { destination: "${inputs.destination}" }
     expect: result.found
     shows:
       both:
@@ -58,6 +54,8 @@ steps:
   - id: keys
     phase: Restore
     title: What unseals the copy
+    summary: >-
+      Restore the snapshot into an isolated scratch server. With a Shamir seal, the key holders unseal the copy.
     say:
       - when: steps.whole.seal == "shamir"
         warning: >-
@@ -76,6 +74,7 @@ steps:
   - id: after
     phase: Verify
     title: Did the drill pass?
+    summary: Verify that the copy matches the cluster.
     check: backup.last-drill
     with: *destination
     expect: result.passed
@@ -88,3 +87,8 @@ steps:
   - id: done
     title: What this proves
     say: ${steps.after.summary} A real recovery (`rebuild-from-snapshot`) also needs time for new servers and people.
+goal:
+  - check: backup.last-drill
+    with: *destination
+    expect: has(steps.drill) && result.passed
+    shows: { yes: The restore drill passed., no: no restore drill passed in this run. }

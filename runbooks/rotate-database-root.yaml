@@ -31,17 +31,12 @@ inputs:
     pattern: '\w[\w.-]*(/\w[\w.-]*)*'
     default: database
     description: Where the database secrets engine is mounted, without a slash at the end.
-names:
-  leader: steps.look.leader
-  found: steps.settings
-  config: inputs.mount + "/config/" + inputs.connection
-goal:
-  - check: vault.database-connection
-    with: &connection { mount: "${inputs.mount}", connection: "${inputs.connection}" }
-    expect: result.found && has(steps.rotate) && has(steps.after)
-    shows: { yes: Vault has logged in with the new password., no: no login with a new password was seen. }
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Check that the cluster is healthy, and that the connection's URL takes the password from a template.
+    include: first-look
   - id: unwell
     title: The cluster is not healthy
     when: "!leader.known || steps.look.problems.critical > 0"
@@ -53,7 +48,7 @@ steps:
   - id: settings
     title: Is the connection safe to rotate?
     check: vault.database-connection
-    with: *connection
+    with: &connection { mount: "${inputs.mount}", connection: "${inputs.connection}" }
     expect: result.found && result.templated && result.verifies && result.shared.size() == 0
     otherwise:
       finish: stopped
@@ -87,6 +82,7 @@ steps:
     otherwise: { say: "Be ready to back up right after the rotation: no older snapshot has the new password." }
   - id: alone
     title: Does only this connection use `${found.user}`?
+    summary: Confirm that only this connection uses the database user, and that another administrator can log in.
     ask:
       - >
         The rotation locks out every person, application, backup job, other mount and other cluster that logs in as
@@ -101,7 +97,7 @@ steps:
     labels: { "no": Others may use it, "yes": Only this connection }
   - id: way_in
     title: Can another administrator log in to the database?
-    when: has(steps.alone) && steps.alone.answer == "yes"
+    needs: { alone: "yes" }
     ask: >-
       Have one log in now, with a user that does not come from Vault and may set the password of `${found.user}`. If
       Vault loses the new password, that is the only way back in.
@@ -109,14 +105,19 @@ steps:
     labels: { "no": Not confirmed, "yes": They just logged in }
   - id: not_sure
     title: Not safe to rotate
-    when: '!has(steps.way_in) || steps.way_in.answer != "yes"'
+    unless: { way_in: "yes" }
     say: Nothing was changed. Start this runbook again once the user is Vault's alone and an administrator can log in.
     offer: self
     finish: stopped
-  - { id: before, title: Test Vault's login, do: vault.database-reconnect, with: *connection, onFailure: continue }
+  - id: before
+    title: Test Vault's login
+    summary: Test Vault's login to the database.
+    do: vault.database-reconnect
+    with: *connection
+    onFailure: continue
   - id: no_login
     title: No login was seen
-    when: "!has(steps.before)"
+    unless: before
     say: >-
       The password was not rotated. If the database is down or refuses the login, call its administrator: Vault can
       neither issue nor revoke credentials there.
@@ -124,6 +125,7 @@ steps:
   - id: rotate
     phase: Rotate
     title: Rotate the password
+    summary: Rotate the password, and test the login again.
     do: vault.database-rotate-root
     with: { mount: "${inputs.mount}", connection: "${inputs.connection}", user: "${found.user}" }
   # Also after a skip: a call whose answer was lost may have changed the password.
@@ -131,6 +133,7 @@ steps:
   - id: snapshot
     phase: Back up
     title: Take a new snapshot
+    summary: Take a new snapshot. Remove the old password from whatever manages the connection.
     do: vault.snapshot-save
     with: { name: 'database-root-${formatDate(now, "YYYY-MM-DD-HHmmss")}.snap' }
     onFailure: continue
@@ -138,11 +141,11 @@ steps:
     title: Not finished
     when: "!has(steps.rotate) || !has(steps.after) || !has(steps.snapshot)"
     say:
-      - when: has(steps.rotate)
+      - needs: rotate
         say: The password of `${found.user}` was rotated.
       - else: No rotation was seen. If the old password still works at the database, start this runbook again.
         offer: self
-      - when: "!has(steps.after)"
+      - unless: after
         say: |
           *Vault was not seen to log in afterwards.* Test that with the first command.
           If the database refuses the password, have the other administrator set a new one.
@@ -152,7 +155,7 @@ steps:
           ${program} write -address=${leader.address} ${config} password=@FILE
           ```
         offer: self
-      - when: "!has(steps.snapshot)"
+      - unless: snapshot
         say: "*No new snapshot was taken*, and older ones hold the old password. Run `sealwatch snapshot save` or your backup now."
     finish: stopped
   - id: done
@@ -161,3 +164,12 @@ steps:
       Remove the old password from whatever manages this connection, such as Terraform: applied again, it would lock
       Vault out. Older snapshots hold it too. After restoring one, have the other administrator set a new password, and
       write that to `${config}`.
+goal:
+  - check: vault.database-connection
+    with: *connection
+    expect: result.found && has(steps.rotate) && has(steps.after)
+    shows: { yes: Vault has logged in with the new password., no: no login with a new password was seen. }
+names:
+  leader: steps.look.leader
+  found: steps.settings
+  config: inputs.mount + "/config/" + inputs.connection

@@ -26,16 +26,12 @@ explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-names:
-  nodes: steps.look.nodes
-  leader: steps.look.leader
-  needs_recovery: "!leader.known || nodes.unsealed < nodes.expected"
-goal:
-  - check: vault.key-status
-    expect: result.term > steps.key.term
-    shows: { yes: "The key term is ${result.term}.", no: "the key term is still ${result.term}." }
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Check that every node is healthy, and has caught up.
+    include: first-look
   - id: unwell
     title: The cluster is not healthy
     when: needs_recovery || steps.look.problems.critical > 0
@@ -65,16 +61,23 @@ steps:
         with: &node { node: "${node}" }
         expect: result.caught_up
         otherwise: *would_miss_it
-  - { id: key, title: Which key is in use?, check: vault.key-status }
+  - id: key
+    title: Which key is in use?
+    summary: Note the term of the key.
+    byHand: ["${program} operator key-status"]
+    check: vault.key-status
   - id: rotate
     phase: Rotate
     title: Rotate the key
+    summary: Rotate the key.
+    byHand: ["${program} operator rotate"]
     do: vault.rotate-keyring
     with: { term: "${steps.key.term}" }
     onFailure: continue # if another rotation came first, the key is new all the same
   - id: new_key
     phase: Verify
     title: Has the term gone up?
+    summary: Verify that the term has gone up, and that every standby has the new key.
     check: vault.key-status
     expect: result.term > steps.key.term
     otherwise:
@@ -101,7 +104,8 @@ steps:
       # Vault's standbys forward this request to the leader, so their answer would prove nothing.
       - id: loaded
         title: Wait for `${node}` to load the new key
-        when: product == "openbao" && has(steps.stored)
+        only: openbao
+        needs: stored
         wait: vault.key-status
         with: *node
         until: result.term > steps.key.term
@@ -113,7 +117,7 @@ steps:
         when: '!has(steps.stored) || (product == "openbao" && !has(steps.loaded))'
         say:
           - The key is rotated, but `${node}` may lack it, and later standbys were not checked. Do not rotate again.
-          - when: has(steps.stored)
+          - needs: stored
             say: It would seal itself when it takes over. Start the runbook restart-standbys before the leader changes.
             offer: restart-standbys
           - else: It was not seen to catch up. Start the runbook diagnose.
@@ -132,7 +136,7 @@ steps:
   - id: done
     title: What comes next
     say:
-      - when: "!has(steps.rotate)"
+      - unless: rotate
         say: Another operator or the server itself may have rotated the key meanwhile. One rotation is enough.
       - |
         New writes use the new key, and every node has it. No key share or recovery key has changed.
@@ -140,3 +144,11 @@ steps:
         ```
         ${program} write -address=${steps.led.address} sys/rotate/config interval=4320h
         ```
+goal:
+  - check: vault.key-status
+    expect: result.term > steps.key.term
+    shows: { yes: "The key term is ${result.term}.", no: "the key term is still ${result.term}." }
+names:
+  nodes: steps.look.nodes
+  leader: steps.look.leader
+  needs_recovery: "!leader.known || nodes.unsealed < nodes.expected"

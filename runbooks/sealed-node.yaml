@@ -31,51 +31,20 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node:
-    { type: node, label: vault_node, description: "The sealed node. If several are, choose any: the others follow." }
-names:
-  nodes: steps.look.nodes
-  spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
-  intent_unknown: '!has(steps.deliberate) || steps.deliberate.is.sealed_on_purpose == "unknown"'
-  sealed_on_purpose: has(steps.deliberate) && steps.deliberate.on_purpose != ""
-  upgrade_open: has(steps.deliberate) && steps.deliberate.upgrade != ""
-  shares_rejected: has(steps.look.problems) && steps.look.problems.is.rejected_shares == "there"
-  needs_care: intent_unknown || sealed_on_purpose || upgrade_open || shares_rejected || spared.size() > 0
-  was_sealed: inputs.node in nodes.sealed_nodes
-  was_unsealed: inputs.node in nodes.unsealed_nodes
-  by_kms: has(steps.first) && !was_unsealed && steps.first.kind in ["test-kms", "fix-kms"]
-goal:
-  - check: vault.health
-    with: &node { node: "${inputs.node}" }
-    expect: result.unsealed
-    shows:
-      yes: ${inputs.node} is unsealed.
-      no: [{ when: result.reachable, say: "${inputs.node} is still sealed." }, else: "${inputs.node} is unreachable."]
-  - check: vault.leader
-    expect: result.known
-    shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
-  # A load balancer that answers says nothing about the node behind it.
-  - check: cluster.next-step
-    when: nodes.blind_spot != ""
-    expect: result.full_strength
-    timeout: 20s
-    shows: { yes: Every member is healthy., no: "${result.summary}" }
-    unverified: [{ when: "!result.verified", say: "${nodes.blind_spot}" }]
-  - check: vault.caught-up
-    when: has(steps.listed)
-    with: *node
-    expect: result.caught_up
-    timeout: 10s
-    shows:
-      {
-        yes: "${inputs.node} has caught up.",
-        no: "${inputs.node} is unsealed, but has not caught up with the active node.",
-      }
+    type: node
+    label: vault_node
+    description: "The sealed node. If several are, choose any: the others follow."
 steps:
-  - { id: look, phase: Diagnose, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Diagnose
+    title: Check the cluster
+    summary: Check every node, and ask whether this one was sealed on purpose. If it was, leave it sealed.
+    byHand: ["${statusCommand(inputs.node)}"]
+    include: first-look
   - id: deliberate
     title: Was it sealed on purpose?
     check: cluster.problems
-    with: *node
+    with: &node { node: "${inputs.node}" }
     expect: result.on_purpose == "" || result.forbids.unseal == ""
     shows:
       both:
@@ -117,11 +86,22 @@ steps:
     say: ${inputs.cluster} has no node to spare. Do not restart other nodes.
     warning: true
   - point: before-unseal
-  - { id: kms, phase: Unseal, title: Restore auto-unseal, when: by_kms, include: kms-unavailable }
-  - { use: recovery-loop, with: *intent }
+  - id: kms
+    phase: Unseal
+    title: Restore auto-unseal
+    summary: "With auto-unseal: find the KMS error in the node's log, and fix that. The node then unseals itself."
+    byHand: ["${logCommand(inputs.node)}"]
+    when: by_kms
+    include: kms-unavailable
+  - use: recovery-loop
+    summary: "With a Shamir seal: each key holder enters a share. Then bring back any other node that is down."
+    byHand: ["${unsealCommand(inputs.node)}"]
+    with: *intent
   - id: listed
     phase: Verify
     title: Is it a raft member?
+    summary: Verify that the node is a member of raft, and has caught up. Find out why it was sealed.
+    byHand: ["${program} operator raft autopilot state"]
     when: nodes.ha != "lock"
     check: vault.raft-peers
     with: *node
@@ -136,6 +116,33 @@ steps:
           `clusters[].token` with the policy from `sealwatch policy all`, and `raftNodeId` where raft's ids differ.
       - when: was_sealed && !by_kms
         say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`."
+goal:
+  - check: vault.health
+    with: *node
+    expect: result.unsealed
+    shows:
+      yes: ${inputs.node} is unsealed.
+      no:
+        - { when: result.reachable, say: "${inputs.node} is still sealed." }
+        - { else: "${inputs.node} is unreachable." }
+  - check: vault.leader
+    expect: result.known
+    shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
+  # A load balancer that answers says nothing about the node behind it.
+  - check: cluster.next-step
+    when: nodes.blind_spot != ""
+    expect: result.full_strength
+    timeout: 20s
+    shows: { yes: Every member is healthy., no: "${result.summary}" }
+    unverified: [{ when: "!result.verified", say: "${nodes.blind_spot}" }]
+  - check: vault.caught-up
+    needs: listed
+    with: *node
+    expect: result.caught_up
+    timeout: 10s
+    shows:
+      yes: ${inputs.node} has caught up.
+      no: ${inputs.node} is unsealed, but has not caught up with the active node.
 onCancel:
   steps:
     - id: left
@@ -143,3 +150,14 @@ onCancel:
       check: cluster.next-step
       shows: ${result.summary} ${result.warning}
       fold: false
+names:
+  nodes: steps.look.nodes
+  spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
+  intent_unknown: '!has(steps.deliberate) || steps.deliberate.is.sealed_on_purpose == "unknown"'
+  sealed_on_purpose: has(steps.deliberate) && steps.deliberate.on_purpose != ""
+  upgrade_open: has(steps.deliberate) && steps.deliberate.upgrade != ""
+  shares_rejected: has(steps.look.problems) && steps.look.problems.is.rejected_shares == "there"
+  needs_care: intent_unknown || sealed_on_purpose || upgrade_open || shares_rejected || spared.size() > 0
+  was_sealed: inputs.node in nodes.sealed_nodes
+  was_unsealed: inputs.node in nodes.unsealed_nodes
+  by_kms: has(steps.first) && !was_unsealed && steps.first.kind in ["test-kms", "fix-kms"]

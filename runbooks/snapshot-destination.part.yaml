@@ -10,7 +10,7 @@ steps:
     labels: { "yes": I will take it myself, "no": Stop and fix it }
   - id: no_destination
     title: Fix the backup destination first
-    when: has(steps.own_snapshot) && !steps.own_snapshot.answer
+    needs: { own_snapshot: false }
     say: ${steps.destination.summary} Then start this runbook again.
     offer: self
     finish: stopped

@@ -22,22 +22,12 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   destination: { type: string, label: destination, description: Name of the backup destination in the configuration. }
-names:
-  leader: steps.look.leader
-  has_snapshots: "!has(steps.peers) || steps.peers.raft"
-goal:
-  - check: backup.age
-    with: { destination: "${inputs.destination}" }
-    expect: result.recent
-    shows:
-      yes: "`${inputs.destination}` has a recent backup."
-      no:
-        - when: result.known
-          say: the newest backup in `${inputs.destination}` is still ${formatDuration(result.age_seconds)} old.
-        - else: sealwatch finds no backup in `${inputs.destination}`. ${result.left_out}
-        - Check that the job writes to this destination.
 steps:
-  - { id: look, phase: Check, title: Check the cluster, include: first-look }
+  - id: look
+    phase: Check
+    title: Check the cluster
+    summary: Check that there is a leader. Do not delete or overwrite any backup.
+    include: first-look
   - id: leaderless
     title: No leader
     when: "!leader.known"
@@ -50,6 +40,10 @@ steps:
   - id: why
     phase: Find the cause
     title: Find out why `${inputs.destination}` has no new backup
+    summary: Read the log of the backup job, and check the space at its destination.
+    byHand:
+      - journalctl -u BACKUP_JOB --since -2d
+      - df -h DIRECTORY
     manual:
       - Check that the job ran, its last error, and the space at the destination.
       - when: has(steps.peers) && steps.peers.margin <= 0
@@ -71,6 +65,10 @@ steps:
   - id: again
     phase: Back up
     title: Fix the job and run it once
+    summary: Fix the job, and run it once. If the fix has to wait, save a snapshot by hand.
+    byHand:
+      - ${program} operator raft snapshot save FILE.snap
+      - sealwatch snapshot inspect FILE.snap
     manual:
       - "Use the job's own user and token: another token would hide the fault."
       - when: has_snapshots
@@ -86,3 +84,17 @@ steps:
       - { when: has_snapshots, run: "${program} operator raft snapshot save -address=${leader.address} FILE.snap" }
       - { when: has_snapshots, run: tar -tzf FILE.snap }
     labels: { done: The new backup is there }
+goal:
+  - check: backup.age
+    with: { destination: "${inputs.destination}" }
+    expect: result.recent
+    shows:
+      yes: "`${inputs.destination}` has a recent backup."
+      no:
+        - when: result.known
+          say: the newest backup in `${inputs.destination}` is still ${formatDuration(result.age_seconds)} old.
+        - else: sealwatch finds no backup in `${inputs.destination}`. ${result.left_out}
+        - Check that the job writes to this destination.
+names:
+  leader: steps.look.leader
+  has_snapshots: "!has(steps.peers) || steps.peers.raft"

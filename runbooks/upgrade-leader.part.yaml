@@ -7,15 +7,6 @@ inputs:
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
   raft: { type: bool, default: true, description: The storage is raft. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
-names:
-  # `&&` cannot guard several stop commands, nor one that runs on another host.
-  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
-  k8s: steps.leader_platform
-  another_is_down: result.unhealthy_names.exists(name, name != inputs.node)
-  is_disrupted: 'result.leader == "" ? another_is_down : !(result.kind in ["done", "wait"])'
-  was_disrupted: steps.?handover_stop.?stopped.orValue(false)
-  nobody_leads: "!has(steps.elected) && !was_disrupted"
-  is_only_member: has(steps.rescued) && steps.rescued.members == 1
 steps:
   - { id: leader_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: handover
@@ -25,7 +16,7 @@ steps:
       when: inputs.resumes && is_disrupted
       say: ${result.summary} Do not stop any node. The upgrade continues when every node is healthy.
       every: 3s
-      ends: block
+      ends: fault
     steps:
       - id: stop_leader
         title: Stop the active node `${inputs.node}`
@@ -38,13 +29,13 @@ steps:
             take over: audit files writable, audit pipes being read, external plugins installed.
         manual:
           - Requests fail for seconds, until a standby takes over.
-          - when: k8s.configured
+          - only: kubernetes
             say: "`${inputs.node}` comes back upgraded."
           - else: Leave `${inputs.node}` stopped for now.
             warning: true
           - warning: "Do not use `step-down`: it could be elected again."
         commands:
-          - when: k8s.configured
+          - only: kubernetes
             run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
           - elseWhen: guards_stop
             run: ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)}
@@ -111,18 +102,18 @@ steps:
         labels: { "yes": Use recovery mode, "no": The cause is elsewhere }
       - id: halt_all
         title: Stop every node
-        when: has(steps.in_storage) && steps.in_storage.answer
+        needs: { in_storage: true }
         remedy: *all_down
         manual:
-          - when: k8s.configured
+          - only: kubernetes
             warning: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
           - else: Run this on every node.
             warning: Do not delete any data.
-        commands: [{ when: k8s.configured, run: "${scaleCommand(0)}" }, else: '${stopCommand("")}']
+        commands: [{ only: kubernetes, run: "${scaleCommand(0)}" }, { else: '${stopCommand("")}' }]
         watch: { check: vault.cluster-nodes, until: result.unreachable == result.expected, every: 2s }
   - id: copy_data
     title: Copy the data
-    when: has(steps.halt_all)
+    needs: halt_all
     ask:
       - { when: inputs.raft, say: Copy the data directory of every node. }
       - else: Back up the storage with its own tool.
@@ -131,7 +122,7 @@ steps:
     labels: { "yes": Copied, "no": No copy is possible }
   - id: recover
     title: Correct the entry in recovery mode
-    when: has(steps.copy_data) && steps.copy_data.answer
+    needs: { copy_data: true }
     remedy:
       kind: stop
       outage: true
@@ -141,7 +132,7 @@ steps:
     manual:
       - First choose one upgraded node that had caught up.
       - warning: "*Leave the others stopped.*"
-      - when: k8s.configured
+      - only: kubernetes
         say: Work in a pod of your own that mounts its data claim.
       - 1. Start it in recovery mode.
       - 2. Have the key holders generate a recovery token.
@@ -158,7 +149,8 @@ steps:
     watch: *has_leader
   - id: unrecovered
     title: The recovery is not finished
-    when: has(steps.halt_all) && !has(steps.recover)
+    needs: halt_all
+    unless: recover
     say: >-
       All nodes were stopped, and no leader was seen since. If one has run in recovery mode, do not start the others on
       their old raft data. To restore the snapshot instead, start the runbook rollback-upgrade.
@@ -180,7 +172,7 @@ steps:
       - { id: former, title: Which nodes are stopped?, check: vault.cluster-nodes }
       - id: others
         title: Join the other nodes
-        when: has(steps.recover)
+        needs: recover
         forEach: steps.former.unreachable_nodes
         as: other
         steps:
@@ -196,7 +188,7 @@ steps:
             manual: Run this on `${other}`.
             commands: ["${rejoinCommand(other, inputs.version)}"]
             watch: { check: vault.health, with: { node: "${other}" }, until: result.reachable && result.initialized }
-          - { use: unseal, when: has(steps.join_empty), with: { node: "${other}" } }
+          - { use: unseal, needs: join_empty, with: { node: "${other}" } }
       - id: recovered
         title: Verify the recovery
         say: A node can only join empty, with ${inputs.version}. When all have joined, start this runbook again.
@@ -204,7 +196,7 @@ steps:
         finish: stopped
   - id: took_over
     title: Did an upgraded node take over?
-    when: "!was_disrupted && !is_only_member"
+    when: "!handover_interrupted && !is_only_member"
     check: vault.upgrade-order
     with: *turn
     expect: result.leader_done
@@ -213,3 +205,11 @@ steps:
         - when: result.leader == ""
           say: "No upgraded node took over: ${result.waits_for}. Do not stop another node."
         - else: "*An old node took over: `${result.leader}` is active with ${result.leader_version}.* Do not stop it now."
+names:
+  # `&&` cannot guard several stop commands, nor one that runs on another host.
+  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
+  k8s: steps.leader_platform
+  another_is_down: result.unhealthy_names.exists(name, name != inputs.node)
+  is_disrupted: 'result.leader == "" ? another_is_down : !(result.kind in ["done", "wait"])'
+  nobody_leads: "!has(steps.elected) && !handover_interrupted"
+  is_only_member: has(steps.rescued) && steps.rescued.members == 1

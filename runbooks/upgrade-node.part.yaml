@@ -12,14 +12,6 @@ inputs:
   voters: { type: int, description: How many voters the cluster had before. }
   stable: { type: duration, description: How long it must stay healthy. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
-names:
-  # `&&` cannot guard several stop commands, nor one that runs on another host.
-  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
-  k8s: steps.node_platform
-  upgraded: inputs.node in result.done_names
-  lost: result.lost_names.size()
-  # While a standby is untouched, the guard of its task decides.
-  is_touched: inputs.leader || inputs.evicted || upgraded || result.healthy_voters + lost < result.voters
 steps:
   - { id: node_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: replace
@@ -40,14 +32,14 @@ steps:
         when: "!inputs.leader && !inputs.evicted"
         remedy: { kind: restart, node: "${inputs.node}" }
         manual:
-          - when: k8s.configured
+          - only: kubernetes
             say: Delete the pod of `${inputs.node}` once. This bypasses the disruption budget.
           - else: Run these on the standby `${inputs.node}`.
           - when: inputs.shamir
             say: Have ${count(inputs.threshold, "key holder")} ready.
           - warning: Do not touch other nodes.
         commands:
-          - when: k8s.configured
+          - only: kubernetes
             run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
           - elseWhen: guards_stop
             run: >-
@@ -55,12 +47,12 @@ steps:
               ${installCommand(inputs.node, inputs.version)}
           - else: ${stopCommand(inputs.node)}
           - { when: "!k8s.configured && !guards_stop", run: "${installCommand(inputs.node, inputs.version)}" }
-          - &start { when: "!k8s.configured", run: "${startCommand(inputs.node)}" }
+          - &start { only: hosts, run: "${startCommand(inputs.node)}" }
         labels: { skip: It does not start }
         ifSkipped: &no_other No other node is stopped until this one is back.
         help: &does_not_start
           - "- No answer a minute after its start: read `${logCommand(inputs.node)}`. Usually the new version refuses a setting."
-          - when: "!k8s.configured"
+          - only: hosts
             say: |
               - It was not stopped: check that its new binary is there, and is ${inputs.version}.
               - With mlock, the new binary needs the capability `cap_ipc_lock` again.
@@ -86,16 +78,16 @@ steps:
         when: inputs.leader && !inputs.evicted
         remedy: { kind: restart, node: "${inputs.node}" }
         manual:
-          - when: "!has(steps.new_leads)"
+          - unless: new_leads
             say: "First check that an upgraded node is active: sealwatch has not seen one."
-          - when: k8s.configured
+          - only: kubernetes
             say: The StatefulSet recreates the pod with the new image.
           - warning: "Do not start `${inputs.node}` with the old version: it could become active again."
         textFirst: "!has(steps.new_leads)"
         commands:
-          - when: k8s.configured
+          - only: kubernetes
             run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}
-          - { when: "!k8s.configured", run: "${installCommand(inputs.node, inputs.version)}" }
+          - { only: hosts, run: "${installCommand(inputs.node, inputs.version)}" }
           - *start
         labels: { skip: It does not start }
         ifSkipped: *no_other
@@ -119,7 +111,7 @@ steps:
     onFailure: continue
   - id: log
     title: End of its log
-    when: has(steps.new_pod)
+    needs: new_pod
     check: kubernetes.logs
     with: { node: "${inputs.node}", audit: false, lines: 5 }
     fold: false
@@ -138,7 +130,7 @@ steps:
         remedy: { kind: unseal, node: "${inputs.node}" }
         manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
         commands:
-          - when: k8s.configured
+          - only: kubernetes
             run: "kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal"
           - else: ${program} operator unseal -address=${inputs.address}
         help: Do not put a share on the command line, or send it through a load balancer.
@@ -161,7 +153,7 @@ steps:
           with: { node: "${inputs.node}" }
           when: inputs.resumes && (!result.reachable || result.sealed)
           say: "`${inputs.node}` is unavailable again."
-          ends: block
+          ends: fault
         steps:
           - id: back
             title: Wait for `${inputs.node}` to catch up
@@ -173,7 +165,7 @@ steps:
             help: *does_not_start
           - id: calm
             title: Watch `${inputs.node}` for ${formatDuration(inputs.stable)}
-            when: has(steps.back)
+            needs: back
             wait: vault.upgrade-order
             with: *turn
             until: >-
@@ -181,3 +173,11 @@ steps:
               && result.at_seconds - steps.back.at_seconds >= inputs.stable
             every: 2s
             timeout: 5m
+names:
+  # `&&` cannot guard several stop commands, nor one that runs on another host.
+  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
+  k8s: steps.node_platform
+  upgraded: inputs.node in result.done_names
+  lost: result.lost_names.size()
+  # While a standby is untouched, the guard of its task decides.
+  is_touched: inputs.leader || inputs.evicted || upgraded || result.healthy_voters + lost < result.voters

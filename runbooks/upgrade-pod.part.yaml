@@ -8,11 +8,6 @@ inputs:
   evict: { type: bool, default: true, description: sealwatch may evict pods. }
   shamir: { type: bool, default: false, description: It needs key shares after a restart. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
-names:
-  is_old: has(steps.pod) && steps.pod.found && !steps.pod.terminating && steps.pod.image != inputs.image
-  was_replaced: has(steps.pod) && !is_old
-  was_deleted: has(steps.same_pod) && (steps.same_pod.uid != steps.pod.uid || steps.same_pod.terminating)
-  lost_turn: has(steps.same_turn) && (steps.same_turn.next != inputs.node || steps.same_turn.next_is_leader != inputs.leader)
 steps:
   - id: budget
     title: Wait for the disruption budget
@@ -41,7 +36,7 @@ steps:
           - Do not touch other nodes.
       - id: same_pod
         title: Its pod now
-        when: "!has(steps.restart)"
+        unless: restart
         check: kubernetes.pod
         with: *node
         onFailure: continue
@@ -71,3 +66,8 @@ steps:
     say: Do not restart `${inputs.node}`. When every node is healthy, start this runbook again.
     offer: [recover-cluster, self]
     finish: stopped
+names:
+  is_old: has(steps.pod) && steps.pod.found && !steps.pod.terminating && steps.pod.image != inputs.image
+  was_replaced: has(steps.pod) && !is_old
+  was_deleted: has(steps.same_pod) && (steps.same_pod.uid != steps.pod.uid || steps.same_pod.terminating)
+  lost_turn: has(steps.same_turn) && (steps.same_turn.next != inputs.node || steps.same_turn.next_is_leader != inputs.leader)

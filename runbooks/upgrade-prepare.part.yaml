@@ -3,15 +3,6 @@ explicit: true
 inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
   snapshot: { type: bool, default: false, description: "A snapshot follows, so its destination is checked." }
-names:
-  verify: verifyCommand("", inputs.version)
-  problems: steps.look.problems
-  nodes: steps.look.nodes
-  up_to_twenty: "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]"
-  on_vault: product == "vault"
-  on_raft: nodes.storage in ["raft", ""]
-  # Where the releases are unknown, every note is shown.
-  crossed: steps.?versions.?crossed.orValue(["1.20.0", "1.21.0", "2.0.0", "2.0.1", "2.0.2", "2.1.0"])
 steps:
   - { id: look, title: Check the cluster, include: first-look }
   - id: situation
@@ -90,7 +81,7 @@ steps:
           offer: self
   - use: snapshot-destination
     when: inputs.snapshot && on_raft && !steps.ready.leader_done
-  - { id: replication, title: Does it have replication secondaries?, when: on_vault, check: vault.replication-peers }
+  - { id: replication, title: Does it have replication secondaries?, only: vault, check: vault.replication-peers }
   - id: primary
     when: on_vault && (!has(steps.replication) || !steps.replication.known || steps.replication.secondaries != "")
     steps:
@@ -107,7 +98,7 @@ steps:
         labels: { "yes": All are upgraded, "no": Not yet }
       - id: secondaries_first
         title: Upgrade the secondaries first
-        when: "!has(steps.secondaries) || !steps.secondaries.answer"
+        unless: { secondaries: true }
         say: Do not upgrade ${inputs.cluster} yet. Upgrade and verify its secondaries, then start this runbook again.
         offer: self
         finish: stopped
@@ -122,7 +113,7 @@ steps:
         labels: { "yes": Installed on every node, "no": Not yet }
       - id: no_plugins
         title: Install the plugins first
-        when: "!has(steps.plugins) || !steps.plugins.answer"
+        unless: { plugins: true }
         say: >-
           Do not upgrade yet. ${steps.removed.summary} Install the plugins from
           https://github.com/openbao/openbao-plugins, then start this runbook again.
@@ -135,7 +126,7 @@ steps:
     otherwise: { finish: stopped, say: "Do not upgrade now: ${result.summary}. A restart would lose their progress." }
   - id: audit
     title: Will ${inputs.version} open every audit device?
-    when: on_vault
+    only: vault
     check: vault.audit-devices
     expect: result.executable.size() == 0
     otherwise:
@@ -220,9 +211,18 @@ steps:
       - "- To rehearse, restore a backup, upgrade that copy, and read from it. Abort this run until that has worked."
       - when: on_raft
         say: "- `cleanup_dead_servers` removes a node that is down for longer than `dead_server_last_contact_threshold`."
-      - when: "!steps.kubernetes.configured"
+      - only: hosts
         say: "- If the nodes are pods, apply the new image together with the update strategy `OnDelete` now."
-      - when: on_vault
+      - only: vault
         say: |
           - From 2.1 on, `VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES` no longer allows duplicate keys.
           - Of 2.x, only the newest minor version gets fixes. The chart may install an older one: set `server.image.tag`.
+names:
+  verify: verifyCommand("", inputs.version)
+  problems: steps.look.problems
+  nodes: steps.look.nodes
+  up_to_twenty: "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]"
+  on_vault: product == "vault"
+  on_raft: nodes.storage in ["raft", ""]
+  # Where the releases are unknown, every note is shown.
+  crossed: steps.?versions.?crossed.orValue(["1.20.0", "1.21.0", "2.0.0", "2.0.1", "2.0.2", "2.1.0"])

@@ -1,0 +1,47 @@
+# Says what was found, or which runbook fixes the cause.
+steps:
+  - id: normal
+    title: Nothing is slow
+    when: has(measured) && !was_slow
+    say:
+      - say: >
+          Latency is normal now: ${measured.reason}. If it comes in waves, start this runbook again during one. Otherwise
+          check the load balancer, proxies, DNS, and the directory behind logins.
+        offer: self
+      - when: problems.count > 0 && !has(steps.next)
+        say: "Also found: ${problems.says} ${problems.helps}"
+    finish: resolved
+  - id: quota_stays
+    title: Remove the quota later
+    when: quota_left != ""
+    say: "*The quota is still set.* To remove it: `${program} delete sys/quotas/rate-limit/high-latency`."
+    warning: true
+  - id: audit
+    title: Fix the audit device
+    when: cause == "audit"
+    say: >-
+      ${measured.advice} Start the runbook audit-device-failure. Do not step down or restart: the next leader may write to the same device,
+      and a node that cannot write its audit log may not come back.
+    offer: audit-device-failure
+    finish: stopped
+  - id: leases
+    title: Find the source of the leases
+    when: cause == "leases"
+    say: "Start the runbook lease-explosion. Do not revoke in bulk yet: each revocation is one more write."
+    offer: lease-explosion
+    finish: stopped
+  - id: key_service
+    title: Fix the KMS
+    when: cause == "kms"
+    say: "Start the runbook kms-unavailable. Do not restart any node: it needs the KMS to start, but not to keep running."
+    offer: kms-unavailable
+    finish: stopped
+  - id: slow_again
+    title: Slow again
+    when: relapsed
+    say: Latency has not stayed normal.
+    offer: self
+    finish: stopped
+names:
+  problems: steps.look.problems
+  relapsed: '[steps.?stays_well.?cause, steps.?still_well.?cause].exists(each, each.orValue("healthy") != "healthy")'

@@ -1,0 +1,88 @@
+# Checks that the restored node is the old cluster, and lets the others join.
+steps:
+  - id: same
+    phase: Verify
+    title: Is it the old cluster?
+    summary: >-
+      Verify that the node has the old cluster ID, and check its data. Revoke again what was revoked since the snapshot.
+    check: vault.restore-target
+    with: { node: "${inputs.node}" }
+    expect: is_restored && result.index >= snapshot.index && (old_id == "" || result.cluster_id == old_id)
+    fold: false
+    shows:
+      yes:
+        - { when: old_id != "", say: "It has the old cluster ID, ${old_id}." }
+        - else: sealwatch cannot tell whether ${result.cluster_id} is the old cluster ID.
+        - when: known_id == ""
+          say: "Set `clusterId: ${result.cluster_id}` in sealwatch's configuration now, and reload sealwatch."
+      no:
+        - { when: result.cluster_id == "", say: It does not report a cluster ID. }
+        - else: It has the ID ${result.cluster_id} and raft index ${result.index}. The snapshot ends at ${snapshot.index}.
+    otherwise:
+      finish: stopped
+      say:
+        - when: result.cluster_id == ""
+          say: >-
+            It is not known whether the restore worked. Block applications until `${inputs.node}` is unsealed, and you
+            have checked its cluster ID and its data. Then let the other nodes join it empty.
+        - else: >-
+            *This is not the cluster that `${snapshot.key}` should bring back.* No snapshot was restored, or the wrong
+            one. Keep applications blocked. Once `${inputs.node}` is stopped, start this runbook again.
+          offer: self
+  # The first step that sends a token. Vault answers this request only after an audit device has logged it.
+  - id: audit
+    title: Can it write its audit log?
+    wait: vault.audit-devices
+    until: result.count >= 0
+    every: 2s
+    timeout: 20s
+    onFailure: continue
+  - id: data
+    title: Check the data on `${inputs.node}`
+    manual:
+      - unless: audit
+        say: >
+          *sealwatch could not read with its token.* "permission denied": give it a new token. "internal error" or a
+          timeout: fix the paths of the audit devices.
+      - First log in as you did before ${then}. The temporary root token is invalid.
+      - 1. Check the audit devices, mounts and auth methods, and read a secret whose value you know. Abort if they are wrong.
+      - >-
+        2. *Tokens, secret IDs, users and rights that were revoked since then work again.* Revoke them again, above all
+        after a leak. The audit log lists them.
+    secrets: true
+    labels: { done: The data is right }
+    textFirst: true
+    commands:
+      - ${program} audit list -address=${address}
+      - ${program} secrets list -address=${address}
+      - ${program} auth list -address=${address}
+  - id: join
+    phase: Rejoin
+    title: Let the other nodes join `${inputs.node}`
+    summary: Let the other nodes join it empty, and unseal them.
+    remedy: { kind: unseal, outage: true }
+    manual:
+      - First prepare each like `${inputs.node}`, with an *empty* data directory.
+      - { only: kubernetes, say: Then scale up. }
+      - else: Then start them one at a time.
+      - { only: shamir, say: Unseal each at its own address with the original key shares. }
+      - warning: Do not start a node on old data, and do not run `init`.
+    textFirst: true
+    commands:
+      - { only: kubernetes, run: "${scaleCommand(all_nodes)}" }
+      - else: ${startCommand("")}
+      - { only: shamir, run: '${unsealCommand("")}' }
+    labels: { skip: Add them later }
+    ifSkipped: The rebuild stays unfinished, and one failure may take the cluster down.
+    help: |
+      - Without `retry_join`, run `${program} operator raft join ${address}` on the new node.
+      - `tls: unrecognized name` in the log of `${inputs.node}`: it was not restarted after the restore. No node can join until it is.
+      - A node is listed as unknown: `sealwatch status` says whether it belongs to another cluster.
+    watch: { check: vault.cluster-nodes, until: result.unsealed >= all_nodes, every: 2s }
+  - id: voters
+    title: Is every node a healthy voter?
+    wait: vault.raft-peers
+    until: result.healthy_voters >= all_nodes
+    every: 2s
+    timeout: 2m
+    onFailure: continue
