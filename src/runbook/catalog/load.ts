@@ -58,8 +58,12 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   const { only, readText } = source;
   const listing = await listFolders(source);
   const names = [...(only ?? listing.offered)].sort();
+  // A folder with a section adapts its runbook, whose own file may be a shipped one.
+  const adapted = listing.offered
+    .flatMap((name) => lintedThrough(name, listing) ?? [])
+    .filter((name) => !listing.offered.includes(name));
   const locationsOf = (name: string): FileLocations =>
-    findLocations(name, listing, source.directory, names.includes(name));
+    findLocations(name, listing, source.directory, names.includes(name) && !adapted.includes(name));
   // With `only`, the file that cannot be read already reveals an unreadable `directory`.
   const broken = listing.unreadable.filter(({ layer }) => only === undefined || layer > 0).map(unreadableFolder);
   for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(locationsOf(name)[0].file, name));

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "@jest/globals";
 import { differences, findingsOf, load, own } from "./folder.ts";
 
@@ -65,4 +66,22 @@ it("lets a team replace one section of a shipped runbook", async () => {
 
   expect(findings.filter(({ rule }) => rule !== "unused-name")).toEqual([]);
   expect(runbooks.get("high-latency")?.runbook.steps).toContainEqual(expect.objectContaining({ title: "Ours" }));
+});
+
+it("plays a team's test of a shipped runbook with the team's section", async () => {
+  const shipped = readFileSync("runbooks/emergency-seal.seal.part.yaml", "utf8");
+  const section = shipped.replace("do: vault.seal-cluster", "$&\n    gate: { groups: [security] }");
+  const test = {
+    inputs: { reason: "a token has leaked" },
+    people: [
+      { at: "measure", answer: "seal everything" },
+      { at: "seal_all", by: "approver", approve: "prod", refused: "group" },
+      { at: "seal_all", abort: "nobody of security is there" },
+    ],
+    expect: { outcome: "aborted", gates: [{ step: "seal_all", outcome: "voided" }] },
+  };
+  const play = async (files) => await differences(files, test, { id: "emergency-seal" });
+
+  expect(await play({ "emergency-seal.seal.part": section })).toEqual([]);
+  expect(await play({})).toEqual(["not loaded", expect.stringContaining("ENOENT")]);
 });
