@@ -110,7 +110,9 @@ steps:
           - { point: after-node, when: has_turn }
       - use: upgrade.verify
         phase: Verify
-        summary: Verify that every node runs the new version and is healthy, and that every mount has loaded.
+        summary: >-
+          Verify that every node runs the new version and is healthy, and that every mount has loaded. On Kubernetes,
+          restore the update strategy.
         byHand: ['${statusCommand("")}']
         when: "!planning_interrupted"
   - id: not_finished

@@ -49,7 +49,7 @@ pre.preview{user-select:auto;color:var(--soft)}
 dl{display:grid;grid-template-columns:minmax(6.5rem,auto) 1fr;gap:.25rem .9rem;margin:.4rem 0}
 section>dl:first-child{margin:0}
 dt{color:var(--soft)}dd{margin:0}dd ul{margin:0}
-.procedure{max-width:50rem}.procedure h2{font-size:1.15rem;margin:1.6rem 0 .4rem}.procedure h2:first-child{margin-top:0}
+.procedure>*{max-width:48rem}.procedure h2{font-size:1.15rem;margin:1.6rem 0 .4rem}.procedure h2:first-child{margin-top:0}
 .procedure ol{padding-left:1.3rem}.procedure ol>li{margin:.9rem 0}.procedure li::marker{font-weight:600}.who{margin:0;color:var(--soft);font-size:.8rem;font-style:italic}
 .flow>li{display:grid;grid-template-columns:auto minmax(0,1fr);gap:.6rem}.flow .flow{margin-top:.3rem}
 .flow>li>span{min-width:1.3rem;color:var(--soft);white-space:nowrap}
