@@ -52,10 +52,13 @@ function describeApproval({ approvals, role, groups, notTheStarter, typedPhrase 
   return `After ${people}${of}${starter} ${verb}`;
 }
 
-/** "1 approval" or "1 to 2 approvals"; empty if none of the steps is a call. */
+/** "1 approval", "1 to 2 approvals" or "2 approvals from security"; empty if none of the steps is a call. */
 export function approvalsFor(steps: readonly Marked[], summaries: Summaries): string {
-  const counts = callsIn(steps, summaries).map(({ terms }) => terms.approvals);
+  const gates = callsIn(steps, summaries).map(({ terms }) => terms);
+  const counts = gates.map(({ approvals }) => approvals);
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
   if (counts.length === 0) return "";
-  return `${least === most ? most : `${least} to ${most}`} approval${most === 1 ? "" : "s"}`;
+  const groups = [...new Set(gates.flatMap((terms) => terms.groups))].join(" or ");
+  const from = gates.every((terms) => terms.groups.length > 0) ? " from" : ", in some cases from";
+  return `${least === most ? most : `${least} to ${most}`} approval${most === 1 ? "" : "s"}${groups && `${from} ${groups}`}`;
 }

@@ -155,7 +155,8 @@ function defaultTitle(step: Step, { book, summaries: { checks, actions } }: Cont
   if ("include" in step) return book.included[step.include]?.title ?? step.include;
   if ("forEach" in step) return `For each ${step.as}:`;
   const name = calledBy(step)?.name ?? "";
-  return (checks.get(name) ?? actions.get(name))?.summary.trim() ?? step.id.replaceAll("_", " ");
+  const summary = (checks.get(name) ?? actions.get(name))?.summary.trim() ?? step.id.replaceAll("_", " ");
+  return "wait" in step ? `Wait until this check passes: ${summary}` : summary;
 }
 
 /** Commands for another kind of cluster are left out, and those for this kind need no label. */

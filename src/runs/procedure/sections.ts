@@ -17,7 +17,7 @@ export function sectionsOf(runbook: Runbook, { steps, onFault, changes }: Proced
   const section = (heading: string, text: string | undefined, isAbout = false): readonly ProcedureSection[] =>
     text === undefined ? [] : [{ heading, isAbout, text: text.trim() }];
   const faults = onFault.map((id): LinkedText => [
-    "If a node fails on the way, the run recovers the cluster with ",
+    "Go on only while every node is healthy. If one fails, the run recovers the cluster with ",
     id,
     ", and then goes on.",
   ]);

@@ -76,6 +76,31 @@ steps:
   });
 });
 
+it("names the group that must approve a line's calls", async () => {
+  const call = (id: string, more: string) => `{ id: ${id}, do: vault.step-down, with: { node: vault-0 }, ${more} }`;
+  const gate = "gate: { groups: [security] }";
+  const calls = [
+    call("a", `summary: A., ${gate}`),
+    call("b", "summary: B."),
+    call("c", gate),
+    call("d", "summary: D."),
+  ];
+  const { steps } = await pageOf(own(`steps: [${calls.join(", ")}]`));
+
+  expect(steps.map(({ who }) => who.replace("sealwatch after 1 approval", ""))).toEqual([
+    " from security",
+    ", in some cases from security",
+    "",
+  ]);
+});
+
+it("tells a wait without a title from its check", async () => {
+  const files = own("steps: [{ id: a, check: vault.leader }, { id: b, wait: vault.leader, until: result.known }]");
+  const [check, wait] = texts((await pageOf(files)).steps);
+
+  expect([check, wait]).toEqual([expect.not.stringContaining("Wait"), expect.stringMatching(/^Wait/u)]);
+});
+
 describe("the commands of a line", () => {
   const task = (commands: string) =>
     own(
