@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { differences, findingsOf, own } from "./folder.ts";
 
@@ -144,4 +145,37 @@ it.each([
 ])("reports a mistake at its line: %s", async (line, rule) => {
   const files = own(`steps:\n  - id: all\n    ${line}\n    steps: [{ id: a, say: x }]`);
   expect(await findingsOf(files)).toEqual([expect.stringContaining(`own.yaml:3 ${rule}`)]);
+});
+
+describe("the manual's recipe for restarting the standbys", () => {
+  const manual = readFileSync("docs/writing-runbooks.md", "utf8");
+  const recipe = own(
+    `steps:\n- { id: look, include: first-look }\n${/^- id: standbys$[^]*?(?=^```)/mu.exec(manual)?.[0]}`,
+  );
+  const restartAt = (when: string, node: string) => ({ when, do: [{ stop: node }, { start: node }] });
+
+  it("has the recovery unseal each node before the next one's turn", async () => {
+    const turns = ["vault-1", "vault-2"].map((node, index) => ({ node, turn: `standbys[${index}]` }));
+    const test = {
+      changes: turns.flatMap(({ node, turn }) => [
+        restartAt(`${turn}.reboot`, node),
+        { when: `${turn}.standbys_recovery.each[0].key_shares`, after: "5s", do: [{ unseal: node }] },
+      ]),
+      people: turns.map(({ turn }) => confirm(`${turn}.reboot`)),
+      expect: { outcome: "resolved", cluster: { leader: "vault-0", sealed: [] } },
+    };
+    expect(await differences(recipe, test)).toEqual([]);
+  });
+
+  it("does not restart a standby that has become active in the recovery", async () => {
+    const test = {
+      changes: [
+        stopAt("standbys[0].reboot", "vault-0"),
+        startAt("standbys[0].standbys_recovery.start_node", "vault-0"),
+      ],
+      people: [confirm("standbys[1].reboot")],
+      expect: { outcome: "resolved", cluster: { leader: "vault-1" } },
+    };
+    expect(await differences(recipe, test)).toEqual([]);
+  });
 });
