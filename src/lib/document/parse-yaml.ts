@@ -49,7 +49,7 @@ export function parseYaml(file: string, text: string, maxCharacters = MAX_CHARAC
   const reading = parseAsWritten(file, text, maxCharacters);
   if (text.length > maxCharacters) return reading;
   const causes =
-    (reading.ok ? undefined : findSyntaxCauses(text)) ??
+    (reading.ok && reading.value !== null ? undefined : findSyntaxCauses(text)) ??
     findBadWhitespace(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
   if (causes.length === 0) return reading;
   return { ok: false, findings: causes.slice(0, MAX_FINDINGS).map(({ message, ...at }) => finding(file, at, message)) };
