@@ -41,9 +41,15 @@ describe("answering a run from a terminal", () => {
   it("takes over, hands over, notes: all of it stands in the timeline", async () => {
     await using files = await startClusterFiles(asBob);
     await keepRuns(files, { R1: toManual }, now());
-    expect(await answer(files, "take-over", "R1")).toMatchObject({ code: 0, out: "bob: taken" });
-    expect(await answer(files, "note", "R1", "the", "rack", "is", "dark")).toMatchObject({ code: 0 });
-    expect(await answer(files, "hand-over", "R1", "--to", "carol")).toMatchObject({ code: 0 });
+    expect(await answer(files, "take-over", "R1")).toMatchObject({ code: 0, out: expect.stringContaining("charge") });
+    expect(await answer(files, "note", "R1", "the", "rack", "is", "dark")).toMatchObject({
+      code: 0,
+      out: expect.stringContaining("note"),
+    });
+    expect(await answer(files, "hand-over", "R1", "--to", "carol")).toMatchObject({
+      code: 0,
+      out: expect.stringContaining("to carol"),
+    });
     const text = await story(files);
     expect(text).toContain("| bob | took charge of the run |");
     expect(text).toContain("| bob | the rack is dark |");
@@ -76,7 +82,7 @@ describe("answering a run from a terminal", () => {
     expect(refused.code).toBe(2);
     expect(JSON.parse(refused.out)).toMatchObject({ ok: false, code: "changed" });
     const taken = await answer(files, "approve", "R1", "--phrase", "prod", "--plan", hash.slice(0, 12));
-    expect(taken).toMatchObject({ code: 0, out: "bob: taken" });
+    expect(taken).toMatchObject({ code: 0, out: expect.stringMatching(/^bob approved ".+"\. 1 more approval/u) });
     expect(taken.err).toContain("POST sys/storage/raft/remove-peer vault-2");
   });
 

@@ -252,7 +252,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "runs --limit": { without: "runs", with: "runs --limit=1", shows: ({ out }) => out.trim().split("\n").length === 2 },
 
-  "approve --phrase": { without: "approve gate1", with: "approve gate1 --phrase=prod", shows: /bob: taken/u },
+  "approve --phrase": { without: "approve gate1", with: "approve gate1 --phrase=prod", shows: /bob approved/u },
   "approve --plan": { with: "approve gate2 --phrase=prod --plan=0123456789ab", shows: /plan/u },
   "approve --break-glass": {
     without: "approve gate3 --phrase=prod",
@@ -262,9 +262,9 @@ const cases: Readonly<Record<string, Case>> = {
   "approve --reason": {
     without: "approve gate5 --phrase=prod --break-glass",
     with: "approve gate5 --phrase=prod --break-glass --reason=asleep",
-    shows: /bob: taken/u,
+    shows: /bob approved .* break-glass/u,
   },
-  "retry --reason": { without: "retry R1", with: "retry R1 --reason=seen", shows: /bob: taken/u },
+  "retry --reason": { without: "retry R1", with: "retry R1 --reason=seen", shows: /bob asked .* again/u },
   ...Object.fromEntries(
     ["reject gate6", "skip manual1", "mark-done R1", "abort manual2", "break-lock prod"].map((line) => [
       `${line.split(" ")[0]} --reason`,
@@ -303,7 +303,7 @@ const cases: Readonly<Record<string, Case>> = {
   "runbook show --full": {
     without: "runbook show stale-backup",
     with: "runbook show stale-backup --full",
-    shows: /Impact/u,
+    shows: /Uses `vault\.leader`/u,
   },
   "runbook show --json": {
     without: "runbook show stale-backup",

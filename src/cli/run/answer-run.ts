@@ -12,6 +12,7 @@ import { viewGate } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest, RunResponse } from "../../runs/runner/ports.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
+import { describeRequest } from "./describe-request.ts";
 import { assignOrJoin, printCatchUp } from "./join-run.ts";
 import { gateLines, requestLines } from "./render-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
@@ -48,7 +49,10 @@ async function send(prompt: Terminal, access: RunAccess, { runId, make, json }: 
   const sent = asksFirst ? await assignOrJoin(request, submit, prompt) : { request, result: await submit(request) };
   if (sent === undefined) return EXIT.failed;
   if (!sent.result.ok) return reportRefusal(io, sent.result, json);
-  io.out(json ? JSON.stringify({ ...sent.result, by: by.name }) : `${by.name}: taken`);
+  // The request has been accepted, so a failure to read the run again must not look like a refusal.
+  const after = json ? undefined : await runs.get(runId).catch(() => undefined);
+  const done = plain(describeRequest(sent.request, loaded.run, after?.run));
+  io.out(json ? JSON.stringify({ ...sent.result, by: by.name }) : done);
   if (sent.result.warning !== undefined) io.err(`sealwatch: ${plain(sent.result.warning)}`);
   if (arrives(sent.request) && !json) await printCatchUp(io, access, runId);
   return EXIT.fine;

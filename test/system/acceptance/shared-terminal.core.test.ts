@@ -47,9 +47,9 @@ describe("one terminal that many share", () => {
       await runAs(who, "approve", runId, "--phrase", "prod");
 
     await sees(/Start vault-2/u);
-    expect(await runAs("alice", "answer", runId, "gone")).toContain("alice: taken");
+    expect(await runAs("alice", "answer", runId, "gone")).toContain("alice answered");
     await sees(/It is gone for good: sealwatch confirm/u);
-    expect(await runAs("alice", "confirm", runId)).toContain("alice: taken");
+    expect(await runAs("alice", "confirm", runId)).toContain("alice confirmed");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await approve("alice")).toMatch(/alice may not approve; the role approver is needed/u);
     expect(await approve("dave")).toMatch(/sub-dave may not approve; the role approver is needed/u);
@@ -57,12 +57,12 @@ describe("one terminal that many share", () => {
       code: 2,
       err: expect.stringContaining(`${terminalUser()} may not approve`) as unknown as string,
     });
-    expect(await approve("bob")).toContain("bob: taken");
+    expect(await approve("bob")).toContain("bob approved");
     expect(await approve("bobAgain")).toMatch(/bob has approved already; another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
-    expect(await approve("carol")).toContain("sub-carol: taken");
+    expect(await approve("carol")).toContain("sub-carol approved");
     await sees(/Rejoin vault-2 now/u);
-    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
+    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice answered");
     expect(await ending).toBe(0);
     expect(shown()).toContain("RESOLVED");
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(1);

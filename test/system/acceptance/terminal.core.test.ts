@@ -47,20 +47,20 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
 
     await sees(/Start vault-2/u);
     expect(await runAs("alice", "confirm", runId)).toContain("ends by itself");
-    expect(await runPrinted("Its machine or disk is gone")).toContain("alice: taken");
-    expect(await runPrinted("It is gone for good")).toContain("alice: taken");
+    expect(await runPrinted("Its machine or disk is gone")).toContain("alice answered");
+    expect(await runPrinted("It is gone for good")).toContain("alice confirmed");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await runAs("alice", "approve", runId, "--phrase", "prod")).toMatch(/alice may not approve/u);
     expect(await runAs("dave", "approve", runId, "--phrase", "prod")).toMatch(
       /may not approve; the role approver is needed/u,
     );
     expect(await runAs("bob", "approve", runId)).toMatch(/type the cluster's name exactly: prod/u);
-    expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toContain("bob: taken");
+    expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toContain("bob approved");
     expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toMatch(/another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
-    expect(await runAs("carol", "approve", runId, "--phrase", "prod")).toContain("carol: taken");
+    expect(await runAs("carol", "approve", runId, "--phrase", "prod")).toContain("carol approved");
     await sees(/Rejoin vault-2 now/u);
-    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
+    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice answered");
     const [code] = (await once(run, "exit")) as [number];
 
     expect(output()).toContain("RESOLVED");
