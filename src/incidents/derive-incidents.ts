@@ -5,7 +5,7 @@ import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { conditionsDuring, firstSeenUp } from "./conditions.ts";
 import { findSpans, isLasting, QUIET_MS, spanAt, type ClusterRecord, type Span } from "./find-spans.ts";
-import { DAY_MS, endOf } from "./history.ts";
+import { DAY_MS, endOf, type RecordedAlert } from "./history.ts";
 import type { Incident, Period } from "./incident.ts";
 
 /** A cluster's incidents, oldest first, with their log text. Each problem, alert and run is in at most one. */
@@ -16,7 +16,9 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, now: Tim
     spanAt(spans, period.from) ??
     spans.find(({ from }) => from > period.from && from <= Math.min(endOf(period), period.from + leadMs));
   const problems = Map.groupBy(
-    record.problems.filter((each) => each.isConfirmed || isLasting(each, now) || isAvailabilityProblem(each.name)),
+    record.problems.filter(
+      (each) => each.isConfirmed || isLasting(each, now) || isAvailabilityProblem(each.name),
+    ),
     (each) => spanOf(each, QUIET_MS),
   );
   const alerts = Map.groupBy(record.alerts, (each) => spanOf(each, QUIET_MS));
@@ -48,7 +50,14 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, now: Tim
         isCritical,
         says,
       })),
-      alerts: own.alerts.map(({ from, to, name, node, group }) => ({ from, to, name, node, group })),
+      alerts: own.alerts.map(({ from, to, name, node, group, ...sign }) => ({
+        from,
+        to,
+        name,
+        node,
+        group,
+        isRelated: isRelevant(sign, own),
+      })),
       runs: own.runs,
     };
   });
@@ -73,14 +82,20 @@ function stateOf({ to }: Span, { conditions }: ClusterRecord, now: Timestamp): I
   return now - to < QUIET_MS ? "monitoring" : "resolved";
 }
 
+/** A warning that merely lasted at the same time is not what the incident is about, unless people worked on it. */
+function isRelevant(
+  { isAcute, runbook }: Pick<RecordedAlert, "isAcute" | "runbook">,
+  { runs }: Pick<ClusterRecord, "runs">,
+): boolean {
+  return isAcute || runs.some(({ summary }) => summary.runbook === runbook);
+}
+
 /** The outage if there was one, otherwise what began it. */
 function titleOf(cluster: string, { conditions, problems, alerts, runs }: ClusterRecord, now: Timestamp): string {
   const seal = problems.find(({ name }) => name === SEALED_ON_PURPOSE);
   if (seal !== undefined)
     return `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`;
-  const isRelevant = ({ isAcute, runbook }: ClusterRecord["alerts" | "problems"][number]): boolean =>
-    isAcute || runs.some(({ summary }) => summary.runbook === runbook);
-  const relevant = problems.filter(isRelevant);
+  const relevant = problems.filter((each) => isRelevant(each, { runs }));
   const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
   const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, now));
   const problem =
@@ -88,7 +103,7 @@ function titleOf(cluster: string, { conditions, problems, alerts, runs }: Cluste
     [...confirmed, ...relevant].find(({ lead }) => lead) ??
     relevant[0];
   if (problem !== undefined) return firstClause(problem.says);
-  const alert = alerts.find(isRelevant);
+  const alert = alerts.find((each) => isRelevant(each, { runs }));
   if (alert !== undefined) return `${alert.name} fired for ${cluster}.`;
   return runs[0] === undefined
     ? `${cluster} was Down.`

@@ -47,6 +47,8 @@ export type AlertPeriod = Period & {
   readonly node?: string | undefined;
   /** Alertmanager's group key. */
   readonly group: string;
+  /** False for a warning that only fired at the same time. */
+  readonly isRelated: boolean;
 };
 
 /** UNTRUSTED (P18): one line, in which names and quotes from a log are in backticks. Show those as code. */

@@ -78,7 +78,7 @@ function response({ runs, problems, alerts }: Incident, time: FormatTime): strin
   const open = runs.find(({ summary }) => summary.finishedAt === undefined);
   if (open !== undefined) return `We have been working on it since ${time(open.summary.startedAt)}.`;
   if (runs.length > 0 || problems.some(isClusterSeal)) return "We know about it, and have no estimate yet.";
-  return `${alerts.length > 0 ? "An alert has fired" : "Monitoring has detected it"}, but no work on it is recorded yet.`;
+  return `${alerts.some(({ isRelated }) => isRelated) ? "An alert has fired" : "Monitoring has detected it"}, but no work on it is recorded yet.`;
 }
 
 function isClusterSeal({ name, node }: ProblemPeriod): boolean {

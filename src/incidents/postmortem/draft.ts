@@ -116,12 +116,12 @@ function summary({ cluster, from, to, incident, runs, now }: PostmortemFacts): r
   if (incident === undefined) return [`The run ${span} It belongs to no incident. Times are in UTC.`, ...reasons];
   const first = (what: string, starts: readonly Timestamp[]): string => {
     const at = Math.min(...starts);
-    if (at === Infinity) return `No ${what} was recorded.`;
+    if (at === Infinity) return `No ${what} was recorded for it.`;
     return `The first ${what} began at ${clock(at, from)}${at > from ? `, after ${formatTotal([{ from }], at)}` : ""}.`;
   };
   const alert = first(
     "alert",
-    incident.alerts.map((each) => each.from),
+    incident.alerts.filter(({ isRelated }) => isRelated).map((each) => each.from),
   );
   const response = first(
     "run",
@@ -172,7 +172,7 @@ function measured(
   const failed =
     typeof requests === "string"
       ? `not known, because ${inline(requests)}.`
-      : `at least ${requests.failed} of ${requests.all} got a server error. What a sealed or stopped node refused is not counted.`;
+      : `${requests.failed === 0 ? "none" : `at least ${requests.failed}`} of the ${requests.all} recorded requests got a server error. What a sealed or stopped node refused is not counted.`;
   return [
     `From ${clock(from, day)} to ${clock(to, day)}, as Prometheus recorded it:`,
     `- **Time without a leader:** ${without}\n- **Failed requests:** ${failed}`,

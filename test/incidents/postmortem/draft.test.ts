@@ -29,6 +29,20 @@ describe("a post-mortem", () => {
     expect(sectionOf(draft, "Impact").match(/\w+:\*\* \w+/gu)).toEqual(["Down:** 6m", "Unknown:** 4m"]);
   });
 
+  it("does not take a warning that only fired at the same time for its first alert", async () => {
+    const alert = (name: string, at: number, isAcute: boolean) =>
+      ({ name, from: minute(at), to: minute(9), reportedAt: minute(9), group: name, isAcute }) as const;
+    const summaryWith = async (...alerts) => {
+      const recorded = { id: "prod-20250101T120000Z", problems: [outage(START, minute(10))], alerts };
+      return sectionOf(await postmortemOf([], recorded), "Summary");
+    };
+    const [warning, page] = [alert("VaultBackupStale", -2, false), alert("VaultNoLeader", 1, true)];
+
+    expect(await summaryWith(page)).toContain("12:01");
+    expect(await summaryWith(warning, page)).toBe(await summaryWith(page));
+    expect(await summaryWith(warning)).toBe(await summaryWith());
+  });
+
   it.each([true, false])("has a run's log line only for an audience with logs: %s", async (withLogs) => {
     const quoted: RunEvent = { type: "Said", kind: "log", at, text: "`xyzzy`", by: undefined };
 

@@ -72,7 +72,7 @@ describeWith(["prometheus", "promtool"], "the impact in a post-mortem", () => {
 
     const { out } = await call(["run", "export", "R1", "--postmortem", "--config", files.config]);
 
-    expect(out).toMatch(/Time without a leader:\*\* none.*\n.*at least 0 of /u);
+    expect(out).toMatch(/Time without a leader:\*\* none.*\n.*none of the \d+ /u);
   });
 
   it("counts a time without samples as not measured", async () => {
