@@ -2,15 +2,19 @@ import type { Timestamp } from "../lib/clock.ts";
 import { endOf, MAX_POLL_GAP_MS, STORE_EVERY_MS, type History } from "./history.ts";
 import type { ConditionPeriod, Period } from "./incident.ts";
 
+/** The time of the last poll if the cluster is not watched any more; undefined while it is. */
+export function watchedUntil(seenAt: Timestamp, now: Timestamp): Timestamp | undefined {
+  return now - seenAt > MAX_POLL_GAP_MS + STORE_EVERY_MS ? seenAt : undefined;
+}
+
 /** The recorded conditions over all time. What was not watched is Unknown. */
 export function completeConditions({ conditions, seenAt }: History, now: Timestamp): readonly ConditionPeriod[] {
-  const watchedUntil = now - seenAt > MAX_POLL_GAP_MS + STORE_EVERY_MS ? seenAt : undefined;
   const starts: ConditionPeriod[] = [{ from: 0, condition: "Unknown" }];
   const begin = (period: ConditionPeriod): void => {
     while ((starts.at(-1)?.from ?? -Infinity) >= period.from) starts.pop();
     if (starts.at(-1)?.condition !== period.condition) starts.push(period);
   };
-  for (const { from, to = watchedUntil, condition } of conditions) {
+  for (const { from, to = watchedUntil(seenAt, now), condition } of conditions) {
     begin({ from, condition });
     // A single poll counts too.
     if (to !== undefined) begin({ from: Math.max(to, from + 1), condition: "Unknown" });

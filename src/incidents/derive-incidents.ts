@@ -4,20 +4,20 @@ import type { Timestamp } from "../lib/clock.ts";
 import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { conditionsDuring, firstSeenUp } from "./conditions.ts";
-import { findSpans, isLasting, QUIET_MS, spanAt, type ClusterRecord, type Span } from "./find-spans.ts";
+import { findSpans, isLasting, QUIET_MS, spanAt, type ClusterRecord, type HasPassed, type Span } from "./find-spans.ts";
 import { DAY_MS, endOf, type RecordedAlert } from "./history.ts";
 import type { Incident, Period } from "./incident.ts";
 
 /** A cluster's incidents, oldest first, with their log text. Each problem, alert and run is in at most one. */
-export function deriveIncidents(cluster: string, record: ClusterRecord, now: Timestamp): readonly Incident[] {
-  const spans = findSpans(record, now);
+export function deriveIncidents(cluster: string, record: ClusterRecord, hasPassed: HasPassed): readonly Incident[] {
+  const spans = findSpans(record, hasPassed);
   // A warning just before, or the upgrade during which a node died.
   const spanOf = (period: Period, leadMs: number): Span | undefined =>
     spanAt(spans, period.from) ??
     spans.find(({ from }) => from > period.from && from <= Math.min(endOf(period), period.from + leadMs));
   const problems = Map.groupBy(
     record.problems.filter(
-      (each) => each.isConfirmed || isLasting(each, now) || isAvailabilityProblem(each.name),
+      (each) => each.isConfirmed || isLasting(each, hasPassed) || isAvailabilityProblem(each.name),
     ),
     (each) => spanOf(each, QUIET_MS),
   );
@@ -36,8 +36,8 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, now: Tim
       cluster,
       startedAt: span.from,
       endedAt,
-      state: stateOf(span, record, now),
-      title: titleOf(cluster, own, now),
+      state: stateOf(span, record, hasPassed),
+      title: titleOf(cluster, own, hasPassed),
       worst: WORST_FIRST.find((worst) => own.conditions.some(({ condition }) => condition === worst)) ?? "Unknown",
       cause: own.problems.find(({ cause, from }) => cause !== undefined && from <= span.to)?.cause,
       conditions: own.conditions,
@@ -76,10 +76,10 @@ function periodOf({ summary }: ListedRun): Period {
   return { from: summary.startedAt, to: summary.finishedAt };
 }
 
-function stateOf({ to }: Span, { conditions }: ClusterRecord, now: Timestamp): Incident["state"] {
+function stateOf({ to }: Span, { conditions }: ClusterRecord, hasPassed: HasPassed): Incident["state"] {
   if (to === Infinity) return "open";
   if (firstSeenUp(conditions, to) > to + QUIET_MS) return "unconfirmed";
-  return now - to < QUIET_MS ? "monitoring" : "resolved";
+  return hasPassed(to + QUIET_MS) ? "resolved" : "monitoring";
 }
 
 /** A warning that merely lasted at the same time is not what the incident is about, unless people worked on it. */
@@ -91,13 +91,13 @@ function isRelevant(
 }
 
 /** The outage if there was one, otherwise what began it. */
-function titleOf(cluster: string, { conditions, problems, alerts, runs }: ClusterRecord, now: Timestamp): string {
+function titleOf(cluster: string, { conditions, problems, alerts, runs }: ClusterRecord, hasPassed: HasPassed): string {
   const seal = problems.find(({ name }) => name === SEALED_ON_PURPOSE);
   if (seal !== undefined)
     return `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`;
   const relevant = problems.filter((each) => isRelevant(each, { runs }));
   const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
-  const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, now));
+  const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, hasPassed));
   const problem =
     [...confirmed, ...relevant].find(({ name }) => wasDown && isOutageProblem(name)) ??
     [...confirmed, ...relevant].find(({ lead }) => lead) ??

@@ -13,6 +13,9 @@ export const QUIET_MS = 5 * 60_000;
 /** A cluster's history with complete conditions, and its runs, oldest first, without drills and dry runs. */
 export type ClusterRecord = Omit<History, "seenAt"> & { readonly runs: readonly ListedRun[] };
 
+/** Whether that time has come. A derivation reads the clock only through this, so its caller knows how long it holds. */
+export type HasPassed = (at: Timestamp) => boolean;
+
 /** The time of a sign, or of several that belong together. */
 export type Span = {
   readonly from: Timestamp;
@@ -28,11 +31,11 @@ export type Span = {
 const SEAL = "emergency-seal";
 
 /** The times of a cluster's incidents, oldest first. */
-export function findSpans(record: ClusterRecord, now: Timestamp): readonly Span[] {
+export function findSpans(record: ClusterRecord, hasPassed: HasPassed): readonly Span[] {
   const signs = [
     ...record.problems.filter(({ isAcute }) => isAcute).map(problemSpan),
-    ...record.alerts.filter(({ isAcute }) => isAcute).map((alert) => alertSpan(alert, record, now)),
-    ...record.conditions.filter(({ condition }) => condition === "Down").map((down) => outageSpan(down, now)),
+    ...record.alerts.filter(({ isAcute }) => isAcute).map((alert) => alertSpan(alert, record, hasPassed)),
+    ...record.conditions.filter(({ condition }) => condition === "Down").map((down) => outageSpan(down, hasPassed)),
   ];
   const observed = joinSpans(signs);
   const ofRuns = record.runs.flatMap((run) => runSpan(run, record, spanAt(observed, run.summary.startedAt)) ?? []);
@@ -50,12 +53,12 @@ function toSpan(from: Timestamp, to: Timestamp, joinsForMs = DAY_MS): Span {
 }
 
 /** An outage may pass through several problems, none of which lasts. */
-function outageSpan(down: Period, now: Timestamp): Span {
-  return { ...toSpan(down.from, endOf(down), Infinity), isConfirmed: isLasting(down, now) };
+function outageSpan(down: Period, hasPassed: HasPassed): Span {
+  return { ...toSpan(down.from, endOf(down), Infinity), isConfirmed: isLasting(down, hasPassed) };
 }
 
-export function isLasting({ from, to }: Period, now: Timestamp): boolean {
-  return (to ?? now) - from >= CONFIRMED_MS;
+export function isLasting({ from, to }: Period, hasPassed: HasPassed): boolean {
+  return to === undefined ? hasPassed(from + CONFIRMED_MS) : to - from >= CONFIRMED_MS;
 }
 
 function problemSpan(problem: RecordedProblem): Span {
@@ -66,8 +69,12 @@ function problemSpan(problem: RecordedProblem): Span {
 }
 
 /** Alertmanager sends no end for an alert that it has silenced or inhibited, but it repeats one that still fires. */
-function alertSpan({ name, from, to, reportedAt }: RecordedAlert, { conditions }: ClusterRecord, now: Timestamp): Span {
-  const end = to ?? (now - reportedAt > 2 * DAY_MS ? reportedAt : Infinity);
+function alertSpan(
+  { name, from, to, reportedAt }: RecordedAlert,
+  { conditions }: ClusterRecord,
+  hasPassed: HasPassed,
+): Span {
+  const end = to ?? (hasPassed(reportedAt + 2 * DAY_MS) ? reportedAt : Infinity);
   return toSpan(from, isDiagnosedAlert(name) ? Math.min(end, firstSeenUp(conditions, from)) : end);
 }
 

@@ -106,12 +106,19 @@ export function toRecords(
   ]);
 }
 
+type StoredHistory = { readonly text: string | undefined; readonly seenAt: Timestamp };
+
+export async function readStoredHistory(records: Pick<RecordStore, "get">, cluster: string): Promise<StoredHistory> {
+  const [text, seenAt] = await Promise.all([records.get(`history:${cluster}`), records.get(`history-seen:${cluster}`)]);
+  return { text, seenAt: Number(seenAt) || 0 };
+}
+
+export function parseHistory({ text, seenAt }: StoredHistory): History {
+  return { ...parseOrEmpty(Periods, text), seenAt };
+}
+
 export async function readHistory(records: Pick<RecordStore, "get">, cluster: string): Promise<History> {
-  const [periods, seenAt] = await Promise.all([
-    records.get(`history:${cluster}`),
-    records.get(`history-seen:${cluster}`),
-  ]);
-  return { ...parseOrEmpty(Periods, periods), seenAt: Number(seenAt) || 0 };
+  return parseHistory(await readStoredHistory(records, cluster));
 }
 
 export async function readEventLog(records: Pick<RecordStore, "get">, cluster: string): Promise<EventLog> {

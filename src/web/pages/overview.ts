@@ -39,7 +39,8 @@ export function overviewPage(content: Overview, reader: Reader): Page {
       ? []
       : { cluster: part.cluster, condition: "Unknown" as const, serves: false, at: reader.now },
   );
-  const cards = clusters.flatMap((each) => incidentCardOf(each, content) ?? []).slice(0, MAX_CARDS);
+  const ongoing = incidents?.ok ? incidents.value.filter(({ state }) => state === "open") : [];
+  const cards = clusters.flatMap((each) => incidentCardOf(each, ongoing, open) ?? []).slice(0, MAX_CARDS);
   const card = (each: ListedCluster): Html =>
     clusterCard(each, reader, {
       hasIncidentCard: cards.some(({ view }) => view === each.view && view.condition !== "Healthy"),
@@ -58,11 +59,13 @@ export function overviewPage(content: Overview, reader: Reader): Page {
 }
 
 /** Undefined if the cluster needs no attention. */
-function incidentCardOf({ view }: ListedCluster, { incidents, open }: Overview): IncidentCard | undefined {
+function incidentCardOf(
+  { view }: ListedCluster,
+  ongoing: readonly Incident[],
+  open: Overview["open"],
+): IncidentCard | undefined {
   const { cluster, condition, serves, next } = view;
-  const incident = incidents?.ok
-    ? incidents.value.find((each) => each.cluster === cluster && each.state === "open")
-    : undefined;
+  const incident = ongoing.find((each) => each.cluster === cluster);
   const isFailing = condition === "Down" || condition === "Degraded" || (!serves && next !== undefined);
   if (incident === undefined && !isFailing) return undefined;
   const isOnIt = ({ run }: LoadedRun): boolean =>

@@ -31,7 +31,13 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
     ...store,
     records: { ...store.records, put },
     runs: {
-      list: async ({ open }) => runs.filter((run) => !open || run.summary.finishedAt === undefined).toReversed(),
+      list: async ({ open, limit }) =>
+        structuredClone(
+          runs
+            .filter((run) => !open || run.summary.finishedAt === undefined)
+            .toReversed()
+            .slice(0, limit),
+        ),
       read: async (id) => runs.filter((run) => run.id === id).map(({ event }) => ({ event })),
     },
   };
@@ -58,7 +64,8 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
         if (!state.isStoreDown) throw error;
       });
   };
-  const incidents = createIncidents({ store: shared, clusters: () => ["prod"], clock, timers: systemTimers });
+  const startReader = () => createIncidents({ store: shared, clusters: () => ["prod"], clock, timers: systemTimers });
+  const incidents = startReader();
   return {
     state,
     store,
@@ -72,6 +79,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
     /** Kills the oldest replica, and starts another. */
     restart: () => void running.splice(0, running.length, ...running.slice(1), startReplica()),
     list: async () => (await incidents.list({ withLogs: true })).toReversed(),
+    listAnew: async () => (await startReader().list({ withLogs: true })).toReversed(),
     /** Returns the function that resolves it. */
     fire: async (alertname, more = {}, key = alertname) => {
       const labels = { alertname, vault_cluster: "prod", severity: "critical", ...more };

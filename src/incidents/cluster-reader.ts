@@ -1,0 +1,160 @@
+import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import type { AlertStore, ListedRun, RecordStore, RunStore } from "../runs/runner/ports.ts";
+import { mergeAlertPeriods } from "./alert-periods.ts";
+import { completeConditions, watchedUntil } from "./conditions.ts";
+import { deriveIncidents } from "./derive-incidents.ts";
+import type { HasPassed } from "./find-spans.ts";
+import { parseHistory, readStoredHistory, type History, type RecordedAlert } from "./history.ts";
+import type { ConditionPeriod, Incident } from "./incident.ts";
+
+export type ClusterReaderOptions = {
+  readonly store: {
+    readonly runs: Pick<RunStore, "list" | "read">;
+    readonly alerts: Pick<AlertStore, "list">;
+    readonly records: Pick<RecordStore, "get">;
+  };
+  readonly clock: Clock;
+  readonly timers: Timers;
+};
+
+/** A cluster's conditions over all time, and its incidents, oldest first. */
+export type ClusterIncidents = {
+  readonly conditions: readonly ConditionPeriod[];
+  readonly incidents: readonly Incident[];
+  readonly withoutLogs: readonly Incident[];
+};
+
+type CachedHistory = Pick<History, "problems" | "alerts"> & {
+  readonly text: string | undefined;
+  readonly watchedUntil: Timestamp | undefined;
+  readonly conditions: readonly ConditionPeriod[];
+};
+
+/** `key` stands for the runs and the stored alerts. */
+type CachedIncidents = ClusterIncidents & {
+  readonly history: CachedHistory;
+  readonly key: string;
+  readonly derivedAt: Timestamp;
+  readonly expiresAt: Timestamp;
+};
+
+/** For each cluster. An older run belongs to no incident. */
+const MAX_RUNS = 1000;
+
+/** The key does not show that an old run was pruned. */
+const MAX_AGE_MS = 10 * 60_000;
+
+/** Derives a cluster's incidents again only if its history, runs or alerts have changed, or if time has changed them. */
+export class ClusterReader {
+  readonly #options: ClusterReaderOptions;
+  readonly #histories = new Map<string, CachedHistory>();
+  readonly #due = new Map<string, Promise<CachedHistory>>();
+  readonly #incidents = new Map<string, CachedIncidents>();
+  readonly #dryRuns = new Map<string, boolean>();
+
+  constructor(options: ClusterReaderOptions) {
+    this.#options = options;
+  }
+
+  async conditions(cluster: string): Promise<readonly ConditionPeriod[]> {
+    return (await this.#history(cluster)).conditions;
+  }
+
+  /** `alerts` are those that the store has for this cluster. */
+  async incidents(cluster: string, alerts: readonly RecordedAlert[] = []): Promise<ClusterIncidents> {
+    const { store, clock } = this.#options;
+    const history = await this.#history(cluster);
+    // A finished run does not change, so the newest run and the open ones stand for all.
+    const newest = await store.runs.list({ cluster, limit: 1 });
+    const key = JSON.stringify([newest, await store.runs.list({ cluster, open: true, limit: MAX_RUNS }), alerts]);
+    const cached = this.#incidents.get(cluster);
+    const now = clock.now();
+    if (cached?.history === history && cached.key === key && cached.derivedAt <= now && now < cached.expiresAt)
+      return cached;
+    const derived = { ...(await this.#derive(cluster, history, alerts, now)), history, key, derivedAt: now };
+    this.#incidents.set(cluster, derived);
+    return derived;
+  }
+
+  /** Forgets the other clusters: a link can name any, and a reload can remove one. */
+  keepOnly(clusters: readonly string[]): void {
+    for (const cache of [this.#histories, this.#incidents])
+      for (const cluster of cache.keys()) if (!clusters.includes(cluster)) cache.delete(cluster);
+  }
+
+  /** The result expires at the first future time that the derivation has asked about. */
+  async #derive(
+    cluster: string,
+    { problems, conditions, alerts: recorded }: CachedHistory,
+    stored: readonly RecordedAlert[],
+    now: Timestamp,
+  ): Promise<ClusterIncidents & Pick<CachedIncidents, "expiresAt">> {
+    const record = {
+      problems,
+      conditions,
+      alerts: mergeAlertPeriods(recorded, stored),
+      runs: await this.#runs(cluster),
+    };
+    let expiresAt = now + MAX_AGE_MS;
+    const hasPassed: HasPassed = (at) => {
+      if (at > now) expiresAt = Math.min(expiresAt, at);
+      return at <= now;
+    };
+    const incidents = deriveIncidents(cluster, record, hasPassed);
+    const withoutLogs = incidents.map((each) => (each.cause === undefined ? each : { ...each, cause: undefined }));
+    return { conditions, incidents, withoutLogs, expiresAt };
+  }
+
+  /**
+   * Lets scrapes through first: SQLite is synchronous, so many clusters would be read without a pause. Callers that
+   * arrive during that pause share the read.
+   */
+  async #history(cluster: string): Promise<CachedHistory> {
+    const due =
+      this.#due.get(cluster) ??
+      wait(0, this.#options.timers).then(async () => {
+        this.#due.delete(cluster);
+        return await this.#readHistory(cluster);
+      });
+    this.#due.set(cluster, due);
+    return await due;
+  }
+
+  async #readHistory(cluster: string): Promise<CachedHistory> {
+    const { store, clock } = this.#options;
+    const stored = await readStoredHistory(store.records, cluster);
+    const now = clock.now();
+    const source = { text: stored.text, watchedUntil: watchedUntil(stored.seenAt, now) };
+    const cached = this.#histories.get(cluster);
+    if (cached !== undefined && cached.text === source.text && cached.watchedUntil === source.watchedUntil)
+      return cached;
+    const parsed = parseHistory(stored);
+    const history = { ...parsed, ...source, conditions: completeConditions(parsed, now) };
+    this.#histories.set(cluster, history);
+    return history;
+  }
+
+  /** Oldest first, without drills and dry runs. */
+  async #runs(cluster: string): Promise<readonly ListedRun[]> {
+    const runs: ListedRun[] = [];
+    const listed = await this.#options.store.runs.list({ cluster, limit: MAX_RUNS });
+    for (const run of listed.toReversed()) if (await this.#isReal(run)) runs.push(run);
+    return runs;
+  }
+
+  /** The summary shows a dry run only once it has reached its end. */
+  async #isReal({ id, summary: { drill, state } }: ListedRun): Promise<boolean> {
+    if (drill || state === "planned") return false;
+    if (state !== "resolved" && !this.#dryRuns.has(id))
+      this.#dryRuns.set(id, (await readStart(this.#options.store.runs, id).catch(() => undefined))?.dryRun === true);
+    return this.#dryRuns.get(id) !== true;
+  }
+}
+
+export async function readStart(
+  runs: Pick<RunStore, "read">,
+  id: string,
+): Promise<{ readonly cluster: string; readonly dryRun?: boolean } | undefined> {
+  const [first] = await runs.read(id);
+  return first?.event.type === "RunStarted" ? first.event : undefined;
+}
