@@ -8,6 +8,14 @@ export type LockTime = { readonly at: Timestamp; readonly ttlMs: number };
 /** A lock that was taken. Each new holder gets a higher epoch, so the store can refuse an earlier holder. */
 export type LockHold = { readonly name: string; readonly epoch: number };
 
+/** The store has refused a write, because another replica has taken the lock that the write was made under. */
+export class LockLostError extends Error {
+  constructor({ name }: LockHold) {
+    super(`cannot write under the lock ${name}: another replica has taken it; take the lock again`);
+    this.name = "LockLostError";
+  }
+}
+
 /**
  * Lets one replica at a time do a job. Each store implements it. The methods throw `FailureError` when the store does
  * not respond; it is then unknown who holds the lock.

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import type { LockHold } from "../../lib/timed-lock.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { PersonCommand, RefusalCode } from "../engine/commands.ts";
 import type { RunEvent } from "../engine/events.ts";
@@ -37,9 +38,15 @@ export type RunFilter = {
 export type RunStore = {
   /**
    * Appends durably and atomically if the run has exactly `expected` events; otherwise throws `ConcurrencyError`. A
-   * `RunFinished` closes the run and releases its lock in the same transaction.
+   * `RunFinished` closes the run and releases its lock in the same transaction. For a new run, `expected` can be a
+   * timed lock instead of 0; this then throws `LockLostError` if another replica has taken that lock since.
    */
-  readonly append: (runId: string, expected: number, events: readonly RunEvent[], summary: RunSummary) => Promise<void>;
+  readonly append: (
+    runId: string,
+    expected: number | LockHold,
+    events: readonly RunEvent[],
+    summary: RunSummary,
+  ) => Promise<void>;
   /** Reads a run's events in order, all or from a sequence on; empty when there is no such run. */
   readonly read: (runId: string, from?: number) => Promise<readonly StoredEvent[]>;
   /** Lists runs, newest first. */

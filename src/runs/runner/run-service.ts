@@ -5,7 +5,7 @@ import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { siteOf, type Site } from "../../lib/site.ts";
-import type { TimedLock } from "../../lib/timed-lock.ts";
+import type { LockHold, TimedLock } from "../../lib/timed-lock.ts";
 import { NOBODY, type Role } from "../../people/access/person.ts";
 import { whyMissing, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { mayReadProduct } from "../../runbook/expression/built-ins.ts";
@@ -74,8 +74,8 @@ export function createRunService(deps: RunServiceDeps): RunningService {
     for (const listener of listeners) listener(runId);
   };
   const driver = createDriver({ ...deps, timeline, mutex: createKeyedMutex(), changed });
-  const dispatch = async (runId: string, command: RunCommand): Promise<RunResponse> => {
-    const dispatched = await timeline.dispatch(runId, command).catch(refuseIfUnusable);
+  const dispatch = async (runId: string, command: RunCommand, hold?: LockHold): Promise<RunResponse> => {
+    const dispatched = await timeline.dispatch(runId, command, hold).catch(refuseIfUnusable);
     if (dispatched.ok && dispatched.appended > 0) driver.wake(runId);
     return toRunResponse(runId, dispatched);
   };
@@ -117,7 +117,7 @@ export function createRunService(deps: RunServiceDeps): RunningService {
   };
 }
 
-type Dispatch = (runId: string, command: RunCommand) => Promise<RunResponse>;
+type Dispatch = (runId: string, command: RunCommand, hold?: LockHold) => Promise<RunResponse>;
 
 async function start(
   request: StartRequest,
@@ -152,7 +152,7 @@ async function start(
     team: deps.team?.(),
     at: deps.clock.now(),
   });
-  return await guard({ ...request, cluster: resolved.cluster }, async () => await dispatch(runId, command()));
+  return await guard({ ...request, cluster: resolved.cluster }, async (hold) => await dispatch(runId, command(), hold));
 }
 
 /** Slack waits 3 s for the response to a form that starts a run. A cluster that has responded once is not queried again. */

@@ -1,7 +1,6 @@
 import { wait, type Clock, type Timers } from "../../lib/clock.ts";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
-import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
-import type { LockHold, TimedLock } from "../../lib/timed-lock.ts";
+import { LockLostError, type LockHold, type TimedLock } from "../../lib/timed-lock.ts";
 import { covers } from "../../people/access/person.ts";
 import { describeOpenRun, findSameWork } from "../engine/same-work.ts";
 import type { RunResponse, RunService, StartRequest } from "./ports.ts";
@@ -13,59 +12,68 @@ type StartGuardDeps = {
   readonly timers: Timers;
 };
 
-export type StartGuard = (
-  request: StartRequest & { readonly cluster: string },
-  start: () => Promise<RunResponse>,
-) => Promise<RunResponse>;
+type ClusterStart = StartRequest & { readonly cluster: string };
 
-/**
- * The longest that a replica which died during a start delays the next start of the same work. A first start compiles
- * its runbook, which takes many seconds on a busy host, and no timer could renew the lock meanwhile.
- */
-const LOCK_MS = 30_000;
-/** A script starts in any case, and waits only to be told of the other run. */
-const SCRIPT_WAIT_MS = 5000;
+/** Passes `hold` to the store with the run's first events. */
+type Start = (hold?: LockHold) => Promise<RunResponse>;
+
+export type StartGuard = (request: ClusterStart, start: Start) => Promise<RunResponse>;
+
+/** How long a start that hangs, or whose replica died, delays the next start on its cluster. */
+const LOCK_MS = 5000;
 const RETRY_MS = 50;
 const MAX_RUNS = 200;
 
-/** Makes the search for an open run and the start one step, across replicas. Other work has another lock. */
+/**
+ * Makes the search for an open run and the start one step, across replicas. The store refuses a start that has lost
+ * its lock, and that start searches again. One lock covers a cluster, because different runbooks can do the same work.
+ */
 export function createStartGuard(deps: StartGuardDeps): StartGuard {
   const mutex = createKeyedMutex();
-  const startUnlessOpen: StartGuard = async (request, start) => {
-    const open = findSameWork(await deps.list({ open: true, cluster: request.cluster, limit: MAX_RUNS }), request);
-    if (open === undefined) return await start();
-    const alreadyOpen = { runId: open.id, says: describeOpenRun(open, deps.clock.now()) };
-    if (request.unlessOpen === true && request.besides !== open.id)
-      return { ok: false, code: "not-now", why: alreadyOpen.says, alreadyOpen };
-    const response = await start();
-    return response.ok ? { ...response, alreadyOpen } : response;
-  };
   return async (request, start) => {
-    const { cluster, runbook, dryRun, by } = request;
     // The engine refuses a person without the role, who must learn nothing of other runs.
-    if (dryRun === true || !covers(by.role, "responder")) return await start();
-    const name = `start:${cluster}:${RECOVERY_RUNBOOKS.has(runbook) ? RECOVERY_RUNBOOK : runbook}`;
-    return await mutex.run(name, async () => {
-      const hold = await acquire(name, request.unlessOpen === true ? LOCK_MS : SCRIPT_WAIT_MS, deps);
-      try {
-        return await startUnlessOpen(request, start);
-      } finally {
-        // It expires by itself, and the run has started.
-        if (hold !== undefined) await deps.timedLock?.release(hold).catch(() => {});
-      }
-    });
+    if (request.dryRun === true || !covers(request.by.role, "responder")) return await start();
+    return await mutex.run(request.cluster, async () => await startUnderLock(request, start, deps));
   };
 }
 
-/** Undefined if the lock stays taken: a second run is better than none. */
+async function startUnderLock(request: ClusterStart, start: Start, deps: StartGuardDeps): Promise<RunResponse> {
+  // The lock lasts longer at each try, so that two slow replicas do not take it from each other for ever.
+  for (let ttlMs = LOCK_MS; ; ttlMs *= 2) {
+    const hold = await acquire(`start:${request.cluster}`, ttlMs, deps);
+    try {
+      return await startUnlessOpen(request, async () => await start(hold), deps);
+    } catch (error) {
+      if (!(error instanceof LockLostError)) throw error;
+    } finally {
+      // It expires by itself, and the run may have started.
+      if (hold !== undefined) await deps.timedLock?.release(hold).catch(() => {});
+    }
+  }
+}
+
+async function startUnlessOpen(request: ClusterStart, start: Start, deps: StartGuardDeps): Promise<RunResponse> {
+  const open = findSameWork(await deps.list({ open: true, cluster: request.cluster, limit: MAX_RUNS }), request);
+  if (open === undefined) return await start();
+  const alreadyOpen = { runId: open.id, says: describeOpenRun(open, deps.clock.now()) };
+  if (request.unlessOpen === true && request.besides !== open.id)
+    return { ok: false, code: "not-now", why: alreadyOpen.says, alreadyOpen };
+  const response = await start();
+  return response.ok ? { ...response, alreadyOpen } : response;
+}
+
+/** The longest wait for the lock. It is reached if the lock was taken by a clock that ran far ahead. */
+const MAX_WAIT_MS = 60_000;
+
+/** Undefined if the lock stays taken: a start must never become impossible. */
 async function acquire(
   name: string,
-  maxWaitMs: number,
+  ttlMs: number,
   { timedLock, clock, timers }: StartGuardDeps,
 ): Promise<LockHold | undefined> {
   if (timedLock === undefined) return undefined;
-  for (let waitedMs = 0; waitedMs <= maxWaitMs; waitedMs += RETRY_MS) {
-    const hold = await timedLock.acquire(name, { at: clock.now(), ttlMs: LOCK_MS });
+  for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS; waitedMs += RETRY_MS) {
+    const hold = await timedLock.acquire(name, { at: clock.now(), ttlMs });
     if (hold !== undefined) return hold;
     await wait(RETRY_MS, timers);
   }

@@ -1,5 +1,6 @@
 import { setNewest } from "../../lib/cache.ts";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
+import type { LockHold } from "../../lib/timed-lock.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { RefusalCode, RunCommand } from "../engine/commands.ts";
 import { ConcurrencyError } from "../engine/concurrency-error.ts";
@@ -33,7 +34,7 @@ type IncludedRunbooks = OpenRun["included"];
 /** `dispatch` loads the run, decides and appends, and retries if another instance appended first. */
 export type Timeline = {
   readonly load: (runId: string) => Promise<LoadedRun | undefined>;
-  readonly dispatch: (runId: string, command: RunCommand) => Promise<DispatchResult>;
+  readonly dispatch: (runId: string, command: RunCommand, hold?: LockHold) => Promise<DispatchResult>;
 };
 
 type TimelineDeps = {
@@ -57,8 +58,8 @@ export function createTimeline({ store, compile, appended = () => {} }: Timeline
   const load = createLoader(store);
   return {
     load,
-    dispatch: async (runId, command) =>
-      await mutex.run(runId, async () => await dispatch({ store, load, programOf, appended }, runId, command)),
+    dispatch: async (runId, command, hold) =>
+      await mutex.run(runId, async () => await dispatch({ store, load, programOf, appended }, runId, command, hold)),
   };
 }
 
@@ -75,7 +76,7 @@ type Deps = {
   readonly appended: (appended: AppendedEvents) => void;
 };
 
-async function dispatch(deps: Deps, runId: string, command: RunCommand): Promise<DispatchResult> {
+async function dispatch(deps: Deps, runId: string, command: RunCommand, hold?: LockHold): Promise<DispatchResult> {
   const { store, load, programOf, appended } = deps;
   for (let tries = 1; ; tries++) {
     const loaded = await load(runId);
@@ -88,7 +89,7 @@ async function dispatch(deps: Deps, runId: string, command: RunCommand): Promise
     const after = replay(events, before);
     if (events.length === 0 || after.status === "none") return { ok: true, appended: 0 };
     try {
-      await store.append(runId, loaded?.version ?? 0, events, summarize(after));
+      await store.append(runId, loaded?.version ?? hold ?? 0, events, summarize(after));
       appended({ before, events, after });
       return { ok: true, appended: events.length, ...warningOf(decision) };
     } catch (error) {

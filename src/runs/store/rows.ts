@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
+import type { LockHold } from "../../lib/timed-lock.ts";
 import type { AlertGroup, ListedRun, Outbox, OutboxItem, RunSummary, SentMessage } from "../runner/ports.ts";
 import { sha256 } from "./chain.ts";
 
@@ -183,3 +184,8 @@ export type Row = Readonly<Record<string, string | number | boolean | null>>;
 
 /** Rows on their way between the two databases. */
 export type RowPage = { readonly table: string; readonly rows: readonly Row[] };
+
+/** What `RunStore.append` demands: the run's number of events, and the timed lock of a new run. */
+export function appendCondition(expected: number | LockHold): { readonly expected: number; readonly hold?: LockHold } {
+  return typeof expected === "number" ? { expected } : { expected: 0, hold: expected };
+}

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { z } from "zod";
+import { LockLostError, type LockHold } from "../../../lib/timed-lock.ts";
 import { ConcurrencyError } from "../../engine/concurrency-error.ts";
 import type { RunEvent } from "../../engine/events.ts";
 import type { RunFilter, RunStore, RunSummary } from "../../runner/ports.ts";
 import { CHAIN_START, firstBreak, readEvent, sharedParts, writeEvent } from "../chain.ts";
-import { columnsOf, EntryRow, LISTED_COLUMNS, ListedRunRow, SUMMARY_COLUMNS } from "../rows.ts";
+import { appendCondition, columnsOf, EntryRow, LISTED_COLUMNS, ListedRunRow, SUMMARY_COLUMNS } from "../rows.ts";
 import type { Statement } from "./database.ts";
 import type { PostgresOutboxDeps } from "./notifications.ts";
 
@@ -15,9 +16,11 @@ const Head = z.object({ version: z.number().nullable(), head: z.string().nullabl
 export function createPostgresRuns({ database, instance, notifier }: PostgresOutboxDeps): Omit<RunStore, "watch"> {
   const { where } = database;
   return {
-    async append(runId, expected, events, summary) {
-      const statement = appendStatement({ runId, expected, events, summary, instance });
+    async append(runId, condition, events, summary) {
+      const { expected, hold } = appendCondition(condition);
+      const statement = appendStatement({ runId, expected, events, summary, instance, hold });
       const [row] = await database.execute({ what: `append to run ${runId}`, again: "settle" }, statement);
+      if (hold !== undefined && row === undefined) throw new LockLostError(hold);
       const { appended, version } = Appended.parse(row);
       if (!appended) throw new ConcurrencyError(runId, expected, version);
       if (events.length > 0) notifier.notify();
@@ -63,21 +66,32 @@ type Append = {
   readonly events: readonly RunEvent[];
   readonly summary: RunSummary;
   readonly instance: string;
+  readonly hold: LockHold | undefined;
 };
 
 /** Safe to retry: its random id lets the database recognize an append that it has already made. */
-function appendStatement({ runId, expected, events, summary, instance }: Append): Statement {
+function appendStatement({ runId, expected, events, summary, instance, hold }: Append): Statement {
   const closes = events.some((event) => event.type === "RunFinished");
   const named = [runId, expected, randomUUID(), instance, events.map(writeEvent), closes];
   const columns = columnsOf(summary);
   const summed = SUMMARY_COLUMNS.map((column) => columns[column]);
-  return {
-    text: `SELECT appended, version FROM sealwatch.append(${PLACEHOLDERS})`,
-    values: [...named, ...summed, events.at(-1)?.at, sharedParts(events)],
-  };
+  const values = [...named, ...summed, events.at(-1)?.at, sharedParts(events)];
+  return hold === undefined
+    ? { text: APPEND, values }
+    : { text: APPEND_UNDER_LOCK, values: [...values, hold.name, hold.epoch] };
 }
 
-const PLACEHOLDERS = Array.from({ length: 8 + SUMMARY_COLUMNS.length }, (_, index) => `$${index + 1}`).join(", ");
+const PARAMETERS = 8 + SUMMARY_COLUMNS.length;
+const PLACEHOLDERS = Array.from({ length: PARAMETERS }, (_, index) => `$${index + 1}`).join(", ");
+const APPEND = `SELECT appended, version FROM sealwatch.append(${PLACEHOLDERS})`;
+
+/**
+ * `FOR SHARE` makes the lock's next holder wait for the commit. A run that exists passes without the lock, so that a
+ * retry still recognizes its own append.
+ */
+const APPEND_UNDER_LOCK = `${APPEND}
+  WHERE EXISTS (SELECT FROM sealwatch.walk_locks WHERE name = $${PARAMETERS + 1} AND epoch = $${PARAMETERS + 2} FOR SHARE)
+     OR EXISTS (SELECT FROM sealwatch.runs WHERE id = $1)`;
 
 function listStatement({ limit, open, cluster, runbook }: RunFilter): Statement {
   const given = Object.entries({ open, cluster, runbook }).filter(([, value]) => value !== undefined);

@@ -1,5 +1,6 @@
 import type { StatementSync } from "node:sqlite";
 import { z } from "zod";
+import { LockLostError } from "../../../lib/timed-lock.ts";
 import { ConcurrencyError } from "../../engine/concurrency-error.ts";
 import type { RunFilter, RunStore } from "../../runner/ports.ts";
 import {
@@ -15,7 +16,15 @@ import {
   type ChainEntry,
   type ChainHead,
 } from "../chain.ts";
-import { columnsOf, EntryRow, LISTED_COLUMNS, ListedRunRow, runSubject, SUMMARY_COLUMNS } from "../rows.ts";
+import {
+  appendCondition,
+  columnsOf,
+  EntryRow,
+  LISTED_COLUMNS,
+  ListedRunRow,
+  runSubject,
+  SUMMARY_COLUMNS,
+} from "../rows.ts";
 import type { Notifier } from "../store.ts";
 import { attempt, transact, type Database } from "./database.ts";
 import { prepareNote } from "./notifications.ts";
@@ -40,7 +49,8 @@ export function createSqliteRuns(database: Database, notifier: Notifier): RunSto
       return { ...entry, text: expand(entry.text, partOf) };
     });
   return {
-    async append(runId, expected, events, summary) {
+    async append(runId, condition, events, summary) {
+      const { expected, hold } = appendCondition(condition);
       const texts = events.map(writeEvent);
       const parts = sharedParts(events);
       const lastEvent = events.at(-1);
@@ -48,6 +58,7 @@ export function createSqliteRuns(database: Database, notifier: Notifier): RunSto
       transact(database, `append to run ${runId}`, () => {
         const held = readHead(runId);
         if (held.version !== expected) throw new ConcurrencyError(runId, expected, held.version);
+        if (hold !== undefined && sql.timedLock.get(hold.name, hold.epoch) === undefined) throw new LockLostError(hold);
         const entries = extendChain(runId, held, texts);
         const last = entries.at(-1);
         if (last === undefined || lastEvent === undefined) return;
@@ -94,6 +105,7 @@ function prepareStatements({ sqlite }: Database) {
        ${SUMMARY_COLUMNS.map((column) => `${column} = excluded.${column}`).join(", ")}`,
     ),
     insertEvent: sqlite.prepare("INSERT INTO events (run_id, sequence, text, hash) VALUES (?, ?, ?, ?)"),
+    timedLock: sqlite.prepare("SELECT 1 FROM walk_locks WHERE name = ? AND epoch = ?"),
     giveBackLocks: sqlite.prepare("DELETE FROM cluster_locks WHERE run_id = ?"),
   };
 }

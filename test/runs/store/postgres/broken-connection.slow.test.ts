@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "@jest/globals";
 import type { Timers } from "../../../../src/lib/clock.ts";
+import { LockLostError, type LockHold } from "../../../../src/lib/timed-lock.ts";
 import { ConcurrencyError } from "../../../../src/runs/engine/concurrency-error.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 import { describeWith } from "../../../support/real.ts";
@@ -51,6 +52,15 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     expect(await texts()).toEqual(["one", "two", "three"]);
     expect(await other.runs.verify("R1")).toBeUndefined();
     await store.runs.append("R1", 3, [finished()], finishedSummary());
+  });
+
+  it("recognizes a new run that it has stored, although another replica has taken the lock since", async () => {
+    const hold = (await store.timedLock.acquire("start:prod", { at: 0, ttlMs: 0 })) as LockHold;
+    const meanwhile = async () => void (await other.timedLock.acquire("start:prod", { at: 0, ttlMs: 0 }));
+    proxy.cut({ ...APPEND, of: "answer", meanwhile });
+    await store.runs.append("R2", hold, [said("one")], summary());
+    expect(await other.runs.read("R2")).toHaveLength(1);
+    await expect(store.runs.append("R3", hold, [said("one")], summary())).rejects.toBeInstanceOf(LockLostError);
   });
 
   it("lets whoever was first meanwhile win, and says so", async () => {
