@@ -5,7 +5,7 @@ import { suggestion } from "../lib/nearest.ts";
 import { whyMissing } from "../runbook/broken-runbook.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
 import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
-import { resolveInputs } from "../runs/runner/run-service.ts";
+import { resolveInputs } from "../runs/runner/resolve-inputs.ts";
 import { abortUnattended, startIfDue, type RunSchedule, type SchedulerDeps } from "../runs/runner/scheduler.ts";
 import { createScheduleMemory } from "../runs/store/schedule-memory.ts";
 import type { ServerContext } from "./start-server.ts";

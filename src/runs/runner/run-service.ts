@@ -3,21 +3,20 @@ import { toFailure } from "../../lib/failure.ts";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { findSecret } from "../../lib/secret.ts";
 import { siteOf, type Site } from "../../lib/site.ts";
 import type { LockHold, TimedLock } from "../../lib/timed-lock.ts";
 import { NOBODY, type Role } from "../../people/access/person.ts";
 import { whyMissing, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { mayReadProduct } from "../../runbook/expression/built-ins.ts";
-import { inputDefault, readInputText, type ValueReading } from "../../runbook/input-value.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { Input } from "../../runbook/input-schema.ts";
 import type { RunCommand } from "../engine/commands.ts";
 import { replay } from "../engine/evolve.ts";
-import type { Values } from "../engine/run.ts";
+import { createAlertRuns } from "./alert-runs.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
-import type { LoadedRun, RunResponse, RunRequest, RunService, RunStore, StartRequest } from "./ports.ts";
+import type { LoadedRun, RunResponse, RunRequest, RunService, StartRequest } from "./ports.ts";
+import { refuseSecrets, textsOf } from "./refuse-secrets.ts";
+import { resolveInputs } from "./resolve-inputs.ts";
 import { createStartGuard, type StartGuard } from "./start-guard.ts";
 import { toRunResponse, createTimeline, type AppendedEvents, type CompileRun, type Timeline } from "./timeline.ts";
 
@@ -172,29 +171,6 @@ function whyNone(id: string, { catalog, files }: RunServiceDeps): string {
   return whyMissing(id, files) ?? `there is no runbook "${id}"${suggestion(id, [...catalog().keys()])}`;
 }
 
-/** What people type is stored forever, so a pasted secret is refused here, for every interface, and never echoed. */
-function refuseSecrets(texts: readonly string[]): RunResponse | undefined {
-  const kind = texts.map(findSecret).find((found) => found !== undefined);
-  if (kind === undefined) return undefined;
-  const why = `this looks like a ${kind}: it was not stored; treat it as leaked and rotate it now`;
-  return { ok: false, why, code: "secret" };
-}
-
-function textsOf(request: RunRequest): readonly string[] {
-  switch (request.type) {
-    case "approve":
-      return [request.phrase ?? "", request.breakGlass?.reason ?? ""];
-    case "answer":
-      return [request.value];
-    case "note":
-      return [request.text];
-    case "attach":
-      return [request.name, request.text ?? ""];
-    default:
-      return "reason" in request && request.reason !== undefined ? [request.reason] : [];
-  }
-}
-
 async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunResponse> {
   const why = request.type === "call-help" ? whyUnreachable(request, deps) : undefined;
   if (why !== undefined) return { ok: false, why, code: "inputs" };
@@ -245,104 +221,4 @@ async function loadAll(timeline: Timeline, logger: Logger, ids: readonly string[
     }),
   );
   return loaded.filter((run) => run !== undefined);
-}
-
-type KnownCluster = {
-  readonly nodes: readonly { readonly name: string }[];
-  readonly oneAddress?: { readonly survey: () => { readonly size: number } | undefined } | undefined;
-};
-type KnownClusters = ReadonlyMap<string, KnownCluster>;
-
-type ResolvedInputs =
-  | { readonly ok: true; readonly cluster: string; readonly inputs: Values }
-  | { readonly ok: false; readonly why: string };
-
-/** Checks that the inputs are complete, known and well-typed, and that clusters and nodes are configured. */
-export function resolveInputs(
-  runbook: Runbook,
-  given: Readonly<Record<string, string>>,
-  clusters: KnownClusters,
-): ResolvedInputs {
-  const declared = Object.keys(runbook.inputs);
-  const problems = Object.keys(given)
-    .filter((name) => !declared.includes(name))
-    .map((name) => `unknown input "${name}"${suggestion(name, declared)}`);
-  const inputs: [string, ValueOf][] = [];
-  for (const [name, input] of Object.entries(runbook.inputs)) {
-    const reading = readGiven(input, Object.hasOwn(given, name) ? given[name] : undefined);
-    if (reading.ok) inputs.push([name, reading.value]);
-    else problems.push(`input "${name}" ${reading.why}`);
-  }
-  const values: Values = Object.fromEntries(inputs);
-  const cluster = clusterOf(runbook, values);
-  problems.push(...targetProblems(runbook, values, { clusters, cluster }));
-  if (problems.length > 0 || cluster === undefined)
-    return { ok: false, why: problems.join("; ") || "the runbook has no input of type cluster" };
-  return { ok: true, cluster, inputs: values };
-}
-
-type ValueOf = Values[string];
-
-function readGiven(input: Input, text: string | undefined): ValueReading {
-  if (text !== undefined) return readInputText(input, text);
-  const value = inputDefault(input);
-  if (value !== undefined) return { ok: true, value };
-  return { ok: false, why: `is missing${input.description === undefined ? "" : ` (${input.description})`}` };
-}
-
-function clusterOf(runbook: Runbook, inputs: Values): string | undefined {
-  const name = Object.entries(runbook.inputs).find(([, input]) => input.type === "cluster")?.[0];
-  const value = name !== undefined && Object.hasOwn(inputs, name) ? inputs[name] : undefined;
-  return typeof value === "string" ? value : undefined;
-}
-
-function targetProblems(
-  runbook: Runbook,
-  inputs: Values,
-  { clusters, cluster }: { readonly clusters: KnownClusters; readonly cluster: string | undefined },
-): string[] {
-  return Object.entries(inputs).flatMap(([name, value]) => {
-    const type = runbook.inputs[name]?.type;
-    if (typeof value !== "string") return [];
-    if (type === "cluster" && !clusters.has(value))
-      return [`there is no cluster "${value}"${suggestion(value, [...clusters.keys()])}`];
-    const known = type === "node" ? clusters.get(cluster ?? "") : undefined;
-    if (known === undefined || known.nodes.length === 0 || known.nodes.some((node) => node.name === value)) return [];
-    return [`cluster "${cluster}" has no node "${value}"${unknownNodeHint(value, known)}`];
-  });
-}
-
-/** While a member's address is unknown, the nearest name would be that of a healthy node. */
-function unknownNodeHint(typed: string, { nodes, oneAddress }: KnownCluster): string {
-  const names = nodes.map(({ name }) => name);
-  return (oneAddress?.survey()?.size ?? 0) > names.length
-    ? " with a known address; list the nodes under clusters[].nodes, or start lost-member if it is gone for good"
-    : suggestion(typed, names);
-}
-
-/** Finds the open runs that were started from an alert group. */
-type AlertRuns = { readonly of: (group: string) => Promise<readonly string[]> };
-
-/** `load` leaves out runs that cannot be read. */
-type AlertRunsDeps = {
-  readonly store: Pick<RunStore, "list">;
-  readonly load: (ids: readonly string[]) => Promise<readonly LoadedRun[]>;
-};
-
-/** Upper limit for listing open runs. */
-const MAX_OPEN_RUNS = 10_000;
-
-/** Caches each run's group, which never changes, because hundreds of alerts may arrive in a minute. */
-export function createAlertRuns({ store, load }: AlertRunsDeps): AlertRuns {
-  let known = new Map<string, string | undefined>();
-  return {
-    of: async (group) => {
-      const open = (await store.list({ open: true, limit: MAX_OPEN_RUNS })).map(({ id }) => id);
-      const loaded = await load(open.filter((id) => !known.has(id)));
-      const all = new Map([...known, ...loaded.map(({ run }) => [run.id, run.origin.alertGroup] as const)]);
-      // Finished runs are dropped; unreadable ones are retried next time.
-      known = new Map(open.flatMap((id) => (all.has(id) ? [[id, all.get(id)] as const] : [])));
-      return open.filter((id) => known.get(id) === group);
-    },
-  };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ListedRun, LoadedRun } from "../../../src/runs/runner/ports.ts";
-import { createAlertRuns } from "../../../src/runs/runner/run-service.ts";
+import { createAlertRuns } from "../../../src/runs/runner/alert-runs.ts";
 
 /** A store with open runs by group, of which some cannot be read; counts what is loaded. */
 function openRuns(groups: Map<string, string | undefined>, unreadable: Set<string> = new Set()) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { Runbook } from "../../../src/runbook/schema.ts";
-import { resolveInputs } from "../../../src/runs/runner/run-service.ts";
+import { resolveInputs } from "../../../src/runs/runner/resolve-inputs.ts";
 
 const runbook = Runbook.parse({
   id: "sealed-node",
