@@ -3,6 +3,7 @@ import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
+import { createNoteWriter } from "../incidents/read-incidents.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Role } from "../people/access/person.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
@@ -146,6 +147,7 @@ export function openRuns(
     timers: systemTimers,
     logger,
     readRights,
+    addIncidentNote: createNoteWriter({ store, clock: systemClock, timers: systemTimers, ids: systemIds }),
     slack: config.slack,
     team: () => current().access,
     site: (cluster) => current().clusters.find(({ name }) => name === cluster),

@@ -1,6 +1,6 @@
 import type { Clock } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
-import type { Pruning } from "../runs/store/pruning.ts";
+import type { Store } from "../runs/store/store.ts";
 import type { Subsystem } from "./subsystems.ts";
 
 /** SQLite blocks the process while it deletes, so a backlog is spread over the subsystem's checks. */
@@ -10,7 +10,11 @@ const EVERY_MS = 3_600_000;
 type PruningOptions = { readonly afterMs: number; readonly clock: Clock; readonly logger: Logger };
 
 /** Applies `store.pruneAfter`. */
-export function pruningSubsystem(pruning: Pruning, { afterMs, clock, logger }: PruningOptions): Subsystem {
+export function pruningSubsystem(
+  store: Pick<Store, "pruning" | "records">,
+  { afterMs, clock, logger }: PruningOptions,
+): Subsystem {
+  const { pruning } = store;
   let dueAt = 0;
   const check = async (): Promise<void> => {
     if (clock.now() < dueAt) return;
@@ -19,7 +23,10 @@ export function pruningSubsystem(pruning: Pruning, { afterMs, clock, logger }: P
       await pruning.remove(id);
       logger.info("pruned a finished run", { run: id, runbook: summary.runbook, vault_cluster: summary.cluster });
     }
-    if (due.length < RUNS_AT_ONCE) dueAt = clock.now() + EVERY_MS;
+    if (due.length === RUNS_AT_ONCE) return;
+    const { pruneNotes } = await import("../incidents/notes.ts");
+    await pruneNotes(store, clock.now() - afterMs);
+    dueAt = clock.now() + EVERY_MS;
   };
   return { name: "pruning", needs: "store", start: () => {}, check };
 }

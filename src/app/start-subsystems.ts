@@ -41,8 +41,7 @@ export function startSubsystems(options: SubsystemContext): void {
   parts.begin(watchSubsystem(options));
   parts.begin(historySubsystem(options));
   const afterMs = config.store.pruneAfter;
-  if (afterMs !== undefined)
-    parts.begin(pruningSubsystem(store.store.pruning, { afterMs, clock: systemClock, logger }));
+  if (afterMs !== undefined) parts.begin(pruningSubsystem(store.store, { afterMs, clock: systemClock, logger }));
   startScheduler(options);
   syncSnapshotAgents(options);
   startLogs(options);

@@ -24,7 +24,7 @@ export type AnswerArguments = {
   /** Id of the prompt that the user saw. */
   readonly prompt?: string | undefined;
   readonly breakGlass: boolean;
-  /** The words after the run id: an answer's value or a note. */
+  /** The words after the run id: an answer's value. */
   readonly text: string;
 };
 
@@ -120,12 +120,6 @@ export const answerCommands: readonly AnswerCommand[] = [
     takes: "nothing",
     request: (run, by) => ({ type: "assign", runId: run.id, by, to: { id: by.id, name: by.name } }),
   },
-  {
-    name: "note",
-    description: "add a note to the run's timeline",
-    takes: "text",
-    request: (run, by, { text }) => ({ type: "note", runId: run.id, by, text }),
-  },
 ];
 
 /** An approval carries the hash of the plan that was shown, and is valid for that plan only. */
@@ -168,6 +162,7 @@ function gateOf(run: OpenRun | FinishedRun, given: string | undefined): string {
 
 export function addAnswerCommands(program: Command, cli: Cli): void {
   for (const answer of answerCommands) addAnswerCommand(program, cli, answer);
+  addNoteCommand(program, cli);
   addHandOver(program, cli);
   addAttach(program, cli);
 }
@@ -185,7 +180,6 @@ const EXTRA_ARGUMENTS: Readonly<Record<string, string>> = {
   approve: " [gate]",
   reject: " [gate]",
   answer: " [value...]",
-  note: " <text...>",
 };
 
 function addAnswerCommand(program: Command, cli: Cli, answer: AnswerCommand): void {
@@ -276,6 +270,21 @@ async function complete(
 
 function withPrompt(request: RunRequest, prompt: string | undefined): RunRequest {
   return "step" in request && prompt !== undefined ? { ...request, prompt } : request;
+}
+
+function addNoteCommand(program: Command, cli: Cli): void {
+  program
+    .command("note <run> <text...>")
+    .description("add a note to an open run, or to an incident: name the incident, its cluster or a run that has ended")
+    .addOption(configOption(cli.env))
+    .addOption(idTokenOption(cli.env))
+    .addOption(serverOption(cli.env))
+    .addOption(jsonOption())
+    .action(async (name: string, words: readonly string[], { json }: WithConfig, command: Command) => {
+      const { addNote } = await import("./run/add-note.ts");
+      const note = { text: words.join(" "), json };
+      await withAnyTerminal(cli, command, async (terminal) => await addNote(terminal, name, note));
+    });
 }
 
 function addHandOver(program: Command, cli: Cli): void {

@@ -11,7 +11,7 @@ export type ClusterReaderOptions = {
   readonly store: {
     readonly runs: Pick<RunStore, "list" | "read">;
     readonly alerts: Pick<AlertStore, "list">;
-    readonly records: Pick<RecordStore, "get">;
+    readonly records: Pick<RecordStore, "get" | "list">;
   };
   readonly clock: Clock;
   readonly timers: Timers;

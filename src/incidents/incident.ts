@@ -67,9 +67,16 @@ export type TimelineEntry = {
   /** One sentence. Untrusted: render only its backticks, as code. */
   readonly text: string;
   readonly runId?: string;
+  /** The person who did it. */
+  readonly by?: string | undefined;
 };
 
+/** What a person has written, on the incident or on one of its runs. Its text is untrusted. */
+export type IncidentNote = { readonly at: Timestamp; readonly by: string; readonly text: string };
+
 export type IncidentDetails = Incident & {
+  /** Oldest first. */
+  readonly notes: readonly IncidentNote[];
   /** Oldest first. It begins with what happened shortly before the first sign. */
   readonly timeline: readonly TimelineEntry[];
 };

@@ -1,3 +1,6 @@
+import type { Ids } from "../lib/clock.ts";
+import type { AddIncidentNote } from "../runs/runner/incident-note.ts";
+import type { RecordStore } from "../runs/runner/ports.ts";
 import { alertPeriods } from "./alert-periods.ts";
 import { ClusterReader, readStart, type ClusterIncidents, type ClusterReaderOptions } from "./cluster-reader.ts";
 import { conditionsDuring } from "./conditions.ts";
@@ -5,7 +8,8 @@ import { parseIncidentId } from "./derive-incidents.ts";
 import { QUIET_MS } from "./find-spans.ts";
 import { readEventLog } from "./history.ts";
 import type { Audience, Incident, IncidentDetails, Incidents } from "./incident.ts";
-import { runEntries } from "./run-entries.ts";
+import { readNotes, storeNote } from "./notes.ts";
+import { noteEntry, readRun } from "./run-entries.ts";
 import { buildTimeline } from "./timeline.ts";
 
 type IncidentsOptions = ClusterReaderOptions & {
@@ -18,7 +22,7 @@ type IncidentsOptions = ClusterReaderOptions & {
 type Found = Pick<ClusterIncidents, "conditions" | "incidents">;
 
 export function createIncidents(options: IncidentsOptions): Incidents {
-  const { store, clusters, clock, hidesLogs = false } = options;
+  const { store, clusters, hidesLogs = false } = options;
   const reader = new ClusterReader(options);
   const forAudience = ({ withLogs }: Audience): Audience => ({ withLogs: withLogs && !hidesLogs });
   const read = async (names: readonly string[], { withLogs }: Audience): Promise<readonly Found[]> => {
@@ -41,40 +45,68 @@ export function createIncidents(options: IncidentsOptions): Incidents {
         .flatMap(({ incidents }) => incidents)
         .toSorted((left, right) => right.startedAt - left.startedAt),
     get: async (id, audience) => {
-      const named = parseIncidentId(id);
-      const cluster = named?.cluster ?? (await readStart(store.runs, id))?.cluster;
-      const [found] = await read(cluster === undefined ? [] : [cluster], forAudience(audience));
-      const incident = found?.incidents.findLast(({ startedAt, endedAt = clock.now(), runs }) =>
-        named === undefined
-          ? runs.some((run) => run.id === id)
-          : startedAt - QUIET_MS + 1000 < named.at && named.at <= endedAt,
+      const found = await findIncident(
+        options,
+        id,
+        async (cluster) => (await read([cluster], forAudience(audience)))[0],
       );
-      return found && incident && (await withTimeline(store, incident, found, forAudience(audience)));
+      return found && (await withDetails(store, found, forAudience(audience)));
     },
     conditions: async (cluster, since) => conditionsDuring(await reader.conditions(cluster), { from: since }),
   };
 }
 
-async function withTimeline(
+/** Adds notes to incidents. It checks no role and refuses no secret: the run service has done that. */
+export function createNoteWriter(
+  options: ClusterReaderOptions & { readonly store: { readonly records: RecordStore }; readonly ids: Ids },
+): AddIncidentNote {
+  const { store, ids } = options;
+  const read = async (cluster: string): Promise<Found> =>
+    await new ClusterReader(options).incidents(cluster, alertPeriods(await store.alerts.list()).get(cluster));
+  return async (id, note) => {
+    const { incident } = (await findIncident(options, id, read)) ?? {};
+    if (incident !== undefined) await storeNote(store.records, incident, { ...note, id: ids.next("note") });
+    return incident?.id;
+  };
+}
+
+type FoundIncident = Found & { readonly incident: Incident };
+
+/** By its own id, or by the id of one of its runs. */
+async function findIncident(
+  { store, clock }: ClusterReaderOptions,
+  id: string,
+  read: (cluster: string) => Promise<Found | undefined>,
+): Promise<FoundIncident | undefined> {
+  const named = parseIncidentId(id);
+  const cluster = named?.cluster ?? (await readStart(store.runs, id))?.cluster;
+  const found = cluster === undefined ? undefined : await read(cluster);
+  const incident = found?.incidents.findLast(({ startedAt, endedAt = clock.now(), runs }) =>
+    named === undefined
+      ? runs.some((run) => run.id === id)
+      : startedAt - QUIET_MS + 1000 < named.at && named.at <= endedAt,
+  );
+  return found && incident && { ...found, incident };
+}
+
+/** Nothing here is cached, so a new note is seen at once on every replica. */
+async function withDetails(
   store: IncidentsOptions["store"],
-  incident: Incident,
-  { incidents, conditions }: Found,
+  { incident, incidents, conditions }: FoundIncident,
   { withLogs }: Audience,
 ): Promise<IncidentDetails> {
-  const { events } = await readEventLog(store.records, incident.cluster);
-  const ofRuns = await Promise.all(
-    incident.runs.map(async ({ id }) =>
-      runEntries(
-        id,
-        (await store.runs.read(id)).map(({ event }) => event),
-      ),
-    ),
-  );
+  const [{ events }, ownNotes, runs] = await Promise.all([
+    readEventLog(store.records, incident.cluster),
+    readNotes(store.records, incident, incidents),
+    Promise.all(incident.runs.map(async ({ id }) => (await store.runs.read(id)).map(({ event }) => event))),
+  ]);
+  const ofRuns = runs.map(readRun);
   const timeline = buildTimeline(incident, {
     events: events.filter(({ kind }) => withLogs || (kind !== "log" && kind !== "write")),
     conditions,
-    ofRuns: ofRuns.flat(),
+    ofPeople: [...ofRuns.flatMap(({ entries }) => entries), ...ownNotes.map(noteEntry)],
     previousEnd: incidents.findLast(({ endedAt = Infinity }) => endedAt < incident.startedAt)?.endedAt ?? 0,
   });
-  return { ...incident, timeline };
+  const notes = [...ofRuns.flatMap((run) => run.notes), ...ownNotes].toSorted((left, right) => left.at - right.at);
+  return { ...incident, notes, timeline };
 }

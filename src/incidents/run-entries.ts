@@ -7,8 +7,9 @@ import { replay } from "../runs/engine/evolve.ts";
 import { showValue } from "../runs/engine/program.ts";
 import { sealedOutcome } from "../runs/engine/sealed-outcome.ts";
 import { noteKind } from "../runs/engine/stored-annotations.ts";
+import { writtenNotes } from "../runs/screen/catch-up.ts";
 import type { AnyRun } from "../runs/screen/remarks.ts";
-import type { TimelineEntry } from "./incident.ts";
+import type { IncidentNote, TimelineEntry } from "./incident.ts";
 
 /** An event with the step that it is about, or else the one that began last. `title` is as people saw it then. */
 type EventAtStep = {
@@ -39,18 +40,36 @@ export function withSeenEffects(events: readonly RunEvent[]): readonly RunEvent[
   });
 }
 
-/** What a run adds to the timeline. It quotes titles and people, but no result or error: those may have log text. */
-export function runEntries(runId: string, events: readonly RunEvent[]): readonly TimelineEntry[] {
+/** What a run adds to its incident. */
+export function readRun(events: readonly RunEvent[]): {
+  readonly entries: readonly TimelineEntry[];
+  readonly notes: readonly IncidentNote[];
+} {
   const run = replay(events);
-  if (run.status === "none") return [];
+  return run.status === "none"
+    ? { entries: [], notes: [] }
+    : { entries: entriesOf(run, events), notes: writtenNotes(run) };
+}
+
+export function noteEntry({ at, by, text }: IncidentNote): TimelineEntry {
+  return { at, kind: "note", by, text: toSentence(`${by} noted${because(text)}`) };
+}
+
+/** They quote titles and people, but no result or error: those may have log text. */
+function entriesOf(run: AnyRun, events: readonly RunEvent[]): readonly TimelineEntry[] {
   return withSteps(run, withSeenEffects(events)).flatMap(({ event, step, title }, index) => {
     // TypeScript cannot see that the describer and the event have the same type.
     const describe = DESCRIBERS[event.type] as Describe<RunEvent["type"]> | undefined;
     const entry = describe?.(event, { run, step, title: quote(title), previous: events[index - 1] });
     if (entry === undefined) return [];
-    const text = cleanText(entry[1]).replaceAll(/\s+/gu, " ");
-    return [{ at: event.at, kind: entry[0], runId, text: /[.?!]"?$/u.test(text) ? text : `${text}.` }];
+    const by = event.type === "EvidenceAttached" ? event.evidence.by : "by" in event ? event.by : undefined;
+    return [{ at: event.at, kind: entry[0], runId: run.id, by: by?.name, text: toSentence(entry[1]) }];
   });
+}
+
+function toSentence(untrusted: string): string {
+  const text = cleanText(untrusted).replaceAll(/\s+/gu, " ");
+  return /[.?!]"?$/u.test(text) ? text : `${text}.`;
 }
 
 /** The input `reason`, or the answer to a step of that name, also in an included runbook. */

@@ -9,14 +9,15 @@ type TimelineSources = {
   /** The cluster's, over all time. */
   readonly events: readonly ClusterEvent[];
   readonly conditions: readonly ConditionPeriod[];
-  readonly ofRuns: readonly TimelineEntry[];
+  /** The entries of its runs and notes. */
+  readonly ofPeople: readonly TimelineEntry[];
   /** The end of the incident before, whose events are not this one's. */
   readonly previousEnd: Timestamp;
 };
 
 export function buildTimeline(
   incident: Incident,
-  { events, conditions, ofRuns, previousEnd }: TimelineSources,
+  { events, conditions, ofPeople, previousEnd }: TimelineSources,
 ): readonly TimelineEntry[] {
   const { cluster, startedAt, endedAt = Infinity, problems, alerts } = incident;
   const from = Math.max(startedAt - LEAD_TIME_MS, previousEnd + 1);
@@ -35,7 +36,7 @@ export function buildTimeline(
     ...observed.filter(({ at }) => at >= from && at <= endedAt + QUIET_MS),
     ...alertEntries(alerts, "from"),
     ...alertEntries(alerts, "to"),
-    ...ofRuns,
+    ...ofPeople,
   ].toSorted((left, right) => left.at - right.at);
 }
 

@@ -54,6 +54,8 @@ export const ACTIONS = {
   /** The value is the cluster. */
   changes: "sealwatch.cluster.changes",
   postmortem: "sealwatch.run.postmortem",
+  /** The value is a run or an incident. */
+  addNote: "sealwatch.note.open",
   statusUpdate: "sealwatch.incident.status-update",
 } as const;
 
@@ -70,6 +72,7 @@ export const VIEWS = {
   answer: "sealwatch.step.answer",
   breakGlass: "sealwatch.gate.break-glass",
   silence: "sealwatch.silence.make",
+  note: "sealwatch.note.add",
 } as const;
 
 /** Every `block_id` of an input. */
@@ -77,6 +80,7 @@ export const BLOCKS = {
   phrase: "sealwatch.phrase",
   reason: "sealwatch.reason",
   answer: "sealwatch.answer",
+  note: "sealwatch.note",
   /** Slack keeps a selection as long as the block id stays the same, so `part` names what the options depend on. */
   runInput: (name: string, part = ""): string => `sealwatch.input.${name}${part === "" ? "" : `:${part}`}`,
   people: "sealwatch.people",

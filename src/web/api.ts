@@ -124,7 +124,7 @@ function sendIncidents({ signIn, incidents }: ApiOptions): RequestHandler<{ id?:
   };
 }
 
-function sendCatchUp({ signIn, runs, clusters, poll, clock }: ApiOptions): RequestHandler<{ id: string }> {
+function sendCatchUp({ signIn, runs, clusters, poll, incidents, clock }: ApiOptions): RequestHandler<{ id: string }> {
   return async (request, response) => {
     const why = explainDenial(await identify(signIn, request), { verb: "see runs", role: "viewer" });
     if (why !== undefined) return refuse(response, 403, why);
@@ -132,7 +132,8 @@ function sendCatchUp({ signIn, runs, clusters, poll, clock }: ApiOptions): Reque
     if (run === undefined) return refuseUnknownRun(response);
     const cluster = clusters().find(({ name }) => name === run.cluster);
     const facts = cluster && (await poll(cluster).catch(() => undefined));
-    response.json(run.status === "open" ? redactTexts(catchUpOf(run, { facts, now: clock.now() })) : []);
+    const incident = await incidents?.get(run.id, { withLogs: true });
+    response.json(run.status === "open" ? redactTexts(catchUpOf(run, { facts, incident, now: clock.now() })) : []);
   };
 }
 

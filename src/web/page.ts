@@ -59,8 +59,8 @@ export function signInUrl(response: Response): string | undefined {
 
 function renderPage({ title, body, live, refreshSeconds, isWide }: Page, response: Response): Html {
   const version = live?.version !== undefined && html` data-version="${live.version}"`;
-  // Without JavaScript the page reloads itself, unless that would empty a run's form.
-  const reloads = live !== undefined && (live.version === undefined || !body.text.includes("<form"));
+  // Without JavaScript the page reloads itself, unless that would empty a run's form or a note.
+  const reloads = live !== undefined && !body.text.includes(live.version === undefined ? "<textarea" : "<form");
   return html`<!doctype html>
     <html lang="en">
       <head>

@@ -6,7 +6,7 @@ import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { unavailablePage } from "./pages/error-pages.ts";
 import { showChanges } from "./routes/changes.ts";
-import { showIncident, showIncidents } from "./routes/incidents.ts";
+import { handleNoteForm, showIncident, showIncidents } from "./routes/incidents.ts";
 import { showOverview } from "./routes/overview.ts";
 import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
 import { showRunbook, showRunbookSteps, startRun } from "./routes/runbook.ts";
@@ -40,6 +40,7 @@ export function createWebRouter(options: WebOptions): Router {
   if (signIn !== undefined) {
     router.post("/runbooks/:id", ...startRun(web, signIn));
     router.post("/runs/:id", ...handleRunForm(web, signIn));
+    router.post("/incidents/:id", ...handleNoteForm(web, signIn));
     router.use("/sign-in", createSignInRouter({ signIn, clock, logger }));
   }
   router.use(handleFailure(web));

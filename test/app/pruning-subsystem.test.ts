@@ -5,9 +5,12 @@ import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { finishedSummary, finished } from "../runs/store/run-fixtures.ts";
 
 it("prunes a backlog over several checks, and leaves the runs that are too young", async () => {
-  const { runs, pruning } = createMemoryStore();
+  const { runs, pruning, records } = createMemoryStore();
   for (let at = 0; at < 50; at++) await runs.append(`R${at}`, 0, [finished(at)], finishedSummary({ finishedAt: at }));
-  const { check } = pruningSubsystem(pruning, { afterMs: 100, clock: { now: () => 145 }, logger: silentLogger });
+  const { check } = pruningSubsystem(
+    { pruning, records },
+    { afterMs: 100, clock: { now: () => 145 }, logger: silentLogger },
+  );
 
   for (let round = 0; round < 5; round++) await check?.(new AbortController().signal);
 

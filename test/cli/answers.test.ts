@@ -25,7 +25,6 @@ const cases: readonly { name: string; at: readonly RunCommand[]; given?: object;
   { name: "approve", at: toGate, given: { breakGlass: true }, request: { breakGlass: { reason: "why" } } },
   { name: "answer", at: toManual, request: { type: "answer", step: "gone", value: "some words" } },
   { name: "retry", at: [start], request: { type: "retry", step: "peers", reason: "why" } },
-  { name: "note", at: toGate, request: { type: "note", text: "some words" } },
   { name: "take-over", at: toGate, request: { type: "assign", to: { id: "bob", name: "bob" } } },
   { name: "skip", at: toManual, request: { type: "skip", step: "gone", reason: "why" } },
   { name: "mark-done", at: toGate, request: { type: "mark-done", step: "remove", reason: "why" } },

@@ -99,6 +99,7 @@ const PAST: IncidentDetails = {
   problems: [],
   alerts: [],
   runs: [],
+  notes: [],
   timeline: [],
 };
 

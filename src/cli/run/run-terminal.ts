@@ -57,7 +57,13 @@ export async function withRuns(
     begin: core.runs.begin,
     findResponder: async (name) =>
       await findResponder(openPeople({ config: () => config, env, logger: createLogger("warn") }), name),
-    catchUp: async (run) => catchUpOf(run, { facts: await readStatus(core, run.cluster), now: systemClock.now() }),
+    catchUp: async (run) => {
+      const [facts, incident] = await Promise.all([
+        readStatus(core, run.cluster),
+        incidentAccess(core, []).get(run.id),
+      ]);
+      return catchUpOf(run, { facts, incident, now: systemClock.now() });
+    },
     events: async (runId) => (await core.store.runs.read(runId)).map(({ event }) => event),
     exportRun: async (runId, format) =>
       await (await import("../../app/read-export.ts")).readExport({ ...core, config, env }, runId, format, AUDIENCE),

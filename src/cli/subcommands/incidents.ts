@@ -5,7 +5,8 @@ import { statusUpdate } from "../../incidents/status-update.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { plain } from "../../lib/plain-text.ts";
 import { EXIT, table, type Io } from "../io.ts";
-import type { RemoteTerminal, RunAccess } from "../run/run-access.ts";
+import { findIncident } from "../run/find-incident.ts";
+import type { RemoteTerminal } from "../run/run-access.ts";
 import { withRuns, type RunTerminal } from "../run/run-terminal.ts";
 
 export type IncidentsFlags = { readonly json: boolean; readonly postmortem?: true; readonly statusUpdate?: true };
@@ -31,14 +32,6 @@ export async function showIncidents(
     else print(io, flags.json ? jsonLines(incident) : timelineLines(incident));
     return EXIT.fine;
   });
-}
-
-async function findIncident(incidents: RunAccess["incidents"], name: string): Promise<IncidentDetails | undefined> {
-  const listed = openFirst(await incidents.list()).find(({ id, cluster }) =>
-    [id, cluster].some((each) => each.toLowerCase() === name.toLowerCase()),
-  );
-  // In a URL, anything without a letter or digit could be a path.
-  return /\w/u.test(name) ? await incidents.get(listed?.id ?? name) : undefined;
 }
 
 function listLines(incidents: readonly Incident[]): readonly string[] {

@@ -4,6 +4,7 @@ import { openStore, probeStoreFile } from "../../app/open-store.ts";
 import { backUpStore, restoreStore } from "../../app/store-backup.ts";
 import { systemClock } from "../../app/system.ts";
 import { RunAge, type StoreConfig } from "../../config/sections/store.ts";
+import { pruneNotes } from "../../incidents/notes.ts";
 import { refusal } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { silentLogger } from "../../lib/logger.ts";
@@ -48,17 +49,19 @@ export async function storePrune(terminal: StoreTerminal, { olderThan, dryRun }:
     terminal.io.err("sealwatch store prune: give --older-than in days, at least 1d, such as 365d");
     return EXIT.badInput;
   }
-  return await withStore(terminal, async ({ pruning }) => {
+  return await withStore(terminal, async (store) => {
+    const { pruning } = store;
     const due = await pruning.due(systemClock.now() - afterMs, ALL);
     for (const { id } of dryRun ? [] : due) {
       // SQLite never yields by itself, and Ctrl-C must get its turn.
       await setImmediate(undefined, { signal: terminal.signal });
       await pruning.remove(id);
     }
+    const notes = await pruneNotes(store, systemClock.now() - afterMs, { dryRun });
     const rows = due.map(({ id, summary: run }) => [id, run.runbook, run.cluster, formatIsoTime(run.finishedAt ?? 0)]);
-    return report(terminal, { dryRun, runs: due.map(({ id }) => id) }, [
+    return report(terminal, { dryRun, runs: due.map(({ id }) => id), ...(notes > 0 && { notes }) }, [
       ...table(rows),
-      `${dryRun ? "Would delete" : "Deleted"} ${countRuns(due.length)}.`,
+      `${dryRun ? "Would delete" : "Deleted"} ${countRuns(due.length)}${notes === 0 ? "" : ` and ${notes} ${notes === 1 ? "note" : "notes"} on incidents`}.`,
     ]);
   });
 }

@@ -3,7 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { cleanText, type Line } from "../../runbook/formatting.ts";
+import { cleanText, formatUntrusted, type Line } from "../../runbook/formatting.ts";
 import { plainPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
@@ -13,9 +13,9 @@ import { fenced, renderLine, renderMarkdown } from "../../runs/export/render-mar
 import { textChart } from "../../runs/export/text-chart.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { conditionsDuring } from "../conditions.ts";
-import type { Audience, ConditionPeriod, IncidentDetails, Period, TimelineEntry } from "../incident.ts";
+import type { Audience, ConditionPeriod, IncidentDetails, IncidentNote, Period, TimelineEntry } from "../incident.ts";
 import { formatTotal } from "../listing.ts";
-import { reasonOf, runEntries } from "../run-entries.ts";
+import { readRun, reasonOf } from "../run-entries.ts";
 import { findFollowUps, findLockout, type RunRecord } from "./follow-ups.ts";
 
 /** An incident, or a run that belongs to none. */
@@ -61,13 +61,15 @@ const QUESTIONS = [
 /** A draft in Markdown for people to finish: it has what was recorded and measured, and guesses no cause. */
 export function draftPostmortem(facts: PostmortemFacts): string {
   const { title, from, incident, runs } = facts;
-  const timeline = incident?.timeline ?? runs.flatMap(({ run, events }) => runEntries(run.id, events));
+  const ofRuns = incident === undefined ? runs.map(({ events }) => readRun(events)) : [];
+  const timeline = incident?.timeline ?? ofRuns.flatMap(({ entries }) => entries);
   const parts = [
     `# Post-mortem (draft), ${time(from).slice(0, 10)}: ${inline(title.replace(/\.$/u, ""))}`,
     ...runs.flatMap(warnings).map((text) => `**${inline(text)}**`),
     ...section("Summary", summary(facts)),
     ...section("Impact", impactSection(facts)),
     ...section("Cause", causeSection(facts)),
+    ...section("Notes", noteSection(incident?.notes ?? ofRuns.flatMap(({ notes }) => notes), from)),
     ...section("Follow-ups", followUpSection(facts)),
     ...section(
       "Who decided what",
@@ -230,6 +232,13 @@ function quoted(run: AnyRun, text: string): string {
 function findings(caption: string, texts: readonly string[]): readonly string[] {
   const items = [...new Set(texts)].slice(0, MAX_FINDINGS).map((text) => ({ marker: "-", lines: [spansOf(text)] }));
   return items.length === 0 ? [] : [caption, renderMarkdown([{ kind: "list", start: undefined, items }])];
+}
+
+function noteSection(notes: readonly IncidentNote[], day: Timestamp): readonly string[] {
+  return notes.flatMap(({ at, by, text }) => [
+    `**${inline(by)}**, ${clock(at, day)}:`,
+    renderMarkdown(formatUntrusted(text)).replaceAll(/^/gmu, "> "),
+  ]);
 }
 
 function followUpSection(facts: PostmortemFacts): readonly string[] {

@@ -8,13 +8,14 @@ import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted, polled } from "./evolve-call.ts";
 import { afterTakeover } from "./evolve-takeover.ts";
 import { gateClosed, type GateClosing } from "./evolve-gate.ts";
+import { assigned, lockLost, noted, reopened } from "./evolve-notes.ts";
 import { withFallback } from "./fallback.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
 import { rewound, undoneAttempts } from "./rewind.ts";
 import { withNextRound } from "./rounds.ts";
-import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
+import type { Attempt, Block, FinishedRun, Gate, GateRecord, OpenRun, Phase, Run, StepRecord } from "./run.ts";
 import { withStops } from "./stops.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
 
@@ -163,8 +164,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),
   LockAwaited: (run, { heldBy }) => (run.phase.name === "locking" ? inPhase(run, { ...run.phase, heldBy }) : run),
   LockTaken: (run) => ({ ...run, locked: true }),
-  LockLost: (run, { at, by, reason }) =>
-    noted({ ...run, locked: false }, { at, text: `the cluster's lock was taken away: ${reason}`, by }),
+  LockLost: lockLost,
   PlanRequested: (run, { step, call }) => inPhase(run, { name: "planning", step, call }),
   GateOpened: (run, { gate }) => gateOpened(run, gate),
   GateVoted: voted,
@@ -185,7 +185,10 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     phase: afterTakeover(run.phase, at),
   }),
   Said: (run, { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...note }) => ({
-    ...noted(votesExpired ? afterVotesExpired(run, note.at) : run, note),
+    ...noted(
+      votesExpired ? afterVotesExpired(run, note.at) : run,
+      backTo === undefined ? note : { ...note, kind: "decision" },
+    ),
     ...(restored && { gatesAtRestore: run.gates.length }),
     ...(backTo !== undefined && rewound(run, backTo)),
   }),
@@ -194,8 +197,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   CancelBegun: cancelBegun,
   AlertNoted: (run, { status }) => ({ ...run, alert: status, reopened: false }),
   StepHeld: (run, { step, call }) => inPhase(run, { name: "held", step, call }),
-  RunReopened: (run, { at, by }) =>
-    noted({ ...run, reopened: true }, { at, text: `${by.name} re-opened the run although its alert is resolved`, by }),
+  RunReopened: reopened,
   RunFinished: finished,
 };
 
@@ -277,11 +279,6 @@ function blockBegun(run: OpenRun, path: string, block: Block, own: OwnedObjects)
   return inPhase({ ...begun, steps }, { name: "between" });
 }
 
-function assigned(run: OpenRun, { to, by, at }: Extract<RunEvent, { type: "Assigned" }>): OpenRun {
-  const text = to.id === by.id ? `${to.name} took charge of the run` : `${by.name} handed the run to ${to.name}`;
-  return noted({ ...run, assignee: to }, { at, text, by, kind: "assigned", to: [to] });
-}
-
 /** Skips running steps, except a call in progress, and appends the steps of `onCancel`. */
 function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun" }>): OpenRun {
   const { by, reason, deadline, underWay, caution } = event;
@@ -335,10 +332,6 @@ function probing(run: OpenRun, event: Extract<RunEvent, { type: "ProbeBegun" }>,
   if (run.phase.name !== "attempted") return run;
   const shown = withStep(run, event.step, (step) => withPrinted(step, event.printed), own);
   return inPhase(shown, probingAfter(run.phase, event));
-}
-
-function noted(run: OpenRun, note: Note): OpenRun {
-  return { ...run, notes: [...run.notes, note] };
 }
 
 function finished(run: OpenRun, event: Extract<RunEvent, { type: "RunFinished" }>): FinishedRun {

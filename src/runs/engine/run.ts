@@ -402,6 +402,7 @@ export type NoteKind =
   | "log"
   | "joined"
   | "assigned"
+  | "decision"
   | "help";
 
 export type Note = {

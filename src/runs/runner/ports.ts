@@ -199,6 +199,7 @@ export type Inbox = {
   readonly first: (id: string, at: Timestamp) => Promise<boolean>;
 };
 
+/** The `runId` of a note may also be an incident's id. */
 export type RunRequest = PersonCommand & { readonly runId: string };
 
 /** Inputs come as text and are checked against the runbook. */
@@ -224,10 +225,11 @@ export type AlreadyOpen = { readonly runId: string; readonly says: string };
 
 /**
  * `why` is a sentence for the person who made the request. `warning` says that a gate has too few approvers with the
- * new person in charge. A refusal has it if only `unlessTooFewApprovers` stood in the way.
+ * new person in charge. A refusal has it if only `unlessTooFewApprovers` stood in the way. `incident` has taken a note
+ * for which no run was open.
  */
 export type RunResponse = { readonly alreadyOpen?: AlreadyOpen; readonly warning?: string } & (
-  | { readonly ok: true; readonly runId: string }
+  | { readonly ok: true; readonly runId: string; readonly incident?: string }
   | { readonly ok: false; readonly why: string; readonly code: RefusalCode | "no-such-runbook" | "inputs" | "secret" }
 );
 

@@ -14,6 +14,7 @@ import { replay } from "../engine/evolve.ts";
 import { createAlertRuns } from "./alert-runs.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
+import { passNoteToIncident, type AddIncidentNote } from "./incident-note.ts";
 import type { LoadedRun, RunResponse, RunRequest, RunService, StartRequest } from "./ports.ts";
 import { refuseSecrets, textsOf } from "./refuse-secrets.ts";
 import { resolveInputs } from "./resolve-inputs.ts";
@@ -47,6 +48,8 @@ type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
   readonly observer?: RunObserver;
   /** Calls for help go through Slack. */
   readonly slack?: { readonly escalateTo?: string | undefined } | undefined;
+  /** Without it, only an open run takes notes. */
+  readonly addIncidentNote?: AddIncidentNote;
   /** A run keeps what this says of its cluster at the start. */
   readonly site?: (cluster: string) => Site | undefined;
 };
@@ -184,7 +187,7 @@ async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch
   // Also after "not-now": an earlier request may have recorded the loss and died before releasing the lock.
   if (request.type === "break-lock" && (response.ok || response.code === "not-now"))
     await releaseLock(request.runId, deps);
-  return response;
+  return request.type === "note" ? await passNoteToIncident(request, response, deps) : response;
 }
 
 /** Nobody may wait for help that was never called. */

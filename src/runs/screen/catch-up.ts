@@ -1,37 +1,79 @@
+import type { Timestamp } from "../../lib/clock.ts";
 import { shownText } from "../engine/failure-summary.ts";
 import { isHidden } from "../engine/rounds.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
+import { noteKind } from "../engine/stored-annotations.ts";
+import type { AnyRun } from "./remarks.ts";
 import { quotedReason } from "./request.ts";
 import { nextOf, type ScreenContext } from "./screen.ts";
 import { firstFinding, situationOf, type Situation } from "./situation.ts";
 
 export type CatchUpLine = {
-  readonly label: "State" | "Cause" | "So far" | "Next";
+  readonly label: "State" | "Cause" | "So far" | "Note" | "Next";
   readonly text: string;
   /** UNTRUSTED (P18): a log line that follows the text. Show it as code. */
   readonly quote?: string;
 };
 
+type WrittenNote = { readonly at: Timestamp; readonly by: string; readonly text: string };
+
+/** What the run's incident remembers. */
+type IncidentMemory = {
+  /** Log text, in which quotes are in backticks. */
+  readonly cause?: string | undefined;
+  /** Oldest first, with those of its runs. */
+  readonly notes: readonly WrittenNote[];
+};
+
+export type CatchUpSources = ScreenContext & { readonly incident?: IncidentMemory | undefined };
+
 const WORDS = 60;
 const CAUSE_WORDS = 16;
+const NOTE_WORDS = 60;
+const MAX_NOTES = 3;
 
 /**
- * What a person needs on joining or taking over, in about 60 words. Log text comes only from `facts`, never from the
- * run's record, so pass the facts that this reader may see.
+ * What a person needs on joining or taking over, in about 60 words and the latest notes. Log text comes only from
+ * `facts` and `incident`, never from the run's record, so pass those that this reader may see.
  */
-export function catchUpOf(run: OpenRun, { facts, now }: ScreenContext): readonly CatchUpLine[] {
+export function catchUpOf(run: OpenRun, sources: CatchUpSources): readonly CatchUpLine[] {
+  const { facts, now, incident } = sources;
   const situation = situationOf(run, facts, now);
   const { action, who } = nextOf(run);
   const state = describeState(run, situation);
-  const cause = causeOf(run, situation, facts);
+  const cause = causeOf(run, situation, sources);
   const next = `${action}${/[.?]$/u.test(action) ? "" : "."}${who === undefined ? "" : ` Waiting for ${who}.`}`;
   const room = WORDS - wordsOf([state, cause.text, cause.quote, next].join(" ")).length;
   return [
     { label: "State", text: state },
     { label: "Cause", ...cause },
     { label: "So far", text: describeProgress(run, room) },
+    ...noteLines(incident?.notes ?? writtenNotes(run)),
     { label: "Next", text: next },
   ];
+}
+
+/** What people have typed, without the lines that say who joined, took charge or decided something. Oldest first. */
+export function writtenNotes(run: AnyRun): readonly WrittenNote[] {
+  return run.notes.flatMap((note) =>
+    note.by === undefined || noteKind(run, note) !== undefined
+      ? []
+      : { at: note.at, by: note.by.name, text: note.text },
+  );
+}
+
+/** Each person's latest note comes before anyone's earlier ones, so that one writer does not push out a colleague. */
+function noteLines(notes: readonly WrittenNote[]): readonly CatchUpLine[] {
+  const newest = notes.toReversed();
+  const latestOfEach = newest.filter((note) => newest.find(({ by }) => by === note.by) === note);
+  const chosen = [...new Set([...latestOfEach, ...newest])].slice(0, MAX_NOTES);
+  const more = notes.length - chosen.length;
+  return notes
+    .filter((note) => chosen.includes(note))
+    .map(({ by, text }, index) => ({
+      label: "Note",
+      text: `${by}: ${shorten(text, NOTE_WORDS)}${index === chosen.length - 1 && more > 0 ? ` (+${more} more)` : ""}`,
+    }));
 }
 
 function describeState(run: OpenRun, { condition = "Unknown", sentences = [] }: Partial<Situation> = {}): string {
@@ -39,10 +81,13 @@ function describeState(run: OpenRun, { condition = "Unknown", sentences = [] }: 
   return [`${condition}.`, ...sentences, ...(found === undefined ? [] : [`At the start: ${found}`])].join(" ");
 }
 
+/** A line of these kinds may be all that a node logs once its fault is repaired. */
+const WEAK_QUOTES: ReadonlySet<string> = new Set(["warning", "secondary", "isolated"]);
+
 function causeOf(
   run: OpenRun,
   situation: Situation | undefined,
-  facts: ScreenContext["facts"],
+  { facts, incident }: CatchUpSources,
 ): Omit<CatchUpLine, "label"> {
   const reason = quotedReason(run);
   if (reason !== undefined) return { text: shorten(reason) };
@@ -50,8 +95,16 @@ function causeOf(
   const quote =
     situation?.logQuotes?.[0] ??
     facts?.logQuotes?.find(({ relevance }) => relevance === "exit" || relevance === "shared");
-  if (quote === undefined) return { text: "Not known." };
+  const remembered = rememberedCause(incident);
+  if (quote === undefined) return remembered ?? { text: "Not known." };
+  if (remembered !== undefined && WEAK_QUOTES.has(quote.relevance)) return remembered;
   return quote.text === "" ? { text: quote.caption } : { text: `${quote.caption}:`, quote: shorten(quote.text) };
+}
+
+function rememberedCause({ cause }: Partial<IncidentMemory> = {}): Omit<CatchUpLine, "label"> | undefined {
+  if (cause === undefined) return undefined;
+  const [, text = cause, quote] = /^([^`]*:) `(.*)`$/su.exec(cause) ?? [];
+  return quote === undefined ? { text } : { text, quote: shorten(quote) };
 }
 
 /** The latest tasks, calls and answers that fit; at least one. */
@@ -75,9 +128,10 @@ function describeAction(step: StepRecord): string {
 }
 
 /** Cuts the middle, because Vault's errors end with their cause. */
-function shorten(text: string): string {
+function shorten(text: string, most = CAUSE_WORDS): string {
   const words = wordsOf(text);
-  return (words.length <= CAUSE_WORDS ? words : [...words.slice(0, 6), "…", ...words.slice(6 - CAUSE_WORDS)]).join(" ");
+  const head = Math.round(most * 0.375);
+  return (words.length <= most ? words : [...words.slice(0, head), "…", ...words.slice(head - most)]).join(" ");
 }
 
 function wordsOf(text: string): readonly string[] {

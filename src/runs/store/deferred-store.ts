@@ -96,6 +96,7 @@ function deferredTables(now: () => Store): Pick<Store, "messages" | "records" | 
     pruning: {
       due: async (...given) => await now().pruning.due(...given),
       remove: async (...given) => await now().pruning.remove(...given),
+      removeRecord: async (...given) => await now().pruning.removeRecord(...given),
     },
   };
 }

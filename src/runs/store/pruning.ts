@@ -10,6 +10,7 @@ export type Pruning = {
   readonly due: (before: Timestamp, limit: number) => Promise<readonly ListedRun[]>;
   /** Deletes a finished run with its events and what is known of its Slack messages. An open run is left alone. */
   readonly remove: (runId: string) => Promise<void>;
+  readonly removeRecord: (key: string) => Promise<void>;
 };
 
 /** The statement of `Pruning.due`, for both databases. */

@@ -38,14 +38,15 @@ async function catchUp(bot: Bot, runId: string): Promise<string> {
   const run = (await bot.runs.get(runId))?.run;
   if (run === undefined) return "This run can no longer be found.";
   if (run.status !== "open") return `The run ended: ${describeRunStatus(run)}`;
-  const [facts, thread] = await Promise.all([
+  const [facts, incident, thread] = await Promise.all([
     bot.insight.cluster(run.cluster, { isFresh: true }),
+    bot.incidents?.get(runId, { withLogs: true }).catch(() => undefined),
     threadOf(bot, runId).catch(() => undefined),
   ]);
   const links = [link(thread, "Open the thread"), link(pageOf(run, bot.externalUrl), "Run on the web")];
   return [
     `${line(describeWork(run))} · in charge: ${bold(run.assignee.name)}`,
-    catchUpText(run, { facts, now: bot.clock.now() }),
+    catchUpText(run, { facts, incident, now: bot.clock.now() }),
     links.filter(Boolean).join(" · "),
   ].join("\n");
 }

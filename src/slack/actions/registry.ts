@@ -1,4 +1,5 @@
 import { ACTIONS, VIEWS } from "../ids.ts";
+import { openNoteForm, submitNote } from "./add-note.ts";
 import { answerStep, changeLastAnswer, chooseAnswer, submitAnswer } from "./answer.ts";
 import { approveGate, confirmGate, submitConfirmGate } from "./approve.ts";
 import { breakGlass, submitBreakGlass } from "./break-glass.ts";
@@ -70,6 +71,7 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.changes]: showChanges,
   [ACTIONS.postmortem]: draftPostmortem,
   [ACTIONS.statusUpdate]: showStatusUpdate,
+  [ACTIONS.addNote]: openNoteForm,
 };
 
 /** By `callback_id`. */
@@ -85,4 +87,5 @@ export const MODALS: Readonly<Record<string, ModalHandler>> = {
   [VIEWS.markDone]: submitMarkDone,
   [VIEWS.abort]: submitAbort,
   [VIEWS.silence]: submitSilence,
+  [VIEWS.note]: submitNote,
 };

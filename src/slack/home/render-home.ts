@@ -12,7 +12,7 @@ import { viewGate, type GateView } from "../../runs/engine/view.ts";
 import { currentTitle } from "../../runs/screen/request.ts";
 import { nextOf } from "../../runs/screen/screen.ts";
 import type { Catalog } from "../bot.ts";
-import { incidentText } from "../commands/incidents.ts";
+import { incidentText } from "../render/incident.ts";
 import { nextFix } from "../current-fixes.ts";
 import { brokenRunbooks } from "../render/broken-runbooks.ts";
 import { clusterState, firingLines, nextActionText, problemLine, noticeLines } from "../render/cluster-status.ts";

@@ -1,4 +1,5 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { Incidents } from "../../incidents/incident.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { recordIdAt } from "../../runs/engine/rounds.ts";
@@ -149,6 +150,7 @@ export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "membe
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
   readonly facts: (cluster: string) => Promise<ClusterStatusView | undefined>;
+  readonly incidents?: Incidents | undefined;
   readonly waits: Omit<ReminderSettings, "postedAt" | "linkOf">;
   readonly permalink: (channel: string, ts: string) => Promise<string>;
   readonly clock: Clock;
@@ -163,12 +165,18 @@ export async function renderRun(
 ): Promise<RenderedMessages> {
   const { run } = loaded;
   const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
+  // Only the catch-up of a direct message needs it.
+  const isCalling = run.status === "open" && run.notes.some(({ to }) => to !== undefined);
+  const incident = isCalling
+    ? await rendering.incidents?.get(run.id, { withLogs: true }).catch(() => undefined)
+    : undefined;
   const render = (linkOf: (key: string) => string | undefined): RenderedMessages =>
     runMessages(loaded, {
       externalUrl: rendering.externalUrl,
       steps: rendering.steps,
       now: rendering.clock.now(),
       facts,
+      incident,
       blocker: rendering.blocker,
       findRunbook: rendering.findRunbook,
       ...(rendering.memberOf !== undefined && { memberOf: rendering.memberOf }),

@@ -3,6 +3,7 @@ import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { chartsOfRemarks, remarkBlocks } from "./remarks.ts";
 import { buttons, context, section, type DesiredMessage } from "./content.ts";
+import { noteButton } from "./incident.ts";
 import { line, link } from "./mrkdwn.ts";
 import { detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -30,6 +31,7 @@ export function endMessage(
       buttons(
         ...offerButtons(run, screenOf(run, runContext).offers),
         detailsButton(run),
+        ...(run.dryRun || run.drill ? [] : [noteButton(run)]),
         ...(run.dryRun ? [] : [postmortem]),
       ),
       context(

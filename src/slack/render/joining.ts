@@ -1,7 +1,6 @@
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { describeWork, inChargeSince } from "../../runs/engine/same-work.ts";
-import { catchUpOf } from "../../runs/screen/catch-up.ts";
-import type { ScreenContext } from "../../runs/screen/screen.ts";
+import { catchUpOf, type CatchUpSources } from "../../runs/screen/catch-up.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { buttons, section, type Button, type Content } from "./content.ts";
 import { bold, code, escape, line, time } from "./mrkdwn.ts";
@@ -20,8 +19,8 @@ export function assignWarning(warning: string, choices: readonly Button[]): Cont
   return { text, blocks: [section(text), buttons(...choices)] };
 }
 
-export function catchUpText(run: OpenRun, screenContext: ScreenContext): string {
-  return catchUpOf(run, screenContext)
+export function catchUpText(run: OpenRun, sources: CatchUpSources): string {
+  return catchUpOf(run, sources)
     .map(
       ({ label, text, quote }) => `*${label}:* ${line(text, 600)}${quote === undefined ? "" : ` ${code(quote, 320)}`}`,
     )

@@ -12,6 +12,7 @@ import { buttons, context, header, section, type Block, type Button, type Conten
 import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { MAX } from "./limits.ts";
 import { quoteBlocks } from "./log-quotes.ts";
+import { noteButton } from "./incident.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -125,6 +126,7 @@ function cardButtons(run: OpenRun): readonly Button[] {
   return [
     ...(choices.includes("reopen") ? choiceButtons(run, "reopen") : []),
     ...(run.phase.name === "waiting" && choices.includes("skip") ? ofWait : []),
+    noteButton(run),
     { action: ACTIONS.getHelp, text: "Get help…", value },
     { action: ACTIONS.takeOver, text: "Take over", value },
     { action: ACTIONS.abort, text: "Abort…", value },

@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { SlackAccountKind } from "../../people/access/sources.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
-import type { ScreenContext } from "../../runs/screen/screen.ts";
+import type { CatchUpSources } from "../../runs/screen/catch-up.ts";
 
-export type RunContext = ScreenContext & {
+export type RunContext = CatchUpSources & {
   readonly externalUrl: string;
   readonly approversOf: (run: OpenRun, gate: Gate) => Approvers;
   /** A person's Slack member id, if they have one. */

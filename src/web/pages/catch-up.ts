@@ -1,13 +1,12 @@
 import { html, type Html } from "../../lib/html.ts";
 import { covers } from "../../people/access/person.ts";
 import { isOnRun } from "../../runs/engine/decide-join.ts";
-import { catchUpOf } from "../../runs/screen/catch-up.ts";
+import { catchUpOf, type CatchUpSources } from "../../runs/screen/catch-up.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import type { ScreenContext } from "../../runs/screen/screen.ts";
 import { joinForm, type FormContext } from "./run-forms.ts";
 import { inline } from "./text.ts";
 
-export type CatchUpContext = FormContext & ScreenContext & { readonly showsCatchUp?: boolean };
+export type CatchUpContext = FormContext & CatchUpSources & { readonly showsCatchUp?: boolean };
 
 /** Join for a responder who is not on the run yet, and afterwards the catch-up. */
 export function catchUpPanel(run: AnyRun, context: CatchUpContext): Html | false {

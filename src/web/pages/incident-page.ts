@@ -10,6 +10,7 @@ import { CONDITION_TONES, conditionChip } from "./condition.ts";
 import { labelledHistory } from "./history-bar.ts";
 import { incidentCard } from "./incident-card.ts";
 import { causeText, incidentChip, incidentDuration, incidentPath, incidentTitle } from "./incident-list.ts";
+import { notesSection, type RefusedNote } from "./incident-notes.ts";
 import { runSection } from "./run-list.ts";
 import { briefDuration, clockTag, dateTag, logText, type Reader, type StoreReadResult } from "./text.ts";
 
@@ -18,6 +19,7 @@ type IncidentContent = {
   /** The cluster now; only while the incident is open. */
   readonly view: ClusterStatusView | undefined;
   readonly runs: StoreReadResult<readonly LoadedRun[]>;
+  readonly refused?: RefusedNote | undefined;
 };
 
 const NOTES: Partial<Record<IncidentDetails["state"], string>> = {
@@ -25,15 +27,16 @@ const NOTES: Partial<Record<IncidentDetails["state"], string>> = {
   unconfirmed: "It has ended, but sealwatch did not see the cluster Healthy afterwards.",
 };
 
-export function incidentPage({ incident, view, runs }: IncidentContent, reader: Reader): Page {
+export function incidentPage({ incident, view, runs, refused }: IncidentContent, reader: Reader): Page {
   const { state, cluster, alerts } = incident;
   const loaded = runs.ok ? runs.value : undefined;
   const open = loaded?.filter(({ run }) => run.status === "open");
   const body = html`<p class="eyebrow soft">${incidentChip(incident)} Incident of ${dateTag(incident.startedAt)}</p>
     <h1>${incidentTitle(incident, reader)}</h1>${state in NOTES && html`<p class="soft">${NOTES[state]}</p>`}
+    ${refused && html`<p class="banner bad" role="alert">The note was not added: ${refused.why}</p>`}
     ${view && incidentCard({ view, incident: undefined, runs: open }, reader, html`Now, ${clockTag(view.at, view.at)}`)}
     ${summary(incident, loaded ?? [], reader)}
-    <div class="columns"><div>${reader.mayRead && shareSection(incident, reader)}${timeline(incident, reader)}</div>
+    <div class="columns"><div>${reader.mayRead && html`${notesSection(incident, reader, refused)}${shareSection(incident, reader)}`}${timeline(incident, reader)}</div>
       <div>${runSection("Runs", runs, reader)}
       <section><h2>Alerts</h2>${alerts.length === 0 ? html`<p class="soft">None.</p>` : html`<ul class="rows">${alerts.map(alertRow)}</ul>`}</section></div></div>`;
   const isLive = state === "open" || state === "monitoring";
@@ -41,7 +44,7 @@ export function incidentPage({ incident, view, runs }: IncidentContent, reader: 
     title: `${state}: Incident on ${cluster}`,
     body,
     isWide: true,
-    ...(isLive && { live: { url: incidentPath(incident) } }),
+    ...(refused === undefined ? isLive && { live: { url: incidentPath(incident) } } : { status: 409 }),
   };
 }
 

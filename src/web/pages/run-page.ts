@@ -12,7 +12,7 @@ import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import type { Shortage } from "../../runs/engine/approver-shortage.ts";
-import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { writtenNotes } from "../../runs/screen/catch-up.ts";
 import { stepDepth, stepPosition } from "../../runs/engine/step-position.ts";
 import { viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
@@ -97,13 +97,9 @@ export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
 
 /** Without Slack, notes are how the people on a run talk to each other. The timeline has the earlier ones. */
 function latestNote(run: OpenRun): Html | undefined {
-  const { notes, startedAt } = run;
-  // A confirmation repeats its instruction, which may have been withdrawn since.
-  const note = notes.findLast(
-    (each) => each.by !== undefined && !["confirmed", "joined"].includes(noteKind(run, each) ?? ""),
-  );
-  if (note?.by === undefined) return undefined;
-  return html`<section><p class="soft">Latest note, by <b>${note.by.name}</b> at ${clockTag(note.at, startedAt)}</p>${prose(note.text)}</section>`;
+  const note = writtenNotes(run).at(-1);
+  if (note === undefined) return undefined;
+  return html`<section><p class="soft">Latest note, by <b>${note.by}</b> at ${clockTag(note.at, run.startedAt)}</p>${prose(note.text)}</section>`;
 }
 
 function liveness({ run, version }: LoadedRun): Pick<Page, "live"> {

@@ -1,9 +1,14 @@
-import type { RequestHandler } from "express";
+import type { RequestHandler, Response } from "express";
+import { redact } from "../../lib/secret.ts";
 import { redirect, sendPage } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
 import { incidentsPage } from "../pages/incident-list.ts";
+import type { RefusedNote } from "../pages/incident-notes.ts";
 import { incidentPage } from "../pages/incident-page.ts";
 import { redactRun } from "../redact-run.ts";
+import { readRequest } from "../requests.ts";
+import { handleForm } from "../sign-in/forms.ts";
+import type { SignIn } from "../sign-in/sign-in.ts";
 import { maySeeLogs, queryText, readClusters, readerOf, readStore, type Web } from "./web.ts";
 
 const MAX_SUGGESTED = 20;
@@ -21,24 +26,38 @@ export function showIncidents(web: Web): RequestHandler {
   };
 }
 
+type Params = { readonly id: string };
+
 /** The id may be a run's. A run that belongs to no incident leads to its own page. */
-export function showIncident(web: Web): RequestHandler<{ readonly id: string }> {
-  return async ({ params: { id } }, response) => {
-    const incident = await web.incidents?.get(id, { withLogs: maySeeLogs(response) });
-    if (incident === undefined) {
-      if ((await web.runs.get(id)) !== undefined) return redirect(response, `/runs/${encodeURIComponent(id)}`);
-      const latest = (await web.incidents?.list({ withLogs: false })) ?? [];
-      const known = latest.slice(0, MAX_SUGGESTED).map((each) => each.id);
-      return sendPage(response, notFoundPage({ kind: "incident", name: id, known }));
-    }
-    const live = web.clusters().filter(({ name }) => name === incident.cluster && incident.state === "open");
-    const [[cluster], runs] = await Promise.all([
-      readClusters(web, response, live),
-      readStore(web, response, async () => {
-        const loaded = await Promise.all(incident.runs.map(async (run) => await web.runs.get(run.id)));
-        return loaded.filter((run) => run !== undefined).map(redactRun);
-      }),
-    ]);
-    sendPage(response, incidentPage({ incident, view: cluster?.view, runs }, readerOf(web, response)));
-  };
+export function showIncident(web: Web): RequestHandler<Params> {
+  return async ({ params: { id } }, response) => await sendIncident(web, response, id);
+}
+
+export function handleNoteForm(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
+  return handleForm<Params>(signIn, async ({ actor, fields: { text = "" } }, { params: { id } }, response) => {
+    const request = await readRequest({ type: "note", text }, { ...signIn, runId: id, by: actor });
+    const result =
+      typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.request(request);
+    if (result.ok) return redirect(response, `/incidents/${encodeURIComponent(result.incident ?? id)}#notes`);
+    await sendIncident(web, response, id, { why: redact(result.why), text: redact(text) });
+  });
+}
+
+async function sendIncident(web: Web, response: Response, id: string, refused?: RefusedNote): Promise<void> {
+  const incident = await web.incidents?.get(id, { withLogs: maySeeLogs(response) });
+  if (incident === undefined) {
+    if ((await web.runs.get(id)) !== undefined) return redirect(response, `/runs/${encodeURIComponent(id)}`);
+    const latest = (await web.incidents?.list({ withLogs: false })) ?? [];
+    const known = latest.slice(0, MAX_SUGGESTED).map((each) => each.id);
+    return sendPage(response, notFoundPage({ kind: "incident", name: id, known }));
+  }
+  const live = web.clusters().filter(({ name }) => name === incident.cluster && incident.state === "open");
+  const [[cluster], runs] = await Promise.all([
+    readClusters(web, response, live),
+    readStore(web, response, async () => {
+      const loaded = await Promise.all(incident.runs.map(async (run) => await web.runs.get(run.id)));
+      return loaded.filter((run) => run !== undefined).map(redactRun);
+    }),
+  ]);
+  sendPage(response, incidentPage({ incident, view: cluster?.view, runs, refused }, readerOf(web, response)));
 }

@@ -3,8 +3,8 @@ import { redact } from "../../lib/secret.ts";
 import type { Shortage } from "../../runs/engine/approver-shortage.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
+import type { CatchUpSources } from "../../runs/screen/catch-up.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import type { ScreenContext } from "../../runs/screen/screen.ts";
 import { hasSituation } from "../../runs/screen/situation.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
@@ -77,13 +77,14 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
   sendPage(response, runPage(redactRun(loaded), around));
 }
 
-async function surroundingsOf(web: Web, response: Response, run: AnyRun): Promise<Omit<ScreenContext, "now">> {
+async function surroundingsOf(web: Web, response: Response, run: AnyRun): Promise<Omit<CatchUpSources, "now">> {
   const cluster = hasSituation(run) ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
-  const [facts, blocker] = await Promise.all([
+  const [facts, blocker, incident] = await Promise.all([
     cluster && pollFor(web, response, cluster).catch(() => undefined),
     findBlocker(web.runs, run),
+    web.incidents?.get(run.id, { withLogs: maySeeLogs(response) }).catch(() => undefined),
   ]);
-  return { facts, blocker: blocker && redactTexts(blocker), findRunbook: (id) => web.catalog().get(id) };
+  return { facts, incident, blocker: blocker && redactTexts(blocker), findRunbook: (id) => web.catalog().get(id) };
 }
 
 async function teamOf(response: Response, run: AnyRun): Promise<Team> {
@@ -119,6 +120,8 @@ export function handleRunForm(web: Web, signIn: SignIn): readonly RequestHandler
     const result =
       typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.request(request);
     const arrives = fields["type"] === "join" || fields["type"] === "assign";
+    if (result.ok && result.incident !== undefined)
+      return redirect(response, `/incidents/${encodeURIComponent(result.incident)}#notes`);
     if (result.ok) return redirect(response, `/runs/${encodeURIComponent(id)}${arrives ? "?catch-up" : ""}`);
     // What was typed for one step must not be offered for another.
     const isOutdated = "code" in result && (result.code === "changed" || result.code === "not-now");

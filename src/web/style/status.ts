@@ -43,6 +43,7 @@ export const STATUS_STYLE = `
 .timeline>li{position:relative;padding:0 0 .9rem 1.2rem;border-left:2px solid var(--line)}.timeline>li:last-child{border-color:transparent;padding-bottom:0}
 .timeline>li::before{content:"";position:absolute;left:-6px;top:0;width:10px;height:10px;border-radius:50%;background:var(--bar,var(--idlebar));box-shadow:0 0 0 3px var(--card)}
 .timeline .label{line-height:.7rem}.timeline>.condition{--idlebar:var(--soft);font-weight:600}
+.notes>li{padding-left:0}.notes .label{margin:0}.notes .label b{color:var(--ink)}.note textarea{max-width:none;margin-top:.25rem}.note>div{display:flex;gap:.5rem;align-items:center}.note button{flex:none}
 pre.update{font:inherit;font-size:.925rem}
 @media (max-width:62rem){.columns{display:block}
 .tiles{grid-auto-flow:row;grid-template-columns:repeat(2,minmax(0,1fr));gap:1rem 1.25rem}.tiles>.plotted{grid-row:auto}

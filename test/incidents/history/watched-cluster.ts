@@ -69,6 +69,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
   return {
     state,
     store,
+    shared,
     incidents,
     /** Polls the cluster in that state for so long, and returns when that began. */
     stay: async (sketch, ms, everyMs = POLL) => {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
-import { runEntries } from "../../../src/incidents/run-entries.ts";
+import { readRun } from "../../../src/incidents/run-entries.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { ExportFile } from "../../../src/runs/export/export-file.ts";
 import { actor, play, T0, toManual } from "../../runs/engine/run-specification.ts";
@@ -10,7 +10,7 @@ import { MINUTE, outage, postmortemOf, sectionOf, START } from "./drafts.ts";
 const { events } = play(toManual);
 const [at, by] = [T0 + MINUTE, actor("bob")];
 const minute = (count: number): number => START + count * MINUTE;
-const lastEntry = (...more: readonly RunEvent[]) => runEntries("R1", [...events, ...more]).at(-1)?.text;
+const lastEntry = (...more: readonly RunEvent[]) => readRun([...events, ...more]).entries.at(-1)?.text;
 
 describe("a post-mortem", () => {
   it("counts only its own outage and calls a gap unknown, also without a run", async () => {

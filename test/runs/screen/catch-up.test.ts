@@ -42,6 +42,35 @@ describe("a catch-up", () => {
     expect(read(run, { ...withoutLogs, logQuotes: [quote] })).toMatch(/vault-1 exited.*permission denied/u);
   });
 
+  it("keeps the incident's cause once the node is back, and gives way to a new error", () => {
+    const incident = { cause: "vault-1 exited at 03:02 UTC: `no such file`", notes: [] };
+    const cause = (facts) => catchUpOf(run, { facts, incident, now }).find(({ label }) => label === "Cause");
+    const warned = { ...withLogs, next: { logQuotes: [{ caption: "vault-1 logged", text, relevance: "warning" }] } };
+
+    expect([cause(withoutLogs).quote, cause(warned).quote]).toEqual(["no such file", "no such file"]);
+    expect(cause(withLogs).quote).toContain("permission denied");
+  });
+
+  it("keeps a colleague's note, whoever writes, joins or takes charge afterwards", () => {
+    const [bob, carol] = ["bob", "carol"].map((name) => ({ id: name, name }));
+    const busy = replay([
+      started("R1"),
+      { type: "Said", at: T0, text: "The key was rotated.", by: bob },
+      ...[1, 2, 3, 4].map((count) => ({ type: "Said", at: T0, text: `Try ${count}.`, by: carol })),
+      { type: "Said", at: T0, kind: "joined", text: "bob joined the run", by: bob },
+      { type: "Assigned", at: T0, to: bob, by: bob },
+      { type: "RunReopened", at: T0, by: bob },
+      ...gateOpened(),
+    ]);
+    const notes = catchUpOf(busy, { now }).filter(({ label }) => label === "Note");
+
+    expect(notes.map((note) => note.text)).toEqual([
+      "bob: The key was rotated.",
+      "carol: Try 3.",
+      "carol: Try 4. (+2 more)",
+    ]);
+  });
+
   it("takes no log text from the run's record", () => {
     expect(read(run, withoutLogs)).not.toContain("denied");
   });

@@ -228,6 +228,14 @@ function diagnosesContract(store: () => Store): void {
 function pruningContract(store: () => Store): void {
   const dueBefore = async (time: number) => (await store().pruning.due(time, 10)).map(({ id }) => id);
 
+  it("removes one record, and no other", async () => {
+    const { records, pruning } = store();
+    for (const key of ["note:1", "note:10"]) await records.put(key, "text");
+    for (const key of ["note:1", "note:unknown"]) await pruning.removeRecord(key);
+
+    expect([...(await records.list("note:")).keys()]).toEqual(["note:10"]);
+  });
+
   it("offers the runs that ended before the time, but not the newest of its runbook, cluster and result", async () => {
     const runs = {
       old: finishedSummary(),

@@ -75,6 +75,7 @@ async function use({
   await records.list("schedule:");
   await pruning.due(1, 10);
   await pruning.remove("R1");
+  await pruning.removeRecord("incident-note:prod");
   await outbox.note("home:U1", 1);
   const [item] = await outbox.due(1, 10);
   await outbox.nextDueAt(1);

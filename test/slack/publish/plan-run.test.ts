@@ -198,6 +198,7 @@ describe("a run in slack", () => {
       ACTIONS.details,
       ACTIONS.statusUpdate,
       ACTIONS.details,
+      ACTIONS.addNote,
       ACTIONS.postmortem,
     ]);
   });
@@ -229,6 +230,7 @@ describe("a restart", () => {
       ACTIONS.details,
       ACTIONS.statusUpdate,
       ACTIONS.details,
+      ACTIONS.addNote,
       ACTIONS.postmortem,
     ]);
     expect(textOf(fixture.slack.messages().find(byKey("run:R1/stuck:step_down:1")))).toContain("the run ended");

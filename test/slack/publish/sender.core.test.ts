@@ -58,6 +58,7 @@ describe("sending", () => {
       ACTIONS.details,
       ACTIONS.statusUpdate,
       ACTIONS.details,
+      ACTIONS.addNote,
       ACTIONS.postmortem,
     ]);
   });
@@ -74,6 +75,7 @@ describe("sending", () => {
       ACTIONS.details,
       ACTIONS.statusUpdate,
       ACTIONS.details,
+      ACTIONS.addNote,
       ACTIONS.postmortem,
     ]);
     expect(textOf(fixture.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain("Expired");

@@ -152,22 +152,22 @@ describe("the card's buttons", () => {
     {
       name: "an open run: take over, abort",
       events: checked(),
-      offers: [ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.addNote, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     {
       name: "a wait has no message of its own to press Skip at",
       events: waiting(),
-      offers: [ACTIONS.help, ACTIONS.skip, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.help, ACTIONS.skip, ACTIONS.addNote, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     {
       name: "a held run may be re-opened here too",
       events: held(),
-      offers: [ACTIONS.reopen, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.reopen, ACTIONS.addNote, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     {
       name: "a gate is approved at the gate, with all that it rests on",
       events: gateOpened(),
-      offers: [ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
+      offers: [ACTIONS.addNote, ACTIONS.getHelp, ACTIONS.takeOver, ACTIONS.abort],
     },
     { name: "a run that ended: no button that steers it", events: [finished()], offers: [] },
   ];
@@ -203,6 +203,7 @@ describe("the card's phases as Slack's plan", () => {
       expect(actionsOf(card)).toEqual([
         ACTIONS.details,
         ACTIONS.statusUpdate,
+        ACTIONS.addNote,
         ACTIONS.getHelp,
         ACTIONS.takeOver,
         ACTIONS.abort,

@@ -287,6 +287,7 @@ function expectNoButtons({ slack }: ScenarioFixture, runId: string, outcome: Reg
   expect(mine.length).toBeGreaterThan(1);
   expect(mine.flatMap(actionsOf).filter((id) => id !== ACTIONS.details && !id.startsWith(ACTIONS.followUp))).toEqual([
     ACTIONS.statusUpdate,
+    ACTIONS.addNote,
     ACTIONS.postmortem,
   ]);
   const card = mine.find((message) => JSON.stringify(message.metadata).includes(`run:${runId}/card`));

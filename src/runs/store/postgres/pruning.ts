@@ -22,5 +22,9 @@ export function createPostgresPruning(database: Database): Pruning {
         await client.query(REMOVE, [runId, runSubject(runId), prefix, end]);
         await client.query("COMMIT");
       }),
+    async removeRecord(key) {
+      const statement = { text: "DELETE FROM sealwatch.records WHERE key = $1", values: [key] };
+      await database.execute({ what: "prune a record", again: "once" }, statement);
+    },
   };
 }

@@ -19,5 +19,7 @@ export function createSqlitePruning(database: Database): Pruning {
         sqlite.prepare("DELETE FROM outbox WHERE subject = ?").run(subject);
         sqlite.prepare("DELETE FROM messages WHERE key >= :prefix AND key < :end").run(keysFrom(`${subject}/`));
       }),
+    removeRecord: async (key) =>
+      void attempt("prune a record", path, () => sqlite.prepare("DELETE FROM records WHERE key = ?").run(key)),
   };
 }

@@ -1,0 +1,76 @@
+import { z } from "zod";
+import type { Timestamp } from "../lib/clock.ts";
+import { parseJson } from "../lib/json.ts";
+import type { RecordStore } from "../runs/runner/ports.ts";
+import type { Pruning } from "../runs/store/pruning.ts";
+import { QUIET_MS } from "./find-spans.ts";
+import type { Incident, IncidentNote } from "./incident.ts";
+
+/*
+ * An incident is derived and its id can change, so a note stores the time that the incident covered when the note was
+ * written. Each note is a record of its own: replicas write at once without a lock, and nothing is ever rewritten.
+ */
+
+const PREFIX = "incident-note:";
+
+/** Stored, so a new field needs a default. */
+const StoredNote = z.object({
+  cluster: z.string(),
+  from: z.number(),
+  to: z.number(),
+  at: z.number(),
+  by: z.object({ id: z.string(), name: z.string() }),
+  text: z.string(),
+});
+
+type StoredNote = z.infer<typeof StoredNote>;
+
+/** `id` is unique. */
+export async function storeNote(
+  records: Pick<RecordStore, "put">,
+  { cluster, startedAt, endedAt }: Incident,
+  { id, ...note }: Pick<StoredNote, "at" | "by" | "text"> & { readonly id: string },
+): Promise<void> {
+  const stored: StoredNote = { cluster, from: startedAt, to: endedAt ?? note.at, ...note };
+  await records.put(`${PREFIX}${cluster}:${note.at}:${id}`, JSON.stringify(stored));
+}
+
+/** `incidents` are all of its cluster, so that each note belongs to only one. */
+export async function readNotes(
+  records: Pick<RecordStore, "list">,
+  incident: Incident,
+  incidents: readonly Incident[],
+): Promise<readonly IncidentNote[]> {
+  const notes = await listNotes(records, `${PREFIX}${incident.cluster}:`);
+  return [...notes.values()]
+    .filter((note) => note.cluster === incident.cluster && incidentOf(note, incidents) === incident)
+    .map(({ at, by, text }) => ({ at, by: by.name, text }));
+}
+
+/** Deletes the notes that were written before that time, and returns how many those are. */
+export async function pruneNotes(
+  { records, pruning }: { readonly records: Pick<RecordStore, "list">; readonly pruning: Pruning },
+  before: Timestamp,
+  { dryRun = false } = {},
+): Promise<number> {
+  const due = [...(await listNotes(records, PREFIX))].filter(([, { at }]) => at < before);
+  for (const [key] of dryRun ? [] : due) await pruning.removeRecord(key);
+  return due.length;
+}
+
+/** Two incidents can overlap, and one can split. The note stays with the one that began closest to its own. */
+function incidentOf({ from, to }: StoredNote, incidents: readonly Incident[]): Incident | undefined {
+  return incidents
+    .filter(({ startedAt, endedAt = Infinity }) => startedAt <= to + QUIET_MS && endedAt >= from - QUIET_MS)
+    .toSorted((left, right) => Math.abs(left.startedAt - from) - Math.abs(right.startedAt - from))[0];
+}
+
+/** By key. A corrupt record is left out, so that it hides no other note. */
+async function listNotes(records: Pick<RecordStore, "list">, prefix: string): Promise<ReadonlyMap<string, StoredNote>> {
+  return new Map(
+    [...(await records.list(prefix))].flatMap(([key, text]) => {
+      const { data } = StoredNote.safeParse(parseJson(text));
+      return data === undefined ? [] : [[key, data] as const];
+    }),
+  );
+}

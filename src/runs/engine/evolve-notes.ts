@@ -1,0 +1,23 @@
+import type { RunEvent } from "./events.ts";
+import type { Note, OpenRun } from "./run.ts";
+
+/* The events that leave a line among a run's notes. Their `kind` tells them from what people have typed. */
+
+export function noted(run: OpenRun, note: Note): OpenRun {
+  return { ...run, notes: [...run.notes, note] };
+}
+
+export function assigned(run: OpenRun, { to, by, at }: Extract<RunEvent, { type: "Assigned" }>): OpenRun {
+  const text = to.id === by.id ? `${to.name} took charge of the run` : `${by.name} handed the run to ${to.name}`;
+  return noted({ ...run, assignee: to }, { at, text, by, kind: "assigned", to: [to] });
+}
+
+export function lockLost(run: OpenRun, { at, by, reason }: Extract<RunEvent, { type: "LockLost" }>): OpenRun {
+  const text = `the cluster's lock was taken away: ${reason}`;
+  return noted({ ...run, locked: false }, { at, text, by, kind: "decision" });
+}
+
+export function reopened(run: OpenRun, { at, by }: Extract<RunEvent, { type: "RunReopened" }>): OpenRun {
+  const text = `${by.name} re-opened the run although its alert is resolved`;
+  return noted({ ...run, reopened: true }, { at, text, by, kind: "decision" });
+}
