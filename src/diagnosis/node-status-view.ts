@@ -1,4 +1,5 @@
 import type { Evaluation } from "./evaluation.ts";
+import { committedIndexOf } from "./facts/progress.ts";
 import type { NodeState } from "./node-state.ts";
 import type { NodeView, ConnectionFailure, NodeStatus } from "./observation.ts";
 
@@ -13,10 +14,25 @@ export type NodeStatusView = {
   /** Empty if the node hides it or does not respond. */
   readonly version: string;
   readonly detail: string;
+  /** How many raft entries a standby is behind the leader. Absent for any other node, and without raft. */
+  readonly lag?: number | "unknown";
 };
 
 export function buildNodeViews(evaluation: Evaluation): readonly NodeStatusView[] {
-  return evaluation.nodes.map((view) => withRole(buildNodeView(view), evaluation));
+  return evaluation.nodes.map((view) => ({
+    ...withRole(buildNodeView(view), evaluation),
+    ...lagOf(view, evaluation),
+  }));
+}
+
+function lagOf({ name, membership, status }: NodeView, evaluation: Evaluation): Pick<NodeStatusView, "lag"> {
+  const { ha, entry, nonMembers } = evaluation.topology;
+  const isMember = membership !== "stranger" && !nonMembers.includes(name);
+  const isBalancer = entry?.kind === "balancer" && entry.name === name;
+  if (ha !== "raft" || status?.state !== "standby" || !isMember || isBalancer) return {};
+  const [committed, applied] = [committedIndexOf(evaluation), status.leader?.raftAppliedIndex];
+  // The standby may have been read after the leader.
+  return { lag: committed === undefined || applied === undefined ? "unknown" : Math.max(0, committed - applied) };
 }
 
 function withRole(

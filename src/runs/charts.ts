@@ -36,7 +36,8 @@ function ranges(run: AnyRun, step: StepRecord, marks: Chart["marks"]): readonly 
   const { data } = Range.safeParse(run.results[step.id]);
   const plotted = data?.series.filter(({ points }) => points.length > 0) ?? [];
   if (data === undefined || plotted.length === 0) return [];
-  const names = seriesNames(plotted.map(({ labels }) => labels));
+  const isBare = plotted.length === 1 && parseLabels(plotted[0]?.labels ?? "").size === 0;
+  const names = isBare ? [step.title] : seriesNames(plotted.map(({ labels }) => labels));
   const series = plotted.map(({ points, gaps }, index) => ({
     name: names[index] ?? "",
     points: stepsWithout(gaps, points.length).map(
@@ -172,6 +173,13 @@ function beforeAndNow(run: AnyRun, step: StepRecord, marks: Chart["marks"]): rea
 function countAt(run: AnyRun, path: string, { count }: ChartedCheck): Count {
   const result = run.results[path];
   return result === undefined ? [] : count(result, checkInputsAt(run, path));
+}
+
+/** What the run's steps with one of these checks have read. */
+export function resultsOfChecks(run: AnyRun, checks: readonly string[]): readonly Values[] {
+  return Object.entries(run.results).flatMap(([path, result]) =>
+    checks.includes(checkOf(run, path) ?? "") ? [result] : [],
+  );
 }
 
 /** The name of the check that a `check` or `wait` step reads. */

@@ -425,7 +425,7 @@ describe("what a run's page must say at three in the morning", () => {
       { type: "StepPlanned", at: NIGHT + 1000, step: "remove", text: "Would call: POST x.", plan: removal() },
       { type: "RunFinished", at: NIGHT + 2000, result: "planned", text: "Every step is planned.", by: undefined },
     ]);
-    expect(text).toContain("planned Every step is planned.");
+    expect(text).toMatch(/planned.*Every step is planned[.]/u);
     expect(text).toContain("Would call: POST x.");
   });
 });

@@ -1,11 +1,13 @@
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { allSteps, CANCEL, definitionPath, ownSteps, stepAtPath } from "../../runbook/steps.ts";
+import { shownText } from "../engine/failure-summary.ts";
 import { isHidden } from "../engine/rounds.ts";
 import type { StepRecord } from "../engine/run.ts";
 import { sealedOutcome } from "../engine/sealed-outcome.ts";
 import type { AnyRun, Tone } from "./remarks.ts";
 
-export type ShownPhase = { readonly name: string; readonly tone: Tone };
+/** `actions` are its tasks, calls and questions that have ended. */
+export type ShownPhase = { readonly name: string; readonly tone: Tone; readonly actions: readonly StepRecord[] };
 
 /** The named phases in order, without those that were not needed or never reached. */
 export function phasesOf(run: AnyRun): readonly ShownPhase[] {
@@ -17,8 +19,18 @@ export function phasesOf(run: AnyRun): readonly ShownPhase[] {
   const last = steps.findLast(({ attempts }) => attempts > 0);
   return [...Map.groupBy(steps, ({ id }) => names.get(definitionPath(id)) ?? "")].flatMap(([name, inside]) => {
     const tone = phaseTone(run, inside, last !== undefined && inside.includes(last));
-    return tone === undefined ? [] : [{ name, tone }];
+    return tone === undefined ? [] : [{ name, tone, actions: inside.filter(isEndedAction) }];
   });
+}
+
+export function isEndedAction({ kind, attempts, endedAt, withdrawn }: StepRecord): boolean {
+  return ["manual", "do", "ask"].includes(kind) && attempts > 0 && endedAt !== undefined && withdrawn !== true;
+}
+
+/** Who answered what. A task that ended with an answer was not carried out, or was itself a question. */
+export function answerOf(step: StepRecord): string | undefined {
+  const isAnswered = step.kind === "ask" || (step.kind === "manual" && step.annotations?.summary !== undefined);
+  return step.status === "done" && isAnswered ? shownText(step) : undefined;
 }
 
 function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean): Tone | undefined {

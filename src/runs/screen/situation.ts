@@ -25,15 +25,23 @@ export function hasSituation(run: AnyRun): boolean {
 }
 
 export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, now: Timestamp): Situation | undefined {
-  if (view === undefined || !hasSituation(run)) return undefined;
-  if (run.status === "open")
-    return isOutdated(run, view, now)
-      ? { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] }
-      : describeView(run, view);
-  if (view.at < run.finishedAt) return undefined;
-  // Nothing refreshes the card of a finished run.
+  if (view === undefined) return undefined;
+  if (currentReading(run, view, now) === undefined)
+    return run.status === "open" ? { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] } : undefined;
   const situation = describeView(run, view);
+  if (run.status === "open") return situation;
+  // Nothing refreshes the card of a finished run.
   return { ...situation, sentences: [...situation.sentences, `As of ${formatMinute(view.at)} UTC.`] };
+}
+
+/** The reading, if the run's screens may show it as the present. */
+export function currentReading(
+  run: AnyRun,
+  view: ClusterStatusView | undefined,
+  now: Timestamp,
+): ClusterStatusView | undefined {
+  if (view === undefined || !hasSituation(run)) return undefined;
+  return (run.status === "open" ? isOutdated(run, view, now) : view.at < run.finishedAt) ? undefined : view;
 }
 
 function describeView(run: AnyRun, view: ClusterStatusView): Situation {

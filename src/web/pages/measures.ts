@@ -4,10 +4,8 @@ import { scaleOf, formatScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { chartsOf } from "../../runs/charts.ts";
-import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import type { Measures } from "../sources.ts";
-import { chartFigure, smallChart } from "./chart.ts";
+import { smallChart } from "./chart.ts";
 import { clockTag, formatRelativeTime, inline, type Reader } from "./text.ts";
 
 /** A cluster's numbers with their last hours. All charts share one time axis. */
@@ -17,7 +15,7 @@ export function measureTiles({ vitals, backups }: Measures, { now, mayRead }: Re
     .toSorted((left, right) => TILE_ORDER.indexOf(left.name) - TILE_ORDER.indexOf(right.name))
     .map(
       (vital) =>
-        html`<li ${vital.unit !== "time" && html`class="plotted"`} ${mayRead && vital.why !== undefined && html`title="${vital.why}"`}><p class="label">${vital.title}</p><b>${vitalValue(vital, now)}</b>${smallChart(chartOf(withLatest(vital), { from, to: now, marks: [] }))}</li>`,
+        html`<li ${vital.unit !== "time" && html`class="plotted"`} ${mayRead && vital.why !== undefined && html`title="${vital.why}"`}><p class="label">${vital.title}</p><b>${vitalValue(vital, now)}</b>${smallChart(vitalChart(withLatest(vital), { from, to: now, marks: [] }))}</li>`,
     );
   return html`<ul class="tiles"><li><p class="label">Last backup</p><b>${backupAge(backups, now)}</b></li>${tiles}</ul>`;
 }
@@ -69,7 +67,7 @@ export function measureDetails({ vitals, backups }: Measures, reader: Reader): H
     ${backups.length === 0 ? html`<p class="soft">Not watched: no backup destination is configured.</p>` : html`<ul class="rows">${backups.map((backup) => backupRow(backup, reader))}</ul>`}`;
 }
 
-function chartOf(
+export function vitalChart(
   { title, unit, points }: Vital,
   frame: Required<Pick<TimedChart, "from" | "to" | "marks">>,
 ): TimedChart {
@@ -97,28 +95,4 @@ function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
   return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
       <span class="grow soft">${newest !== undefined && `newest ${formatRelativeTime(newest.at, now)}`}</span></div>
     ${mayRead && [...notes, ...(drill === undefined ? [] : [drill.text])].map((note) => html`<div class="soft">${inline(note)}</div>`)}</li>`;
-}
-
-/** How much of the time before and after a run its charts show. */
-const AROUND_MS = 15 * 60_000;
-
-/** The newest charts of a run's steps; a loop can make many. */
-const MAX_CHARTS = 6;
-
-/** What the run's steps have measured, and the cluster's numbers around the run while this process remembers them. */
-export function runCharts(run: OpenRun | FinishedRun, vitals: readonly Vital[], now: Timestamp): Html | undefined {
-  const end = run.status === "finished" ? run.finishedAt : now;
-  const marks = [
-    { at: run.startedAt, label: "run started" },
-    ...(run.status === "finished" ? [{ at: end, label: "ended" }] : []),
-  ];
-  const frame = { from: run.startedAt - AROUND_MS, to: Math.min(now, end + AROUND_MS), marks };
-  const charts = [
-    ...run.steps.flatMap(({ id }) => chartsOf(run, id)).slice(-MAX_CHARTS),
-    ...vitals.map((vital) => chartOf(vital, frame)),
-  ];
-  const figures = charts.map(chartFigure).filter((figure) => figure !== undefined);
-  return figures.length === 0
-    ? undefined
-    : html`<section><h2>Charts</h2><div class="charts">${figures}</div></section>`;
 }

@@ -153,8 +153,6 @@ const OTHERS: Readonly<Partial<Record<RunChoice, readonly [button: string, asks?
   abort: ["Abort", "Why do you end this run?"],
 };
 
-const WARNS_FIRST = { "warns-first": "yes" } as const;
-
 /** Undefined for a visitor who may not answer runs. */
 export function otherForms(run: OpenRun, formContext: FormContext): Html | undefined {
   if (!mayAnswer(formContext)) return undefined;
@@ -174,50 +172,11 @@ export function otherForms(run: OpenRun, formContext: FormContext): Html | undef
       html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", question, typedIn(type, "reason", formContext))}`,
     );
   });
-  const note = { runId: id, key: "note", button: "Add a note", hidden: { type: "note" } };
-  return html`${forms}${breakGlassForm(view, formContext)}
-    ${collapsedForm(note, formContext, textField("note-text", "text", "For the timeline. Never paste a token or a key share.", typedIn("note", "text", formContext)))}
-    ${view.assignee !== formContext.actor?.name && form(id, { type: "assign", ...WARNS_FIRST }, html`<button id="take-over">Take charge</button>`)}
-    ${handOverForm(run, formContext)}${helpForm(run, formContext)}`;
+  return html`${forms}${breakGlassForm(view, formContext)}`;
 }
 
 export function joinForm(runId: string): Html {
   return form(runId, { type: "join" }, html`<button class="go" id="join-${runId}">Join</button>`);
-}
-
-function handOverForm({ id: runId, assignee }: OpenRun, formContext: FormContext): Html | undefined {
-  const { responders = [], actor, help } = formContext;
-  const others = responders.filter(({ id }) => id !== assignee.id && id !== actor?.id);
-  if (others.length === 0) return undefined;
-  const options = others.map(({ id, name }) => html`<option value="${id}">${name}</option>`);
-  const fields = html`<label>To whom? ${help === undefined && "Without Slack, you must tell them yourself."}<select id="hand-over-person" name="person" required><option value="">Choose…</option>${options}</select></label>`;
-  return collapsedForm(
-    { runId, key: "hand-over", button: "Hand over", hidden: { type: "hand-over", ...WARNS_FIRST } },
-    formContext,
-    fields,
-  );
-}
-
-function helpForm({ id: runId }: OpenRun, formContext: FormContext): Html | undefined {
-  const { responders = [], actor, help } = formContext;
-  const tick = (name: string, value: string, label: string): Html =>
-    html`<label class="tick"><input type="checkbox" id="help-${name}" name="${name}" value="${value}" ${typedIn("call-help", name, formContext) !== undefined && "checked"} /> ${label}</label>`;
-  const ticks = [
-    ...responders.filter(({ id }) => id !== actor?.id).map(({ id, name }) => tick(`person.${id}`, id, name)),
-    ...(help?.mayEscalate ? [tick("escalates", "yes", "The escalation contact")] : []),
-  ];
-  if (help === undefined || ticks.length === 0) return undefined;
-  const reason = textField(
-    "help-reason",
-    "reason",
-    "What do you need? They get it in Slack.",
-    typedIn("call-help", "reason", formContext),
-  );
-  return collapsedForm(
-    { runId, key: "call-help", button: "Call for help", hidden: { type: "call-help" } },
-    formContext,
-    html`${ticks}${reason}`,
-  );
 }
 
 function breakGlassForm({ id, cluster, gate, choices }: RunView, formContext: FormContext): Html | undefined {
@@ -233,7 +192,7 @@ export function mayAnswer({ actor }: FormContext): boolean {
   return covers(actor?.role, "responder");
 }
 
-function typedIn(type: string, field: string, { refusal }: FormContext): string | undefined {
+export function typedIn(type: string, field: string, { refusal }: FormContext): string | undefined {
   return refusal?.typed["type"] === type ? refusal.typed[field] : undefined;
 }
 
@@ -256,7 +215,7 @@ type CollapsedFormOptions = {
 };
 
 /** It takes two presses, so that a slip of the thumb does nothing. A refused form stays open. */
-function collapsedForm(
+export function collapsedForm(
   { runId, key, button, hidden, isButton = false }: CollapsedFormOptions,
   { refusal }: FormContext,
   fields: Html,
@@ -266,7 +225,7 @@ function collapsedForm(
     ${form(runId, hidden, html`${fields}<button id="${key}-send">${button}</button>`)}</details>`;
 }
 
-function textField(id: string, name: string, label: string, value = ""): Html {
+export function textField(id: string, name: string, label: string, value = ""): Html {
   return html`<label>${label}<textarea id="${id}" name="${name}" rows="2" maxlength="${LONGEST_TEXT}" required>${value}</textarea></label>`;
 }
 

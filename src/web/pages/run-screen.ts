@@ -2,18 +2,18 @@ import { html, type Html } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { shownText } from "../../runs/engine/failure-summary.ts";
-import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
+import type { FinishedRun, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { progressText } from "../../runs/screen/failure.ts";
 import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { stateSentence, type Screen } from "../../runs/screen/screen.ts";
-import { CONDITION_TONES } from "./condition.ts";
+import { conditionChip } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";
 import { runChip } from "./run-list.ts";
 import { INPUT_FIELD } from "./start-form.ts";
-import { inline, prose } from "./text.ts";
+import { briefDuration, inline, prose } from "./text.ts";
 
 export const TONE_MARKS: Readonly<Record<Tone, string>> = {
   good: "✓",
@@ -26,20 +26,30 @@ export const TONE_MARKS: Readonly<Record<Tone, string>> = {
   pending: "○",
 };
 
-/** The cluster's state, the phases, and what comes next or how the run ended. */
-export function statusPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
-  const { currentStep } = viewRun(run);
-  const progress = run.status === "open" ? progressText(run) : undefined;
-  const working =
-    next !== undefined &&
-    html`${runChip("running")} ${inline(next.action)} ${inline(formatRunText(run, progress ?? "", currentStep))}`;
-  return html`${situation !== undefined && html`<p><span class="chip ${CONDITION_TONES[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>${logQuotes(situation.logQuotes)}`}
-    <p class="soft">${phases.map(({ name, tone }) => html`<span class="phase ${tone}">${TONE_MARKS[tone]} ${name}</span> `)}${checks}</p>
-    ${run.status === "finished" ? outcome(run) : html`<p>${next?.who === undefined ? working : html`${runChip("waiting")} for <b>${next.who}</b>`}</p>`}`;
+/** Whether the run works, waits or has ended, and for whom it waits. */
+export function runState(run: AnyRun, { next }: Screen): Html {
+  if (run.status === "finished") return runChip(shownState(run));
+  return next?.who === undefined ? runChip("running") : html`<span>${runChip("waiting")} for <b>${next.who}</b></span>`;
 }
 
-function outcome(run: FinishedRun): Html {
-  return html`<p>${runChip(shownState(run))}</p>${prose(formatRunText(run, stateSentence(run)))}`;
+/** The cluster's state, what is wrong, and the log lines that say why. */
+export function situationBlock({ situation }: Screen): Html | undefined {
+  if (situation === undefined) return undefined;
+  const { condition, sentences, logQuotes: quotes } = situation;
+  return html`<p>${conditionChip(condition)} ${inline(sentences.join(" "))}</p>${logQuotes(quotes)}`;
+}
+
+/** What sealwatch is doing while it waits for nobody. */
+export function workPanel(run: OpenRun, { next }: Screen): Html | undefined {
+  if (next === undefined || next.who !== undefined) return undefined;
+  const progress = formatRunText(run, progressText(run) ?? "", viewRun(run).currentStep);
+  return html`<section><p class="label">sealwatch is at work</p><h2>${inline(next.action)}</h2>${prose(progress)}</section>`;
+}
+
+/** `aftermath` is what the run says last, and the runbooks that it offers. */
+export function outcomePanel(run: FinishedRun, aftermath: Html): Html {
+  return html`<section><p class="label">Result, after ${briefDuration(run.finishedAt - run.startedAt)}</p>${prose(formatRunText(run, stateSentence(run)))}${aftermath}
+    <p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p></section>`;
 }
 
 export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {

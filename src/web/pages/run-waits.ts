@@ -47,8 +47,7 @@ export function waitPanels(run: OpenRun, offer: FormContext & ScreenContext, for
     ${phase?.name === "manual" && manualPanel(run, phase, formatStepText, offer)}
     ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(formatStepText(stateSentence(run)))}${adviceBlock(run)}${exitForms(run, offer)}</section>`}
     ${changeForm(run, offer)}
-    <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
-    ${choicePanel(run, offer)}`;
+    ${otherChoices(run, offer)}`;
 }
 
 function adviceBlock(run: OpenRun): Html | undefined {
@@ -87,7 +86,7 @@ function gatePanel(run: OpenRun, open: Gate, offer: FormContext): Html {
     ${approveForm(run, open, offer)}${rejectForm(run, open, offer)}${adviceBlock(run)}
     ${meanwhile !== undefined && html`<p><b>Meanwhile</b></p>${prose(formatRunText(run, meanwhile, gate.step))}`}
     <dl><dt>Action</dt><dd>${inline(gate.ask)} <span class="soft">${gate.danger}</span></dd>
-      <dt>Preconditions</dt><dd>${list(gate.facts)}</dd>
+      <dt>Preconditions</dt><dd><details id="preconditions-${gate.id}"><summary id="preconditions-${gate.id}-summary">${gate.facts.length} checked</summary>${list(gate.facts)}</details></dd>
       <dt>Proof</dt><dd>${inline(gate.proof)}</dd>
       <dt>Approvals</dt><dd><b>${gate.approvedBy.length} of ${gate.approvals}</b>${gate.approvedBy.length > 0 && ` (${gate.approvedBy.join(", ")})`}${gate.notTheStarter && ", not from the person who started the run or is in charge of it"}${gate.groups.length > 0 && html`, from ${gate.groups.join(" or ")}`}</dd>
       ${onCall.length > 0 && html`<dt>On call, and may approve</dt><dd>${onCall.map(({ name }) => name).join(", ")}</dd>`}
@@ -132,16 +131,17 @@ function manualPanel(run: OpenRun, phase: ManualPhase, formatStepText: FormatSte
   </section>`;
 }
 
-function choicePanel(run: OpenRun, offer: FormContext): Html {
-  const view = viewRun(run);
+/** Help, and the other ways to go on or to stop. They stay less prominent than the task. */
+function otherChoices(run: OpenRun, offer: FormContext): Html {
   const forms = otherForms(run, offer);
   const { signInUrl } = offer;
-  return html`<section><h2>What can be done now</h2>
-    ${signInUrl !== undefined && html`<p><a class="button go" href="${signInUrl}">Sign in to answer here</a></p>`}
-    ${forms ?? html`<p class="soft">Answer in the run's Slack thread, or in a terminal.</p>`}
-    <details id="commands" class="choice"><summary id="commands-summary">In a terminal</summary>${commandList(run)}</details>
-    ${forms !== undefined && html`<noscript><p><a href="/runs/${encodeURIComponent(view.id)}">Reload this page</a> to see how the run goes on.</p></noscript>`}
-  </section>`;
+  const help = helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`);
+  return html`${signInUrl !== undefined && html`<p><a class="button go" href="${signInUrl}">Sign in to answer here</a></p>`}
+    ${forms === undefined && html`<p class="soft">Answer in the run's Slack thread, or in a terminal.</p>`}
+    <div class="actions"><details id="help" class="choice"><summary id="help-summary">Not working?</summary>${help}</details>
+      ${forms}
+      <details id="commands" class="choice"><summary id="commands-summary">In a terminal</summary>${commandList(run)}</details></div>
+    ${forms !== undefined && html`<noscript><p><a href="/runs/${encodeURIComponent(run.id)}">Reload this page</a> to see how the run goes on.</p></noscript>`}`;
 }
 
 /** A command to copy for each thing that people may do now. */

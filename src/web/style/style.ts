@@ -1,3 +1,4 @@
+import { RUN_STYLE } from "./run.ts";
 import { STATUS_STYLE } from "./status.ts";
 import { THEME } from "./theme.ts";
 
@@ -36,7 +37,6 @@ pre.preview{user-select:auto;color:var(--soft)}
 .row>.grow{flex:1 1 12rem}
 .steps>li{padding-left:2rem;position:relative}
 .steps>li::before{content:attr(data-mark);position:absolute;left:.25rem;width:1.4rem;font-weight:700}
-.phase{white-space:nowrap;margin-right:.5rem}.phase.current{color:var(--ink);font-weight:700}
 .steps [data-mark="✓"]::before{color:var(--ok)}.steps .failed::before{color:var(--bad)}.steps .running::before,.steps .unexpected::before{color:var(--warn)}
 .steps>.in1{margin-left:1.5rem}.steps>.in2{margin-left:3rem}.steps>.in3{margin-left:4.5rem}.steps>.in4{margin-left:6rem}
 .banner{padding:.5rem .8rem;border-radius:.5rem;font-weight:550}main>.banner:first-child{margin-top:.6rem}
@@ -78,4 +78,4 @@ pre>.copy{float:right;width:2.5rem;height:2.25rem;margin:-.55rem -.7rem -.55rem 
 .copy[data-result]::after{content:attr(data-result);position:absolute;right:0;bottom:100%;padding:.15rem .5rem;border-radius:.3rem;background:var(--ink);color:var(--card);font:.75rem/1.5 system-ui,sans-serif;white-space:nowrap}
 @media (max-width:34rem){header nav{gap:0 1rem}header nav a{padding:.6rem 0}.brand span{position:absolute;left:-200rem}.brand{font-size:1.2rem}h1{font-size:1.35rem;margin:.7rem 0 .25rem}section{margin:.75rem 0}
 .entry{grid-template-columns:1fr}body{--pad:.875rem}dl,.commands{grid-template-columns:1fr;gap:0}.steps>.in1,.steps>.in2,.steps>.in3,.steps>.in4{margin-left:1rem}dd{margin-bottom:.4rem}.flow .flow{margin-left:-1.2rem}.flow .flow .flow{margin-left:.8rem}.flow .flow>li{display:block}}
-${STATUS_STYLE}`;
+${STATUS_STYLE}${RUN_STYLE}`;
