@@ -1,6 +1,7 @@
 /*
  * Takes the README's picture: the alert's card after a standby of a real Vault has restarted without its TLS key. Run
- * with `npm run screens:card`; review it before you commit it.
+ * with `npm run screens:card`; review it before you commit it. It needs an emoji font, such as Debian's
+ * `fonts-noto-color-emoji`.
  */
 import { loseTlsKey } from "../../../src/demo/demo-cluster.ts";
 import { PEOPLE, startDemoEnvironment } from "../../../src/demo/demo-environment.ts";
