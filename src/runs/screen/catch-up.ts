@@ -1,8 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { shownText } from "../engine/failure-summary.ts";
 import { isHidden } from "../engine/rounds.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
 import { noteKind } from "../engine/stored-annotations.ts";
+import { answerOf, isEndedAction } from "./phases.ts";
 import type { AnyRun } from "./remarks.ts";
 import { quotedReason } from "./request.ts";
 import { nextOf, type ScreenContext } from "./screen.ts";
@@ -109,7 +109,7 @@ function rememberedCause({ cause }: Partial<IncidentMemory> = {}): Omit<CatchUpL
 
 /** The latest tasks, calls and answers that fit; at least one. */
 function describeProgress(run: OpenRun, room: number): string {
-  const all = run.steps.filter((step) => isAction(step) && !isHidden(run, step)).map(describeAction);
+  const all = run.steps.filter((step) => isEndedAction(step) && !isHidden(run, step)).map(describeAction);
   if (all.length === 0) return "Only checks.";
   const from = all.findIndex(
     (_, index) => index === all.length - 1 || wordsOf(all.slice(index).join(" ")).length <= room,
@@ -117,14 +117,11 @@ function describeProgress(run: OpenRun, room: number): string {
   return `${all.slice(from).join("; ")}${from === 0 ? "" : ` (+${from} earlier)`}.`;
 }
 
-function isAction({ kind, attempts, endedAt, withdrawn }: StepRecord): boolean {
-  return ["manual", "do", "ask"].includes(kind) && attempts > 0 && endedAt !== undefined && withdrawn !== true;
-}
-
 function describeAction(step: StepRecord): string {
-  const { kind, status, title } = step;
+  const { status, title } = step;
   if (status !== "done") return `${title} (${status})`;
-  return kind === "ask" ? `${title} (${shorten(shownText(step))})` : title;
+  const answer = answerOf(step);
+  return answer === undefined ? title : `${title} (${shorten(answer)})`;
 }
 
 /** Cuts the middle, because Vault's errors end with their cause. */

@@ -1,38 +1,46 @@
 import { html, type Html } from "../../lib/html.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
-import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { writtenNotes } from "../../runs/screen/catch-up.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
+import type { CatchUpContext } from "./catch-up.ts";
 import { collapsedForm, form, mayAnswer, textField, typedIn, type FormContext } from "./run-forms.ts";
 import { clockTag, prose } from "./text.ts";
 
-/** The timeline has the earlier ones. */
+/** The timelines of the run and of its incident have the earlier ones. */
 const MAX_NOTES = 3;
 
 const WARNS_FIRST = { "warns-first": "yes" } as const;
 
-/** What people have written, and the buttons to write, to take charge and to hand over. Undefined if there is neither. */
-export function teamPanel(run: AnyRun, context: FormContext): Html | undefined {
-  // Without Slack, notes and calls for help are how the people on a run talk to each other.
-  const notes = run.notes.filter((note) => note.by !== undefined && (noteKind(run, note) ?? "help") === "help");
-  const buttons = run.status === "open" && mayAnswer(context) && teamButtons(run, context);
-  if (notes.length === 0 && buttons === false) return undefined;
+/** The notes of the run's incident, and the buttons to write, to take charge and to hand over. Undefined if there is neither. */
+export function teamPanel(run: AnyRun, context: CatchUpContext): Html | undefined {
+  const notes = context.incident?.notes ?? writtenNotes(run);
+  // The note for a run that has ended goes to its incident.
+  const takesNotes = mayAnswer(context) && (run.status === "open" || context.incident !== undefined);
+  if (notes.length === 0 && !takesNotes) return undefined;
   const earlier = notes.length - MAX_NOTES;
   const rows = notes
     .slice(-MAX_NOTES)
     .map(
       ({ by, at, text }) =>
-        html`<li><p class="soft"><b>${by?.name}</b> ${clockTag(at, run.startedAt)}</p>${prose(text)}</li>`,
+        html`<li><p class="label"><b>${by}</b> · ${clockTag(at, run.startedAt)}</p>${prose(text)}</li>`,
     );
-  return html`<section id="team"><div class="head"><h2>Notes and people</h2>${earlier > 0 && html`<span class="end soft">${earlier} earlier, under Details</span>`}</div>
-    ${rows.length > 0 && html`<ol class="rows notes">${rows}</ol>`}${buttons}</section>`;
+  return html`<section id="team"><div class="head"><h2>Notes and people</h2>${earlier > 0 && html`<span class="end soft">${earlier} earlier not shown</span>`}</div>
+    ${rows.length > 0 && html`<ol class="rows notes">${rows}</ol>`}
+    ${takesNotes && html`<div class="actions buttons">${noteForm(run, context)}${run.status === "open" && chargeForms(run, context)}</div>`}</section>`;
 }
 
-function teamButtons(run: OpenRun, context: FormContext): Html {
-  const note = { runId: run.id, key: "note", button: "Add a note", hidden: { type: "note" }, isButton: true };
+function noteForm({ id: runId }: AnyRun, context: FormContext): Html {
   const label = "For the timeline. Never paste a token or a key share.";
-  return html`<div class="actions buttons">${collapsedForm(note, context, textField("note-text", "text", label, typedIn("note", "text", context)))}
-    ${run.assignee.name !== context.actor?.name && form(run.id, { type: "assign", ...WARNS_FIRST }, html`<button id="take-over">Take charge</button>`)}
-    ${handOverForm(run, context)}${helpForm(run, context)}</div>`;
+  return collapsedForm(
+    { runId, key: "note", button: "Add a note", hidden: { type: "note" }, isButton: true },
+    context,
+    textField("note-text", "text", label, typedIn("note", "text", context)),
+  );
+}
+
+function chargeForms(run: OpenRun, context: FormContext): Html {
+  return html`${run.assignee.name !== context.actor?.name && form(run.id, { type: "assign", ...WARNS_FIRST }, html`<button id="take-over">Take charge</button>`)}
+    ${handOverForm(run, context)}${helpForm(run, context)}`;
 }
 
 function handOverForm({ id: runId, assignee }: OpenRun, context: FormContext): Html | undefined {

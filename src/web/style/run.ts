@@ -16,7 +16,6 @@ export const RUN_STYLE = `
 .phases i{position:absolute;left:calc(-.7rem - 1px);top:0;width:1.4rem;height:1.4rem;border-radius:50%;background:var(--idlebg);color:var(--soft);font:600 .7rem/1.4rem system-ui,sans-serif;text-align:center;box-shadow:0 0 0 3px var(--card)}
 .phases>.good>i{background:var(--okbg);color:var(--ok)}.phases>.warning>i{background:var(--warnbg);color:var(--warn)}.phases>.current>i{background:var(--link);color:var(--card)}
 .phases>.pending>b{color:var(--soft);font-weight:400}.phases ul>li{margin-top:.3rem;font-size:.875rem;line-height:1.35}.phases small{display:block;color:var(--soft)}
-.notes>li{padding:.45rem 0}.notes p{margin:0}
 @media (max-width:62rem){.run{display:block}.run>.task{margin-bottom:.4rem}.run>.side+*>section:first-child{margin-top:0}}
 @media (max-width:34rem){.run-head{margin:.7rem 0 .6rem}.run .call h2{font-size:1.05rem}}
 `;
