@@ -67,6 +67,13 @@ export function hasConfirmedLeader(lead: LeaderStatus): lead is Extract<LeaderSt
   return lead.by === "itself" || (lead.by === "others" && lead.hearing.length > 0);
 }
 
+/** A standby that names no leader while another node is active. It refuses every request that it would forward. */
+export function knowsNoLeader({ membership, status }: NodeView, lead: LeaderStatus): boolean {
+  return (
+    lead.by === "itself" && membership === "ours" && status?.state === "standby" && status.leader?.leaderAddress === ""
+  );
+}
+
 export function viewOf(nodes: readonly NodeView[], name: string): NodeView | undefined {
   return nodes.find((node) => node.name === name);
 }

@@ -1,7 +1,14 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
+import { hasConfirmedLeader, knowsNoLeader } from "../leader-status.ts";
 import { defineProblem, type ClusterState } from "../problem.ts";
+import { topologyOf } from "../topology.ts";
 
 const RECENT_MS = 30_000;
+
+/** Without raft, a standby reads the leader's address from the storage, so the cluster port is not the cause. */
+const WITHOUT_ADDRESS = {
+  says: "{node} of {cluster} does not know which node is active, and refuses requests.",
+  helps: "Check the connection from {node} to the storage, where it reads the active node's address.",
+};
 
 /**
  * HashiCorp's standbys report it with status 474. OpenBao's do not: one that gets no data is `stalled-standby`. If raft
@@ -23,11 +30,13 @@ export const cutOffStandby = defineProblem({
   find: (state) => {
     const { nodes, leaderStatus } = state;
     if (!hasConfirmedLeader(leaderStatus)) return [];
-    return nodes.flatMap(({ name, membership, status }) => {
+    return nodes.flatMap((node) => {
+      const { name, membership, status } = node;
+      const finding = { node: name, detail: `${leaderStatus.node} leads` };
+      if (knowsNoLeader(node, leaderStatus) && topologyOf(state).ha === "lock")
+        return [{ ...finding, ...WITHOUT_ADDRESS }];
       const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(state, name);
-      return membership !== "stranger" && status?.state === "standby" && isCutOff
-        ? [{ node: name, detail: `${leaderStatus.node} leads` }]
-        : [];
+      return membership !== "stranger" && status?.state === "standby" && isCutOff ? [finding] : [];
     });
   },
 });

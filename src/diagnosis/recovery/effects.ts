@@ -20,7 +20,9 @@ const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
   migrate: isUnsealed,
   inspect: isUnsealed,
   restart: (node, _state, { startedAt }) =>
-    ["unsealed", "uninitialized", "removed"].includes(node.state) && isNewProcess(node, startedAt),
+    ["unsealed", "uninitialized", "removed"].includes(node.state) &&
+    node.lacksLeaderAddress !== true &&
+    isNewProcess(node, startedAt),
   fix: (node, { leader }, { subject }) =>
     leader === undefined ? node.state === "unsealed" && subject !== "error" : node.isHealthy,
   stop: isMissing,

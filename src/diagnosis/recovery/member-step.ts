@@ -85,8 +85,12 @@ function waitThenFix(
   return isOverdue || hasFailed(history, "wait", name) ? FIX : { kind: "wait", subject: "health" };
 }
 
-/** Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop. */
+/**
+ * Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop.
+ * An OpenBao standby that looked for a new leader's address before it was stored does not look again until a restart.
+ */
 function reconnect(context: RecoveryContext, node: RecoveryNode): MemberStep {
+  if (node.lacksLeaderAddress === true && node.hasLasted === true && node.mayStop) return restart(context, node);
   const isReplaceable = context.ha === "raft" && node.mayStop && node.name !== context.leader;
   return isReplaceable && hasFailed(context.history, "fix", node.name) ? RETRY : waitThenFix(context, node);
 }

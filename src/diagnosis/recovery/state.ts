@@ -3,7 +3,7 @@ import type { Evaluation, FoundProblem } from "../evaluation.ts";
 import { LAST_CONTACT_MS, type Member } from "../facts/members.ts";
 import { objectToInstruction } from "../instructions.ts";
 import { sealsInForce } from "../intentional-seal.ts";
-import { hasConfirmedLeader, viewOf } from "../leader-status.ts";
+import { hasConfirmedLeader, knowsNoLeader, viewOf } from "../leader-status.ts";
 import type { StandingError } from "../logs/log-quote.ts";
 import { withoutRole } from "../node-state.ts";
 import { isLocalFailure, type NodeView } from "../observation.ts";
@@ -39,6 +39,8 @@ export type RecoveryNode = {
   readonly isStuck?: boolean;
   /** Its problem has lasted longer than a start or an election explains. */
   readonly hasLasted?: boolean;
+  /** It is a standby that has not read the active node's address from a shared storage. */
+  readonly lacksLeaderAddress?: boolean;
   readonly error?: ReportedError | undefined;
   /** When its process began; 0 if its log does not say. */
   readonly startedAt?: number;
@@ -124,6 +126,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
     isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
     hasLasted: problem !== undefined && evaluation.at - problem.since >= ELECTION_MS,
+    lacksLeaderAddress: lacksLeaderAddress(evaluation, name),
     error: errorOf(evaluation, name),
     startedAt: startOf(evaluation, name),
     isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
@@ -131,6 +134,10 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
   };
+}
+
+function lacksLeaderAddress({ topology, nodes, leaderStatus }: Evaluation, name: string): boolean {
+  return topology.ha === "lock" && nodes.some((node) => node.name === name && knowsNoLeader(node, leaderStatus));
 }
 
 function errorOf({ logs }: Evaluation, name: string): ReportedError | undefined {

@@ -47,7 +47,7 @@ export async function moveClusterPorts({ nodes }: OpenBaoCluster): Promise<Repai
 type Storage = Awaited<ReturnType<typeof startPostgresqlStorage>>;
 
 export function onPostgresql(
-  inject: (storage: Storage, cluster: OpenBaoCluster) => Promise<Repair>,
+  inject: (storage: Storage, cluster: OpenBaoCluster) => Promise<Repair | undefined>,
 ): Outage["prepare"] {
   return async (resources) => {
     const storage = resources.use(await startPostgresqlStorage());

@@ -1,4 +1,5 @@
 /* Public outages of addresses, locks and configuration files. docs/development/incidents.md has the reports. */
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { standbysOf } from "../drills/inspect.ts";
 import { exitsWith, moveClusterPorts, occupy, onPostgresql, startEmptyAndAlone } from "./inject-outage.ts";
 import type { Outage } from "./outage.ts";
@@ -60,6 +61,26 @@ export const SETUP_OUTAGES = {
     prepare: onPostgresql(async ({ stop, start }) => {
       await stop();
       return { named: /connection refused/u, run: start };
+    }),
+  },
+  "missed-leader": {
+    title: "a standby looked for a new leader's address before it was stored",
+    product: "openbao",
+    needs: ["postgresql"],
+    advice: /does not know which node is active[^]*Next: Restart/u,
+    prepare: onPostgresql(async ({ delayWrites }, cluster) => {
+      const [before, standbys] = [await cluster.activeNode(), await standbysOf(cluster)];
+      const leaderOf = async (node) => (await cluster.call(node, "GET", "sys/leader")).body;
+      // The delay holds the moment open in which the lock is taken, and the address is not stored yet.
+      await delayWrites(200);
+      await cluster.call(before, "PUT", "sys/step-down");
+      const hasNewLeader = async () => {
+        const all = await Promise.all(standbys.map(leaderOf));
+        return all.some(({ is_self }) => is_self) ? (await leaderOf(before)).leader_address : undefined;
+      };
+      await waitFor("a new leader", hasNewLeader, { everyMs: 20 });
+      await delayWrites(0);
+      return undefined;
     }),
   },
   "lock-table": {
