@@ -140,6 +140,7 @@ function diagnosisOf(
     logger,
     watches,
     memories: store.diagnoses,
+    records: store.records,
     view: async (read) => await read(store),
   });
 }

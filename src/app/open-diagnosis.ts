@@ -31,6 +31,7 @@ export type DiagnosisOptions = {
   readonly logger: Logger;
   readonly memories: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
   readonly view: ViewStore;
+  readonly records?: Sources["records"];
   /** Only the server has watches. Any other process reads the state that the server stores. */
   readonly watches?: {
     readonly backups: readonly BackupWatch[];
@@ -81,6 +82,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       keys: keysOf(name, isFresh()),
       delivery: delivery.sourceOf(name),
       runs: runsOf(name, storeMs),
+      records: options.records,
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,
     }));

@@ -28,6 +28,12 @@ export type AuditedRead = {
   readonly ms: number;
 };
 
+/** Texts by key, which outlast the process. */
+export type Records = {
+  readonly get: (key: string) => Promise<string | undefined>;
+  readonly put: (key: string, text: string) => Promise<void>;
+};
+
 /** The sources of data about a cluster other than its nodes. */
 export type Sources = {
   /** The cluster's backup destinations; absent in a process that does not list them. */
@@ -40,6 +46,8 @@ export type Sources = {
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
+  /** Only in the server. */
+  readonly records?: Records | undefined;
   /** The audit device with which errors may be hashed. */
   readonly auditDevice?: string | undefined;
   /** The collectors in use; default: none. */

@@ -3,6 +3,7 @@ import type { SecretPrefix } from "../lib/secret-prefix.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
+import type { RequestBudget } from "./request-budget.ts";
 import type { ResponseCache } from "./response-cache.ts";
 import type { VaultNode } from "./node.ts";
 import type { OneAddress } from "./one-address/one-address.ts";
@@ -23,6 +24,8 @@ export type VaultCluster = {
   readonly oneAddress?: OneAddress | undefined;
   /** Only in the server. Polls use the cache; a call on one of `nodes` always reaches Vault. */
   readonly responseCache?: ResponseCache | undefined;
+  /** Only in the server, and only for `clients.secrets`. */
+  readonly requestBudget?: Pick<RequestBudget, "spare"> | undefined;
   /** Only if the configuration has `clients`. */
   readonly clients?: ClusterClients | undefined;
   readonly runsInPods?: boolean;

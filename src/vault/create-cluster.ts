@@ -19,6 +19,7 @@ import { type VaultNode } from "./node.ts";
 import { observeTransport, type ObserveCall } from "./observe-transport.ts";
 import { createOneAddress } from "./one-address/one-address.ts";
 import { respectRateLimits } from "./rate-limits.ts";
+import { createRequestBudget, type RequestBudget } from "./request-budget.ts";
 import { withStalledReads } from "./stalled-reads.ts";
 import { createVaultTransport } from "./transport.ts";
 
@@ -57,7 +58,8 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
   const around = { env: dependencies.env ?? {}, ...reach };
   const [tokens, clients] = [createClusterTokens(config, around), clientsOf(config, around)];
   const { discovery, report = () => {}, readIntervalMs } = dependencies;
-  const open = createOpener(config, tokens, dependencies);
+  const requestBudget = budgetOf(config, dependencies);
+  const open = createOpener(config, tokens, dependencies, requestBudget);
   const responseCache = readIntervalMs && createResponseCache(readIntervalMs);
   const lone =
     discovery === undefined ? loneAddressOf(config, { open, clusterId: reach.clusterId, responseCache }) : undefined;
@@ -81,6 +83,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
     responseCache,
+    requestBudget,
     clients,
     runsInPods: config.kubernetes !== undefined || discovery?.kind === "kubernetes",
     node: (name) => live.named(name) ?? otherNode(cluster, name),
@@ -120,6 +123,13 @@ function clientsOf(
   return clients && openClients(clients, { ...around, cluster: name, namespace, tls });
 }
 
+function budgetOf(
+  { clients }: ClusterAddress,
+  { time, readIntervalMs }: ClusterDependencies,
+): RequestBudget | undefined {
+  return clients?.secrets && time && readIntervalMs ? createRequestBudget(time.clock) : undefined;
+}
+
 function loneAddressOf(
   { nodes: [configured, ...others], expectedNodes }: ClusterAddress,
   options: Omit<Parameters<typeof createOneAddress>[0], "configured" | "expectedNodes">,
@@ -132,10 +142,12 @@ function createOpener(
   config: ClusterAddress,
   tokens: ClusterTokens,
   dependencies: ClusterDependencies,
+  budget: RequestBudget | undefined,
 ): (node: NodeAddress) => VaultTransport {
   const { discovery, observe, time, transportFor = transportsOf(config, tokens, dependencies) } = dependencies;
+  const observers = [observe, budget?.observe].filter((each) => each !== undefined);
   const observed = (node: NodeAddress): VaultTransport =>
-    observe === undefined ? transportFor(node) : observeTransport(transportFor(node), observe);
+    observers.reduce((transport, observer) => observeTransport(transport, observer), transportFor(node));
   return (node) => {
     const { missing } = node;
     if (missing?.hasAddress === false)

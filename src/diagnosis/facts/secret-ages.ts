@@ -4,9 +4,14 @@ import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import { createRotationSchedule } from "../rotation/schedule.ts";
 import { createSecretTrees, readEntry, type SecretTree } from "../rotation/secret-tree.ts";
+import { createTreeSync } from "../rotation/stored-trees.ts";
 import { summarizeTree, type PrefixSummary } from "../rotation/summary.ts";
 
-type Watch = { readonly trees: readonly SecretTree[]; readonly readDue: ReturnType<typeof createRotationSchedule> };
+type Watch = {
+  readonly trees: readonly SecretTree[];
+  readonly readDue: ReturnType<typeof createRotationSchedule>;
+  readonly sync: ReturnType<typeof createTreeSync>;
+};
 
 const MAX_ENTRIES = 20_000;
 const DEADLINE_SHARE = 0.25;
@@ -23,35 +28,41 @@ const watches = new WeakMap<ClusterClients, Watch>();
 export const secretAges = defineFact<readonly PrefixSummary[]>({
   policy: [],
   read: async (reads, before) => {
-    const { cluster, clock, observation, signal, isFresh = false } = reads;
+    const { cluster, clock, observation, signal, records, isFresh = false } = reads;
     if (cluster.clients === undefined || cluster.clients.secrets.length === 0) return [];
-    const { trees, readDue } = watchOf(cluster.clients);
+    const { trees, readDue, sync } = watchOf(cluster.name, cluster.clients);
     const { at } = observation;
+    const clusterId = cluster.knownIdentity()?.clusterId;
+    // A poll never waits for the store.
+    if (records !== undefined && clusterId !== undefined) void sync({ records, clusterId, at });
     const context = { node: await reads.active(), call: callBudget(reads, DEADLINE_SHARE), at };
     const lastStart = Math.min(clock.now() + READING_MS, at + reads.timeoutMs - context.call.timeoutMs);
     await readDue({
       at,
       isFresh,
       hasTime: () => !signal.aborted && clock.now() < lastStart,
+      spare: () => cluster.requestBudget?.spare() ?? Infinity,
       read: async (tree, entry) => await readEntry(tree, entry, context),
     });
     return trees.map((tree) => orStored(tree, summarizeTree(tree, at), before?.value ?? []));
   },
 });
 
-function watchOf(clients: ClusterClients): Watch {
+function watchOf(cluster: string, clients: ClusterClients): Watch {
   const known = watches.get(clients);
   if (known !== undefined) return known;
   const trees = createSecretTrees(clients.secrets, MAX_ENTRIES);
-  const watch = { trees, readDue: createRotationSchedule(trees) };
+  const watch = { trees, readDue: createRotationSchedule(trees), sync: createTreeSync(cluster, trees) };
   watches.set(clients, watch);
   return watch;
 }
 
-/** During its first walk, a command or a restarted server uses what the server has just stored, if that was complete. */
+/** During its first walk, a command or a restarted server uses what the server has just stored, if that says more. */
 function orStored({ mount, entries }: SecretTree, own: PrefixSummary, stored: readonly PrefixSummary[]): PrefixSummary {
   if (own.gap?.kind !== "pending" || [mount, ...entries.values()].every(({ clearUntil }) => clearUntil > 0)) return own;
   const same = stored.find(({ prefix, maxAgeMs }) => prefix === own.prefix && maxAgeMs === own.maxAgeMs);
-  if (same === undefined || same.gap !== undefined || same.overdue < own.overdue) return own;
+  if (same === undefined || same.overdue < own.overdue) return own;
+  const isFurther = same.gap?.kind === "pending" && same.overdue + same.current > own.overdue + own.current;
+  if (same.gap !== undefined && !isFurther) return own;
   return cacheAge(same.at, own.at) < MAX_SUMMARY_AGE_MS ? same : own;
 }

@@ -3,8 +3,8 @@ import { ROUTINE_PAUSE_MS } from "../clients/read-schedule.ts";
 import { readableEntries, stateOf, type SecretTree, type TreeEntry } from "./secret-tree.ts";
 
 /*
- * In the steady state, all prefixes share one request per turn, whatever their size. A prefix is read in batches only
- * while it catches up: at the start, and once a turn has found a secret rotated or a failure over.
+ * In the steady state, all prefixes share one request per turn, whatever their size. The first walk adds the requests
+ * that the budget has to spare. A prefix catches up in batches once a turn has found a secret rotated or a failure over.
  */
 
 type Read = (tree: SecretTree, entry: TreeEntry) => Promise<void>;
@@ -14,6 +14,8 @@ type Poll = {
   /** A run or a command, which waits for no turn. */
   readonly isFresh: boolean;
   readonly hasTime: () => boolean;
+  /** How many requests the first walk may make now. */
+  readonly spare: () => number;
   readonly read: Read;
 };
 
@@ -24,10 +26,13 @@ const HOUR_MS = 3_600_000;
 /** Each retry leaves a refused request in the audit log. */
 const RETRY_REFUSED_MS = 600_000;
 
+/** The trees that are read in batches. Entries that were tried since a tree's time are not read again. */
+type Backlog = { readonly since: Map<SecretTree, Timestamp>; readonly has: (entry: TreeEntry) => boolean };
+
 /** Returns the function that makes the reads that are due at a poll. Of concurrent polls, only the first reads. */
 export function createRotationSchedule(trees: readonly SecretTree[]): (poll: Poll) => Promise<void> {
-  /** Entries that were tried since this time are not read again. */
-  const catchingUp = new Map(trees.map((tree) => [tree, 1]));
+  const firstWalk: Backlog = { since: new Map(trees.map((tree) => [tree, 1])), has: isUnread };
+  const catchUp: Backlog = { since: new Map(), has: (entry) => !isUnread(entry) };
   const queues = new Set(
     (["overdue", "unknown", "current"] as const).map((state) => ({ state, next: new Set(trees) })),
   );
@@ -42,19 +47,15 @@ export function createRotationSchedule(trees: readonly SecretTree[]): (poll: Pol
         moveToEnd(queues, queue);
         moveToEnd(queue.next, tree);
         last.turn = at;
-        if (await makesProgress(tree, entry, read)) catchingUp.set(tree, at);
+        const backlog = isUnread(entry) ? firstWalk : catchUp;
+        if (await makesProgress(tree, entry, read)) backlog.since.set(tree, at);
         return;
       }
   };
-  const readBatch = async ({ at, hasTime, read }: Poll): Promise<void> => {
-    let left = BATCH.requests;
-    for (const [tree, since] of catchingUp)
-      while (catchingUp.has(tree) && left > 0 && hasTime()) {
-        const entry = leastRecent(tree, (each) => each.triedAt < since && stateOf(each, at) !== "current");
-        if (entry !== undefined) [left, last.batch] = [left - 1, at];
-        const isProgress = entry !== undefined && (await makesProgress(tree, entry, read));
-        if (!isProgress && (entry === undefined || stateOf(entry, at) !== "current")) catchingUp.delete(tree);
-      }
+  const readBatch = async (poll: Poll): Promise<void> => {
+    const caughtUp = await readBacklog(catchUp, BATCH.requests, poll);
+    const walked = await readBacklog(firstWalk, Math.min(BATCH.requests - caughtUp, poll.spare()), poll);
+    if (caughtUp + walked > 0) last.batch = poll.at;
   };
   return async (poll) => {
     if (isReading || !poll.hasTime()) return;
@@ -70,12 +71,31 @@ export function createRotationSchedule(trees: readonly SecretTree[]): (poll: Pol
   };
 }
 
+function isUnread({ clearUntil }: TreeEntry): boolean {
+  return clearUntil === 0;
+}
+
+/** The trees take turns, so that a small prefix does not wait for a large one. Returns the number of requests. */
+async function readBacklog(backlog: Backlog, maxRequests: number, { at, hasTime, read }: Poll): Promise<number> {
+  let requests = 0;
+  for (const [tree, since] of backlog.since) {
+    if (requests >= maxRequests || !hasTime()) break;
+    backlog.since.delete(tree);
+    const isWanted = (each: TreeEntry) => backlog.has(each) && each.triedAt < since && stateOf(each, at) !== "current";
+    const entry = leastRecent(tree, isWanted);
+    if (entry === undefined) continue;
+    requests += 1;
+    if ((await makesProgress(tree, entry, read)) || stateOf(entry, at) === "current") backlog.since.set(tree, since);
+  }
+  return requests;
+}
+
 /** Reads an entry. True for a step of the first walk, the end of a failure, or an overdue secret that was rotated. */
 async function makesProgress(tree: SecretTree, entry: TreeEntry, read: Read): Promise<boolean> {
   const before = { ...entry };
   await read(tree, entry);
   if (entry.failure !== undefined) return false;
-  return before.isOverdue === true ? entry.isOverdue !== true : before.clearUntil === 0 || before.failure !== undefined;
+  return before.isOverdue === true ? entry.isOverdue !== true : isUnread(before) || before.failure !== undefined;
 }
 
 function isDue({ prefix }: SecretTree, entry: TreeEntry, at: Timestamp): boolean {

@@ -144,8 +144,11 @@ async function readSecret(tree: SecretTree, entry: TreeEntry, { node, call, at }
 }
 
 function addEntry({ entries }: SecretTree, path: string, clearUntil: Timestamp): void {
-  const kind = path === "" || path.endsWith("/") ? "folder" : "secret";
-  if (!entries.has(path)) entries.set(path, { kind, path, clearUntil, triedAt: 0 });
+  if (!entries.has(path)) entries.set(path, { kind: kindOf(path), path, clearUntil, triedAt: 0 });
+}
+
+export function kindOf(path: string): TreeEntry["kind"] {
+  return path === "" || path.endsWith("/") ? "folder" : "secret";
 }
 
 /** The roots stay, because no list would bring them back. */

@@ -1,9 +1,11 @@
 import { Clients } from "../../../src/config/sections/clients.ts";
 import type { Dated, FactReads } from "../../../src/diagnosis/fact.ts";
 import { secretAges } from "../../../src/diagnosis/facts/secret-ages.ts";
+import type { Records } from "../../../src/diagnosis/reads.ts";
 import type { PrefixSummary } from "../../../src/diagnosis/rotation/summary.ts";
 import { resolveSecretPrefix, type SecretPrefix } from "../../../src/lib/secret-prefix.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
+import { createRequestBudget } from "../../../src/vault/request-budget.ts";
 import { DAY, failure } from "../clients/fake-vault.ts";
 import { evaluateSketch, NOW } from "../cluster-state.ts";
 
@@ -29,19 +31,40 @@ export function watchKv(ages: Readonly<Record<string, number>>, prefixes = parse
     const version = { created_time: new Date(at).toISOString(), deletion_time: "", destroyed: false };
     return { current_version: 1, versions: { 1: version } };
   };
-  const read = async (endpoint: Endpoint<unknown>) => {
+  const request = (path: string): void => {
     kv.requests += 1;
+    cluster.requestBudget?.observe({ nodeName: "vault-0", method: "GET", path, hasToken: true });
+  };
+  const read = async (endpoint: Endpoint<unknown>) => {
+    request(endpoint.path);
     const data = kv.fail(endpoint.path) ?? respond(endpoint) ?? failure("not-found");
     if (data instanceof Error) throw data;
     return await Promise.resolve(endpoint.response.parse({ data }));
   };
-  const cluster = { clients: { secrets: prefixes }, activeNode: async () => await Promise.resolve({ read }) };
+  const cluster = {
+    name: "prod",
+    id: "id-1",
+    clients: { secrets: prefixes },
+    requestBudget: undefined as ReturnType<typeof createRequestBudget> | undefined,
+    knownIdentity: () => ({ clusterId: cluster.id }),
+    activeNode: async () => await Promise.resolve({ read }),
+  };
+  const stored = new Map<string, string>();
+  let server: { readonly records: Records; readonly otherRequests: number } | undefined;
   const { signal } = new AbortController();
   let last: Dated<readonly PrefixSummary[]> | undefined;
   const poll = async (afterMs = 15_000): Promise<PrefixSummary | undefined> => {
     const at = (kv.at += afterMs);
-    const reads = { cluster, signal, clock: { now: () => at }, timeoutMs: 9000, observation: { at } };
+    const reads = {
+      cluster,
+      signal,
+      clock: { now: () => at },
+      timeoutMs: 9000,
+      observation: { at },
+      records: server?.records,
+    };
     last = { at, value: await secretAges.read({ ...reads, active: cluster.activeNode } as unknown as FactReads, last) };
+    for (let made = 0; made < (server?.otherRequests ?? 0); made++) request("sys/metrics");
     return last.value[0];
   };
   return Object.assign(kv, {
@@ -52,7 +75,16 @@ export function watchKv(ages: Readonly<Record<string, number>>, prefixes = parse
       for (let passed = 0; passed < minutes * 60_000; passed += everyMs) await poll(everyMs);
       return last?.value[0];
     },
-    restart: () => void (cluster.clients = { secrets: prefixes }),
+    stored,
+    /** Adds what only a server has: a store, and a budget of which each poll takes so much for other reads. */
+    serve: (otherRequests = 4) => {
+      const put = async (key: string, text: string) => await Promise.resolve(void stored.set(key, text));
+      server = { records: { get: async (key) => await Promise.resolve(stored.get(key)), put }, otherRequests };
+      cluster.requestBudget = createRequestBudget({ now: () => kv.at });
+    },
+    restart: (secrets = prefixes) => void (cluster.clients = { secrets }),
+    /** As after an upgrade, or a long stop. */
+    forgetSummary: () => void (last = undefined),
     evaluation: () => evaluateSketch({ at: kv.at, facts: { secretAges: last?.value ?? [] } }),
   });
 }

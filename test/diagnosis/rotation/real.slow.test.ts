@@ -128,23 +128,25 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
     expect(await codes()).toEqual(before);
   });
 
-  it("keeps to the request budget with 300 overdue secrets", async () => {
-    await Promise.all(Array.from({ length: 300 }, async (_, at) => await put(`kv/data/many/${at % 10}/${at}`)));
+  it("keeps to the request budget during and after the first walk", async () => {
+    await Promise.all(Array.from({ length: 40 }, async (_, at) => await put(`kv/data/many/${at % 2}/${at}`)));
     const secrets = [{ prefix: "kv/many", maxAge: "1d" }];
     await grant(secrets);
     const clients = Clients.parse({ secrets });
     await using watch = await startCachedWatch({ nodes: server.nodes, rootToken: env.TOKEN }, { clients });
 
     expect(valuesOf(await watch.scrape(2 * DAY), "secrets_checked")).toEqual([0]);
-    await waitFor(
-      "the first walk",
-      async () => valuesOf(await watch.scrape(), "secrets_checked")[0] === 1 || undefined,
-    );
-    const { paths } = await audited(server.node("vault-0"), async () => {
-      for (let scrapes = 0; scrapes < 40; scrapes++) await watch.scrape();
-    });
+    const scrapeFor = async (scrapes: number) =>
+      await audited(server.node("vault-0"), async () => {
+        for (let made = 0; made < scrapes; made++) await watch.scrape();
+      });
+    for (let periods = 0; valuesOf(await watch.scrape(), "secrets_checked")[0] !== 1; periods++) {
+      expect(periods).toBeLessThan(30);
+      expect((await scrapeFor(40)).paths.length / 40).toBeLessThanOrEqual(5);
+    }
+    const { paths } = await scrapeFor(40);
 
-    expect(valuesOf(await watch.scrape(), "secrets")).toEqual([300, 0, 0]);
+    expect(valuesOf(await watch.scrape(), "secrets")).toEqual([40, 0, 0]);
     expect(paths.filter((path) => path.startsWith("kv/metadata/"))).toHaveLength(4);
     expect(paths.length / 40).toBeLessThanOrEqual(5);
   });

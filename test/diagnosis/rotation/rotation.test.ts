@@ -173,6 +173,117 @@ describe("the age of secrets", () => {
   });
 });
 
+describe("a server's first walk", () => {
+  const serveKv = (...given: Parameters<typeof watchKv>) => {
+    const kv = watchKv(...given);
+    kv.serve();
+    return kv;
+  };
+  /** The summary once a restarted server with these prefixes has loaded its store. */
+  const afterRestart = async (kv: ReturnType<typeof watchKv>, ...entries: readonly object[]) => {
+    kv.restart(entries.length === 0 ? undefined : parsePrefixes(...entries));
+    kv.forgetSummary();
+    await kv.poll();
+    return await kv.poll();
+  };
+
+  it.each([15_000, 60_000])("keeps to five requests in 15 s, and ends, with a poll every %d ms", async (everyMs) => {
+    const kv = serveKv(many(500, 91));
+    let summary;
+    for (let period = 0; period < 18; period++) {
+      kv.requests = 0;
+      summary = await kv.after(10, everyMs);
+      expect(kv.requests).toBeLessThanOrEqual(200);
+    }
+
+    expect(summary).toMatchObject({ overdue: 500, gap: undefined });
+  });
+
+  it("goes on at the steady pace when other reads take the whole budget", async () => {
+    const kv = watchKv(many(10, 1));
+    kv.serve(8);
+
+    expect(await kv.after(45)).toMatchObject({ current: 10, gap: undefined });
+    expect(kv.requests - 180 * 8).toBeLessThanOrEqual(18);
+  });
+
+  it("keeps to the budget when a missing right is granted later", async () => {
+    const kv = Object.assign(serveKv(many(500, 91)), { fail: denySecrets });
+    await kv.after(30);
+    Object.assign(kv, { fail: () => undefined, requests: 0 });
+
+    expect((await kv.after(60))?.overdue).toBeGreaterThan(100);
+    expect(kv.requests).toBeLessThanOrEqual(240 * 5);
+  });
+
+  it("does not let a small prefix wait for a large one", async () => {
+    const kv = serveKv({ ...many(500, 1), "z/a": 91 }, parsePrefixes({ prefix: "kv" }, { prefix: "kv/z" }));
+    await kv.after(5);
+
+    expect(kv.evaluation().clients?.secrets).toMatchObject([
+      { gap: { kind: "pending" } },
+      { overdue: 1, gap: undefined },
+    ]);
+  });
+
+  it("ends although the server restarts every half hour", async () => {
+    const kv = serveKv({ ...many(300, 1), "z/last": 91 });
+    for (let restarts = 0; restarts < 4; restarts++) {
+      await kv.after(30);
+      await afterRestart(kv);
+    }
+
+    expect(await afterRestart(kv)).toMatchObject({ overdue: 1, current: 300, gap: undefined });
+  });
+
+  it.each([
+    ["a longer maximum age", [{ prefix: "kv", maxAge: "100d" }], { overdue: 0, current: 20, gap: undefined }],
+    ["a shorter maximum age", [{ prefix: "kv", maxAge: "30d" }], { overdue: 20, current: 0, gap: undefined }],
+    ["another prefix", [{ prefix: "kv" }, { prefix: "other" }], { overdue: 10, current: 10, gap: undefined }],
+    ["a prefix inside it", [{ prefix: "kv" }, { prefix: "kv/f0" }], { gap: { kind: "pending" } }],
+  ])("keeps what still holds with %s", async (_what, entries, expected) => {
+    const kv = serveKv({ ...many(20, 50), ...many(10, 91) });
+    await kv.after(20);
+    kv.serve();
+
+    expect(await afterRestart(kv, ...entries)).toMatchObject(expected);
+  });
+
+  it.each([
+    ["of another cluster", (kv: ReturnType<typeof watchKv>) => (kv.cluster.id = "id-2")],
+    ["that is damaged", (kv: ReturnType<typeof watchKv>) => kv.stored.set("secret-ages:prod", '{"trees":')],
+  ])("begins again with a record %s", async (_what, change) => {
+    const kv = serveKv(many(20, 91));
+    await kv.after(20);
+    change(kv);
+    kv.serve();
+
+    expect(await afterRestart(kv)).toMatchObject({ overdue: 0, gap: { kind: "pending" } });
+    expect(await kv.after(20)).toMatchObject({ overdue: 20, gap: undefined });
+  });
+
+  it("stores no name that looks like a token, and finds that secret again", async () => {
+    const token = `hvs.${"Ab1".repeat(8)}`;
+    const kv = serveKv({ a: 1, [`b/${token}`]: 91 });
+    await kv.after(10);
+    await afterRestart(kv);
+
+    expect(kv.stored.get("secret-ages:prod")).not.toContain(token);
+    expect(await kv.after(5)).toMatchObject({ overdue: 1, current: 1, gap: undefined });
+  });
+
+  it("gives a command what the server has found so far", async () => {
+    const kv = serveKv(many(500, 91));
+    const found = await kv.after(60);
+    kv.stored.clear();
+    kv.restart();
+    kv.cluster.requestBudget = undefined;
+
+    expect(found?.overdue).toBeGreaterThan(100);
+    expect(await kv.poll()).toEqual(found);
+  });
+});
+
 describe("the list of secrets", () => {
   const list = async ({ cluster, at }: ReturnType<typeof watchKv>) =>
     (await listSecrets(cluster as never, cluster.clients.secrets, { now: () => at }))[0];
