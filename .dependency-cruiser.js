@@ -103,7 +103,7 @@ export const parts = {
   "runs/export": edge(["runbook", "runs/engine", "runs/charts"], ["zod"]),
   "runs/metrics": edge(["lib/metrics"], ["prom-client"]),
   alerting: edge(
-    ["lib/files", "lib/package", "lib/wire", "diagnosis", "alerting/records"],
+    ["lib/files", "lib/package", "lib/wire", "people/access", "diagnosis", "alerting/records"],
     ["express", "re2js", "yaml", "zod"],
   ),
   "alerting/records": pure([]),

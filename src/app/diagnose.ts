@@ -48,7 +48,6 @@ type TerminalDiagnosis = Pick<Diagnosis, "refreshDelivery"> & {
   readonly identityMemory: IdentityMemory;
   /** Polls again if one observation is inconclusive and the store has no earlier one. */
   readonly poll: PollCluster;
-  /** Ignores stored state, and polls until every PKI mount and token has been read. */
   readonly readAnew: PollCluster;
 };
 
@@ -67,9 +66,7 @@ export function createTerminalDiagnosis(
   const { identityMemory, list } = peekClusters(config, env);
   const options = { env, logger: silentLogger };
   const view = viewUnopened(config.store, options);
-  const open = (memories: Pick<DiagnosisStore, "list">) =>
-    openDiagnosis({ ...options, config: () => config, memories, view, readKeys });
-  const { forStatus } = open({ list });
+  const { forStatus } = openDiagnosis({ ...options, config: () => config, memories: { list }, view, readKeys });
   const pollOnce = createPollCluster(forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
@@ -80,15 +77,23 @@ export function createTerminalDiagnosis(
         clock: systemClock,
         timers: systemTimers,
       }),
-    readAnew: async (cluster, call) => {
-      const poll = createPollCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_POLL_TIMEOUT_MS);
-      for (let before = Infinity; ;) {
-        const evaluation = await poll(cluster, call);
-        const left = evaluation.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
-        if (left === 0 || left >= before) return evaluation;
-        before = left;
-      }
-    },
+    readAnew: createReadAnew({ ...options, config: () => config, view, readKeys }),
+  };
+}
+
+/** Ignores stored state and cached responses, and polls until every PKI mount and token has been read. */
+export function createReadAnew(options: Omit<DiagnosisOptions, "memories">): PollCluster {
+  return async (cluster, call) => {
+    const { forRuns } = openDiagnosis({ ...options, memories: { list: async () => [] } });
+    const poll = createPollCluster(forRuns, systemClock, TERMINAL_POLL_TIMEOUT_MS);
+    // A list must not make the canaries log in, nor read a secret's metadata twice.
+    const clients = cluster.clients && { ...cluster.clients, canaries: [], secrets: [] };
+    for (let before = Infinity; ;) {
+      const evaluation = await poll({ ...cluster, clients, responseCache: undefined }, call);
+      const left = evaluation.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
+      if (left === 0 || left >= before) return evaluation;
+      before = left;
+    }
   };
 }
 

@@ -36,11 +36,9 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
     await readExport({ store: store.store, runs: await runs.load(), config, env }, runId, format, audience);
   const router = express.Router();
   if (signIn === undefined)
-    router.all(["/api/*path", "/mcp"], (_request, response) => void response.status(404).json({ error: NO_SIGN_IN }));
+    router.all(["/api/*path", "/mcp"], (_request, response) => void response.status(404).json(NO_SIGN_IN));
   else {
-    const { createApiRouter } = await import("../web/api.ts");
-    const events = async (runId: string) => (await store.store.runs.read(runId)).map(({ event }) => event);
-    router.use("/api", createApiRouter({ ...sources, leftOut: reloadable.leftOut, signIn, events, exportRun }));
+    router.use("/api", await openApi(context, { ...sources, signIn, exportRun }));
     router.use("/mcp", assistants(sources, signIn));
   }
   const { slack } = config;
@@ -74,7 +72,34 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
   return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
 }
 
-const NO_SIGN_IN = "this sealwatch lets no person sign in; add `signIn` to its configuration";
+const NO_SIGN_IN = {
+  error: "this sealwatch lets no person sign in; add `signIn` to its configuration",
+  code: "no-sign-in",
+};
+
+async function openApi(
+  context: WebContext,
+  shared: Sources & { readonly signIn: SignIn; readonly exportRun: ExportRun },
+): Promise<Router> {
+  const { config, env, logger, reloadable, store } = context;
+  const [{ createApiRouter }, { openReporter }, { openClusterSilences }] = await Promise.all([
+    import("../web/api.ts"),
+    import("./open-reporter.ts"),
+    import("./open-silences.ts"),
+  ]);
+  return createApiRouter({
+    ...shared,
+    leftOut: reloadable.leftOut,
+    events: async (runId) => (await store.store.runs.read(runId)).map(({ event }) => event),
+    reporter: openReporter(context),
+    silencesOf: (by) =>
+      openClusterSilences(
+        // As in Slack, a change of `alertmanager` needs a restart.
+        { config: { ...config, clusters: reloadable.config.current().clusters }, leftOut: reloadable.leftOut() },
+        { env, logger, who: async () => by },
+      ),
+  });
+}
 
 function sourcesOf(context: WebContext): Sources {
   const { config, reloadable, clusters, diagnosis, store, runs, vitals } = context;

@@ -1,6 +1,6 @@
 import type { ConfigSettings } from "../app/load-settings.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { suggestion } from "../lib/nearest.ts";
+import { clusterNames, everyName, whyNotUsable } from "../lib/cluster-names.ts";
 
 /**
  * The cluster that `--cluster` names, or the only one; a string says why there is none. A cluster that was left out for
@@ -15,17 +15,15 @@ export function chooseCluster(settings: ConfigSettings, name: string | undefined
 }
 
 /** For a name that none of the usable clusters has. */
-export function whyNoCluster(settings: ConfigSettings, name: string): string {
-  return leftOutClusters(settings).includes(name)
-    ? `cluster ${name} has errors in the configuration; correct the lines listed above`
-    : `there is no cluster "${name}"${suggestion(name, allClusterNames(settings))}`;
+export function whyNoCluster({ config, leftOut }: ConfigSettings, name: string): string {
+  return whyNotUsable(clusterNames(config.clusters, leftOut), name);
 }
 
 /** With those that were left out for their errors. */
-export function allClusterNames(settings: ConfigSettings): readonly string[] {
-  return [...new Set([...settings.config.clusters.map(({ name }) => name), ...leftOutClusters(settings)])];
+export function allClusterNames({ config, leftOut }: ConfigSettings): readonly string[] {
+  return everyName(clusterNames(config.clusters, leftOut));
 }
 
-export function leftOutClusters({ leftOut = [] }: ConfigSettings): readonly string[] {
-  return leftOut.flatMap(({ cluster }) => cluster ?? []);
+export function leftOutClusters({ config, leftOut }: ConfigSettings): readonly string[] {
+  return clusterNames(config.clusters, leftOut).leftOut;
 }

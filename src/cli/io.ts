@@ -22,11 +22,23 @@ export type Io = {
   readonly interactive: boolean;
   /** Whether `out` may have ANSI codes: it goes to a terminal, and NO_COLOR is not set. */
   readonly styled?: boolean;
+  /**
+   * Adds the typed `--server` and `--id-token-file` to the commands in a text, so that they work as printed. Absent
+   * without those flags. Only for sealwatch's own advice, never for a quote.
+   */
+  readonly completeCommands?: (text: string) => string;
   /** The width of the terminal that a stream goes to; undefined if it is piped. */
   readonly columns?: (stream: "out" | "err") => number | undefined;
 };
 
 export const EXIT = { fine: 0, failed: 1, badInput: 2 } as const;
+
+export type Advising = Pick<Io, "completeCommands">;
+
+/** The text with commands that work in this terminal. */
+export function completeCommands(io: Advising, text: string): string {
+  return io.completeCommands?.(text) ?? text;
+}
 
 export function createTerminal(): Io {
   const reader = new LineReader(process.stdin, process.stderr);

@@ -4,7 +4,6 @@ import type { ServeFlags } from "../app/monitoring.ts";
 import { packageVersion } from "../lib/package/files.ts";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
 import type { SearchFlags } from "./audit-log/parse-search.ts";
-import { addChangesCommand } from "./changes-command.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
 import { overview } from "./help.ts";
@@ -14,6 +13,7 @@ import { type Io, EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
 import { collect, configOption, jsonOption, type Cli, type WithConfig } from "./options.ts";
 import { addPeopleCommands } from "./people-commands.ts";
+import { addReportCommands } from "./report-commands.ts";
 import { addRunCommands } from "./run-commands.ts";
 import { addRunbookCommands } from "./runbook-commands.ts";
 import { addRunbooks, withSettings } from "./settings.ts";
@@ -22,7 +22,6 @@ import { addStoreCommands } from "./store-commands.ts";
 import type { AlertsFlags } from "./subcommands/alerts.ts";
 import type { SlackManifestOptions } from "./subcommands/slack-manifest.ts";
 import { wrapping } from "./wrap.ts";
-import { addWhyCommand } from "./why-command.ts";
 
 /** Runs one subcommand and returns the exit code: 0 success, 1 failure, 2 invalid input. Never throws. */
 export async function main(args: readonly string[], { io: plain, env, signal }: Omit<Cli, "done">): Promise<number> {
@@ -61,9 +60,7 @@ export function createProgram(cli: Cli): Command {
     .showSuggestionAfterError();
   program.helpInformation = overview;
   addServerCommands(program, cli);
-  addExpiryCommand(program, cli);
-  addWhyCommand(program, cli);
-  addChangesCommand(program, cli);
+  addReportCommands(program, cli);
   addIncidentsCommand(program, cli);
   addRunCommands(program, cli);
   addPeopleCommands(program, cli);
@@ -78,8 +75,6 @@ export function createProgram(cli: Cli): Command {
   addAuditLogCommands(program, cli);
   return program;
 }
-
-type StatusFlags = WithConfig & { readonly watch: boolean; readonly login: boolean };
 
 function addServerCommands(program: Command, cli: Cli): void {
   const { io, env, signal, done } = cli;
@@ -101,20 +96,6 @@ function addServerCommands(program: Command, cli: Cli): void {
       const { serve } = await import("./subcommands/serve.ts");
       done(await serve(io, config, env, flags));
     });
-  program
-    .command("status [cluster]")
-    .description(
-      "show each cluster's problems, what to do about them, and the state of its nodes; exit code 1 if a node is unavailable or a problem is critical",
-    )
-    .addOption(configOption(env))
-    .addOption(jsonOption())
-    .option("--watch", "refresh every five seconds until Ctrl-C; with --json, print a line for each change", false)
-    .option("--login", "log in with clusters[].auth in a script too; at a terminal it always does", false)
-    .action(async (cluster: string | undefined, { config, json, watch, login }: StatusFlags) => {
-      const { status } = await import("./subcommands/status.ts");
-      const options = { cluster, env, json, login, ...(watch && { watchUntil: signal }) };
-      done(await withSettings(cli, config, async (settings) => await status(io, settings, options)));
-    });
   addDoctorCommand(program, cli);
   program
     .command("demo")
@@ -126,21 +107,6 @@ function addServerCommands(program: Command, cli: Cli): void {
     .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {
       const { demo } = await import("./subcommands/demo.ts");
       done(await demo(io, options, signal));
-    });
-}
-
-function addExpiryCommand(program: Command, cli: Cli): void {
-  const { io, env, done } = cli;
-  program
-    .command("expiry [cluster]")
-    .description(
-      "list by date when PKI issuers, CRLs, named tokens, certificates, KMS keys and the licence expire, and which secrets are due for rotation; exit code 1 if some could not be read",
-    )
-    .addOption(configOption(env))
-    .addOption(jsonOption())
-    .action(async (cluster: string | undefined, { config, json }: WithConfig) => {
-      const { expiry } = await import("./subcommands/expiry.ts");
-      done(await withSettings(cli, config, async (settings) => await expiry(io, settings, { cluster, env, json })));
     });
 }
 

@@ -1,9 +1,10 @@
 import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
 import { runCommand, type NextAction } from "../diagnosis/next-action.ts";
 import { quotesAbove } from "../lib/select-quotes.ts";
+import { completeCommands, type Advising } from "./io.ts";
 
 /** The next action, after what the logs say, as `status` and `doctor` print it. */
-export function nextActionLines(action: NextAction | undefined): readonly string[] {
+export function nextActionLines(action: NextAction | undefined, io: Advising = {}): readonly string[] {
   if (action === undefined) return [];
   const { title, advice, where, command, warning, run } = action;
   const guided = runCommand(action);
@@ -14,7 +15,13 @@ export function nextActionLines(action: NextAction | undefined): readonly string
     warning,
     guided && `${run === null ? "Step by step" : "In the open run"}: ${guided}`,
   ];
-  return [...quoteLines(quotesAbove(action)), ...labelled("NEXT", lines)];
+  return [
+    ...quoteLines(quotesAbove(action)),
+    ...labelled(
+      "NEXT",
+      lines.map((line) => completeCommands(io, line)),
+    ),
+  ];
 }
 
 export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {

@@ -1,5 +1,6 @@
 import { Option, type Command } from "commander";
 import { DEFAULT_CONFIG_FILE } from "../config/default-file.ts";
+import { shellWord } from "../lib/shell-word.ts";
 import type { Io } from "./io.ts";
 import type { RemoteTerminal } from "./run/run-access.ts";
 import type { RunTerminal } from "./run/run-terminal.ts";
@@ -40,7 +41,10 @@ export function idTokenOption(env: Env): Option {
 }
 
 export function serverOption(env: Env): Option {
-  const option = new Option("--server <url>", "address of a running sealwatch to ask, instead of its store; see login");
+  const option = new Option(
+    "--server <url>",
+    "address of a running sealwatch to ask, so that you need no configuration; see login",
+  );
   const server = env["SEALWATCH_SERVER"];
   return server === undefined || server === "" ? option : option.default(server);
 }
@@ -59,17 +63,47 @@ export async function withTerminal(
   done(await withSettings(cli, config, async (settings) => await task({ io, settings, env, idTokenFile, signal })));
 }
 
+export type AnyTerminal = RunTerminal | RemoteTerminal;
+
+export type AnyOptions = WithConfig & { readonly server?: string };
+
 /** Like `withTerminal`, but with `--server` no configuration is read. An explicit `--config` wins over the variable. */
 export async function withAnyTerminal(
   cli: Cli,
   command: Command,
-  task: (terminal: RunTerminal | RemoteTerminal) => Promise<number>,
+  task: (terminal: AnyTerminal) => Promise<number>,
 ): Promise<void> {
-  const options = command.optsWithGlobals<WithConfig & { readonly server?: string }>();
+  const options = command.optsWithGlobals<AnyOptions>();
   const { server, idTokenFile } = options;
-  const isTyped = (name: string): boolean => command.getOptionValueSourceWithGlobals(name) === "cli";
-  if (server === undefined || (isTyped("config") && !isTyped("server"))) await withTerminal(cli, options, task);
-  else cli.done(await task({ io: cli.io, env: cli.env, signal: cli.signal, server, idTokenFile }));
+  if (server === undefined || prefersConfig(command)) return await withTerminal(cli, options, task);
+  const io = await withTypedFlags(cli.io, command);
+  cli.done(await task({ io, env: cli.env, signal: cli.signal, server, idTokenFile }));
+}
+
+/** What the environment gave to this command, it gives to the next one too. */
+async function withTypedFlags(io: Io, command: Command): Promise<Io> {
+  const [{ addFlags }, { serverUrl }] = await Promise.all([
+    import("./remote/printed-commands.ts"),
+    import("./remote/server-api.ts"),
+  ]);
+  const { server = "", idTokenFile = "" } = command.optsWithGlobals<AnyOptions>();
+  const flags = [
+    ...(isTyped(command, "server") ? [`--server ${shellWord(serverUrl(server))}`] : []),
+    ...(isTyped(command, "idTokenFile") ? [`--id-token-file ${shellWord(idTokenFile)}`] : []),
+  ].join(" ");
+  return flags === "" ? io : { ...io, completeCommands: (text) => addFlags(programOf(command), flags, text) };
+}
+
+export function prefersConfig(command: Command): boolean {
+  return isTyped(command, "config") && !isTyped(command, "server");
+}
+
+export function isTyped(command: Command, option: string): boolean {
+  return command.getOptionValueSourceWithGlobals(option) === "cli";
+}
+
+export function programOf(command: Command): Command {
+  return command.parent === null ? command : programOf(command.parent);
 }
 
 /** Gathers the values of an option that may be repeated. */

@@ -1,4 +1,5 @@
 import { Argument, type Command } from "commander";
+import { withClusterTerminal } from "./cluster-terminal.ts";
 import { complete, COMPLETION_SCRIPTS } from "./completion.ts";
 import { EXIT } from "./io.ts";
 import {
@@ -39,7 +40,7 @@ export function addPeopleCommands(program: Command, cli: Cli): void {
 
 function addSignIn(program: Command, cli: Cli): void {
   const descriptions = {
-    login: "sign in at a running sealwatch, to start and answer its runs from this terminal",
+    login: "sign in at a running sealwatch, to see its clusters and steer its runs from this terminal",
     logout: "end that sign-in",
   } as const;
   for (const name of ["login", "logout"] as const)
@@ -61,22 +62,25 @@ function addSilence(program: Command, cli: Cli): void {
       .description(description)
       .addOption(configOption(cli.env))
       .addOption(idTokenOption(cli.env))
+      .addOption(serverOption(cli.env))
       .addOption(jsonOption());
-  add("list", "list the silences that name a configured cluster").action(async (options: WithConfig) => {
-    const { listSilences } = await import("./subcommands/silence.ts");
-    await withTerminal(cli, options, async (terminal) => await listSilences(terminal, options.json));
-  });
+  add("list", "list the silences that name a configured cluster").action(
+    async (options: WithConfig, command: Command) => {
+      const { listSilences } = await import("./subcommands/silence.ts");
+      await withClusterTerminal(cli, command, async (terminal) => await listSilences(terminal, options.json));
+    },
+  );
   add("add <cluster>", "silence a cluster's alerts, for the pager too")
     .option("--node <name>", "only the alerts of this node")
     .option("--alert <name>", "only this alert")
     .option("--for <time>", "how long, from 1m to alertmanager.api.maxSilence", "1h")
     .requiredOption("--reason <text>", "your reason, for Alertmanager and the channel")
-    .action(async (cluster: string, options: WithConfig & SilenceFlags) => {
+    .action(async (cluster: string, options: WithConfig & SilenceFlags, command: Command) => {
       const { addSilence: make } = await import("./subcommands/silence.ts");
-      await withTerminal(cli, options, async (terminal) => await make(terminal, cluster, options));
+      await withClusterTerminal(cli, command, async (terminal) => await make(terminal, cluster, options));
     });
-  add("remove <silence>", "expire a silence now").action(async (id: string, options: WithConfig) => {
+  add("remove <silence>", "expire a silence now").action(async (id: string, options: WithConfig, command: Command) => {
     const { removeSilence } = await import("./subcommands/silence.ts");
-    await withTerminal(cli, options, async (terminal) => await removeSilence(terminal, id, options.json));
+    await withClusterTerminal(cli, command, async (terminal) => await removeSilence(terminal, id, options.json));
   });
 }

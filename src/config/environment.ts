@@ -44,6 +44,11 @@ export function configFromEnvironment(env: Environment): CompletedConfig | undef
   return withEnvironment({ ...Config.parse({ clusters: [{ name: CLUSTER }] }), isImplicit: true }, env, "error");
 }
 
+/** `VAULT_ADDR` or `BAO_ADDR`, whichever names the server; undefined if neither does. */
+export function addressVariable(env: Environment): string | undefined {
+  return variablesOf(env).ADDR?.variable;
+}
+
 /**
  * Without a token in the variables, takes the one that `vault login` or `bao login` saved. NEVER for a configuration
  * file: its people could then act with that token.

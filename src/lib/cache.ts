@@ -25,6 +25,31 @@ export function cachedRead<T>(
   };
 }
 
+/**
+ * Concurrent callers share one read, however long it takes. Its result is then kept so long that reading fills at most
+ * `share` of the time. A failure is not kept.
+ */
+export function limitDutyCycle<T>(read: () => Promise<T>, share: number, clock: Clock): () => Promise<T> {
+  let held: { readonly at: Timestamp; readonly response: Promise<T> } | undefined;
+  let forMs = 0;
+  const readTimed = async (at: Timestamp): Promise<T> => {
+    forMs = Infinity;
+    let tookMs = 0;
+    try {
+      const result = await read();
+      tookMs = Math.max(0, clock.now() - at);
+      return result;
+    } finally {
+      forMs = tookMs / share;
+    }
+  };
+  return async () => {
+    const now = clock.now();
+    if (held === undefined || Math.abs(now - held.at) >= forMs) held = { at: now, response: readTimed(now) };
+    return await held.response;
+  };
+}
+
 /** Caches the first successful result forever. */
 export function cacheFirstSuccess<T>(read: () => Promise<T>): () => Promise<T> {
   return cachedRead(read, { clock: { now: () => 0 }, forMs: Infinity });

@@ -10,28 +10,29 @@ import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import { explainDenial, type Actor } from "../people/access/person.ts";
-import { looksLikeSession } from "../people/identity/sessions.ts";
 import type { AvailableRunbooks } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { RunResponse } from "../runs/runner/ports.ts";
 import { catchUpOf } from "../runs/screen/catch-up.ts";
 import { quotesFor } from "../runs/screen/own-quotes.ts";
+import { identify, refuse, refuseUnknownCluster, requireToken } from "./api-access.ts";
+import { addClusterRoutes, type ClusterRouteOptions } from "./api-clusters.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
 import { redactTexts, redactRun } from "./redact-run.ts";
 import type { SignIn } from "./sign-in/sign-in.ts";
-import { bearerOf } from "./sign-in/visitor.ts";
 import type { ExportRun } from "./sources.ts";
 
 export type ApiOptions = Pick<
   WebOptions,
   "runs" | "clock" | "catalog" | "clusters" | "leftOut" | "poll" | "incidents"
-> & {
-  readonly signIn: SignIn;
-  readonly events: (runId: string) => Promise<readonly RunEvent[]>;
-  readonly exportRun: ExportRun;
-};
+> &
+  ClusterRouteOptions & {
+    readonly signIn: SignIn;
+    readonly events: (runId: string) => Promise<readonly RunEvent[]>;
+    readonly exportRun: ExportRun;
+  };
 
 const Code = z.object({ code: z.string().max(100), verifier: z.string().min(43).max(128) });
 
@@ -88,6 +89,7 @@ export function createApiRouter(options: ApiOptions): Router {
   router.get("/incidents{/:id}", sendIncidents(options));
   router.get("/runs/:id/catch-up", sendCatchUp(options));
   addRunRoutes(router, options);
+  addClusterRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
   router.use(handleFailure);
   return router;
@@ -102,7 +104,7 @@ function sendOfCluster(
     const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: "viewer" });
     if (why !== undefined) return refuse(response, 403, why);
     const cluster = clusters().find(({ name }) => name === request.params.name);
-    if (cluster === undefined) return refuse(response, 404, "there is no such cluster");
+    if (cluster === undefined) return refuseUnknownCluster(response);
     const selected = select(await poll(cluster), request.query);
     if (selected === undefined) response.status(204).end();
     else response.json(selected);
@@ -218,31 +220,8 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
   );
 }
 
-/** By the token of `sealwatch login`, or by an ID token of `access.oidc`. */
-async function identify({ sessions, verify, actorOf }: SignIn, request: Request): Promise<Actor> {
-  const token = requireToken(request);
-  return await actorOf(
-    looksLikeSession(token) ? (await sessions.read("terminal", token)).identity : await verify(token),
-  );
-}
-
-function requireToken(request: Request) {
-  const token = bearerOf(request);
-  if (token !== undefined) return token;
-  throw new FailureError({
-    reason: "denied",
-    retryable: false,
-    message: "the request has no token; run `sealwatch login`",
-  });
-}
-
 function sendResult(response: Response, result: RunResponse): void {
   response.status(result.ok ? 200 : 409).json(result.ok ? result : { ...result, why: redact(result.why) });
-}
-
-function refuse(response: Response, status: number, error: string): void {
-  if (status === 401) response.set("WWW-Authenticate", 'Bearer realm="sealwatch"');
-  response.status(status).json({ error });
 }
 
 /** The code distinguishes it from the 404 of a wrong address. */

@@ -1,6 +1,7 @@
 import type { ClusterStatusView } from "../diagnosis/status-view.ts";
+import { unreadView } from "../diagnosis/unread-view.ts";
 import { cachedRead } from "../lib/cache.ts";
-import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { cacheAge, type Clock, type Timers } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -12,8 +13,8 @@ const SHARED_MS = 2000;
 /**
  * Caches each cluster's state, so that twenty people with the page open do not query a struggling Vault twenty times.
  */
-export function createClusterReader(poll: Sources["poll"], clock: Clock): Sources["poll"] {
-  const reads = new WeakMap<VaultCluster, () => Promise<ClusterStatusView>>();
+export function createClusterReader<T>(poll: (cluster: VaultCluster) => Promise<T>, clock: Clock): typeof poll {
+  const reads = new WeakMap<VaultCluster, () => Promise<T>>();
   const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
     const read = reads.get(cluster) ?? cachedRead(async () => await poll(cluster), keeping);
@@ -57,21 +58,5 @@ export function createPollAll(poll: Sources["poll"], clock: Clock, timers: Timer
     else if (await finishesInTime(Promise.race([half.promise, all]), { timers, timeoutMs: WAIT_MS.half }))
       await finishesInTime(all, { timers, timeoutMs: WAIT_MS.rest });
     return clusters.map((cluster) => [cluster, fresh.get(cluster) ?? lateView(cluster)]);
-  };
-}
-
-function unreadView({ name }: VaultCluster, at: Timestamp, why: string): ClusterStatusView {
-  return {
-    cluster: name,
-    at,
-    condition: "Unknown",
-    state: "Unknown",
-    serves: false,
-    problems: [],
-    doNot: [],
-    prohibitions: [],
-    nodes: [],
-    gaps: `Not checked: ${why}.`,
-    unknown: ["If this lasts, run `sealwatch doctor`."],
   };
 }

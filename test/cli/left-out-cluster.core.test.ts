@@ -10,7 +10,7 @@ const PARTS = {
   ],
   alertmanager: { token: { env: "WEBHOOK" }, api: { urls: [NOWHERE] } },
 };
-const HAS_ERRORS = "cluster prod has errors in the configuration; correct the lines listed above";
+const HAS_ERRORS = "cluster prod has errors in the configuration; correct the lines";
 
 describe("a cluster that was left out for its errors", () => {
   it.each([

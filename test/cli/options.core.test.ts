@@ -59,11 +59,9 @@ const ANSWERS: Readonly<Record<string, string>> = {
   attach: "attach attach values",
   "break-lock": "break-lock prod --reason no",
 };
+const REPORTS = { status: "status", expiry: "expiry", changes: "changes", why: "why" };
 const PRINTING: Readonly<Record<string, string>> = {
-  status: "status",
-  expiry: "expiry",
-  changes: "changes",
-  why: "why",
+  ...REPORTS,
   doctor: "doctor",
   "run verify": "run verify kept",
   "run export": "run export kept",
@@ -83,6 +81,8 @@ const OF_PEOPLE: Readonly<Record<string, string>> = { ...SILENCES, mcp: "mcp" };
 const { "break-lock": _local, ...REMOTE_ANSWERS } = ANSWERS;
 const REMOTE: Readonly<Record<string, string>> = {
   ...REMOTE_ANSWERS,
+  ...REPORTS,
+  ...SILENCES,
   run: STALE,
   "run export": "run export kept",
   follow: "follow follow",
@@ -141,7 +141,10 @@ const cases: Readonly<Record<string, Case>> = {
   "mcp --id-token-file": { with: "mcp --id-token-file no-token", shows: /no-token/u },
   "login --json": { with: "login --json --server=http://127.0.0.1:1", typed: [""], shows: isJson },
   "logout --json": { with: "logout --json --server=http://127.0.0.1:1", shows: isJson },
-  "runs --id-token-file": { with: "runs --server=http://127.0.0.1:1 --id-token-file no-token", shows: /no-token/u },
+  ...eachOf({ ...REPORTS, runs: "runs" }, "--id-token-file", (line) => ({
+    with: `${line} --server=http://127.0.0.1:1 --id-token-file no-token`,
+    shows: /no-token/u,
+  })),
   "status --watch": { without: "status", with: "status --watch", until: "as of", shows: /^as of/mu },
   "status --login": {
     without: "status --config=login.yaml",

@@ -5,7 +5,7 @@ import { openClusters } from "../../src/app/clusters.ts";
 import { createPollCluster } from "../../src/app/diagnose.ts";
 import { systemClock as clock, systemTimers as timers } from "../../src/app/system.ts";
 import type { ReportRow } from "../../src/cli/subcommands/doctor.ts";
-import type { StatusReport } from "../../src/cli/subcommands/status.ts";
+import type { StatusReport } from "../../src/diagnosis/reports/status-report.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import type { SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";

@@ -1,7 +1,8 @@
 import { READING_TOOLS } from "../../src/assistant/reading-tools.ts";
 import type { AssistantContext } from "../../src/assistant/tool.ts";
 import { summaryLines } from "../../src/cli/subcommands/doctor.ts";
-import { renderStatus, toReport } from "../../src/cli/subcommands/status.ts";
+import { renderStatus } from "../../src/cli/subcommands/status.ts";
+import { toReport } from "../../src/diagnosis/reports/status-report.ts";
 import { alertActionSelector } from "../../src/diagnosis/alert-action.ts";
 import type { Evaluation } from "../../src/diagnosis/evaluate.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { cachedRead, cacheFirstSuccess, setNewest } from "../../src/lib/cache.ts";
+import { cachedRead, cacheFirstSuccess, limitDutyCycle, setNewest } from "../../src/lib/cache.ts";
 
 describe("cacheFirstSuccess", () => {
   it("reads once, also for concurrent callers, and caches the result", async () => {
@@ -55,5 +55,33 @@ describe("setNewest", () => {
     for (const [index, key] of ["a", "b", "a", "c"].entries()) setNewest(map, key, index, 2);
 
     expect(Object.fromEntries(map)).toEqual({ a: 2, c: 3 });
+  });
+});
+
+describe("limitDutyCycle", () => {
+  it("shares a read however long it takes, and keeps the result in proportion to that time", async () => {
+    let [now, calls] = [0, 0];
+    const slow = Promise.withResolvers<void>();
+    const read = limitDutyCycle(async () => await slow.promise.then(() => (calls += 1)), 0.1, { now: () => now });
+
+    const first = read();
+    now = 60_000;
+    const second = read();
+    slow.resolve();
+    expect(await Promise.all([first, second])).toEqual([1, 1]);
+    now = 599_000;
+    expect(await read()).toBe(1);
+    now = 600_000;
+    expect([await read(), await read()]).toEqual([2, 3]);
+  });
+
+  it("keeps no failure", async () => {
+    let now = 0;
+    const read = limitDutyCycle(async () => await Promise.reject(new Error(`at ${(now += 1000)}`)), 0.1, {
+      now: () => now,
+    });
+
+    await expect(read()).rejects.toThrow("at 1000");
+    await expect(read()).rejects.toThrow("at 2000");
   });
 });

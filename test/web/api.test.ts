@@ -21,6 +21,7 @@ async function startApi(person = {}) {
     clusters: () => [fakeCluster("prod", ["vault-0"]), fakeCluster("staging", ["stage-0"])],
     poll: async ({ name }) => ({ next: name === "prod" ? { step: "start" } : undefined }),
     exportRun: async () => undefined,
+    reporter: {},
   } as unknown as ApiOptions;
   const server = express().use("/api", createApiRouter(options)).listen(0, "127.0.0.1");
   await once(server, "listening");

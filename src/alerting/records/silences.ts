@@ -7,6 +7,9 @@ import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "../alertmanager.ts";
 import type { Silence } from "../silence.ts";
 
+/** The role that may make and remove silences, in Slack and in a terminal. */
+export const SILENCING_ROLE = "responder";
+
 /** Alertmanager's API, with the limits of `alertmanager.api`. */
 export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
   readonly maxMs: number;

@@ -5,7 +5,6 @@ import type { Incident, IncidentDetails } from "../../incidents/incident.ts";
 import { wait } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { readToken } from "../../lib/files/read-secret.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
@@ -13,19 +12,15 @@ import type { ListedRun, LoadedRun, RunResponse } from "../../runs/runner/ports.
 import type { CatchUpLine } from "../../runs/screen/catch-up.ts";
 import type { Io } from "../io.ts";
 import type { ClusterAccess, RemoteTerminal, RunAccess } from "../run/run-access.ts";
-import { savedSignIn } from "./saved-sign-in.ts";
-import { openServerApi, serverUrl, type ServerApi } from "./server-api.ts";
+import type { ServerApi } from "./server-api.ts";
+import { openTerminalApi } from "./terminal-api.ts";
 
 const POLL_MS = 1000;
 
 /** The runs of a server, through its API. The server executes them, and identifies the user by the token. */
-export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerminal): RunAccess {
-  const server = serverUrl(terminal.server);
-  const token =
-    idTokenFile === undefined
-      ? savedSignIn(server, env).read
-      : async () => await readToken({ file: idTokenFile }, { env });
-  const api = openServerApi(server, env, token);
+export function openRemoteRuns(terminal: RemoteTerminal): RunAccess {
+  const { io } = terminal;
+  const api = openTerminalApi(terminal);
   const known = new Map<string, LoadedRun>();
   let isFollowing = false;
   const post = async (path: string, body: object): Promise<RunResponse> =>

@@ -7,11 +7,21 @@ import { createServiceClient, type RequestFailure } from "../../lib/wire/service
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { Env } from "../settings.ts";
 
-/** A running sealwatch's `/api`. Both calls throw `FailureError`, and give undefined for "not there" or "unchanged". */
+/** A running sealwatch's `/api`. All calls throw `FailureError`. `get` and `post` give undefined for "not there" or "unchanged". */
 export type ServerApi = {
   readonly get: <T>(path: string) => Promise<T | undefined>;
   /** Never repeated: the server may have taken a request whose response was lost. */
   readonly post: <T>(path: string, body: object) => Promise<T | undefined>;
+  /** For a response that decides an exit code: anything but `schema` is a failure. With a body, it is a `post`. */
+  readonly call: <T>(path: string, schema: z.ZodType<T>, options: CallOptions) => Promise<T>;
+};
+
+type CallOptions = {
+  readonly body?: object | undefined;
+  readonly signal?: AbortSignal;
+  readonly timeoutMs?: number;
+  /** The command that shows whether a request with a lost response took effect. */
+  readonly checkWith?: string;
 };
 
 const TIMEOUT_MS = 20_000;
@@ -38,14 +48,22 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
     { proxy: server.startsWith("https:") ? "environment" : "none" },
     { section: "--server", environment: { env }, connectMs: 5000, advice: TLS_ADVICE },
   );
-  const callApi = async <T>(path: string, body?: object): Promise<T | undefined> => {
+  const callApi = async <T>(path: string, options: CallOptions): Promise<T | undefined> => {
+    const { body, signal, timeoutMs = TIMEOUT_MS, checkWith = "sealwatch runs" } = options;
+    const unclear = body && `; it may have taken the request, so look at \`${checkWith}\` before you repeat it`;
     const token = await readToken?.();
     const headers = {
       accept: "application/json",
       ...(body && { "content-type": "application/json" }),
       ...(token && { authorization: `Bearer ${token.reveal()}` }),
     };
-    const request = { url: `${server}/api/${path}`, headers, timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
+    const request = {
+      url: `${server}/api/${path}`,
+      headers,
+      timeoutMs,
+      maxBytes: MAX_BYTES,
+      ...(signal && { signal }),
+    };
     const response = await client
       .send(
         body === undefined ? { ...request, method: "GET" } : { ...request, method: "POST", body: JSON.stringify(body) },
@@ -54,33 +72,43 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
         throw failure(
           server,
           retryable && obstacle === undefined ? "unreachable" : "refused",
-          body === undefined || isUnsent ? message : why + UNCLEAR,
+          unclear === undefined || isUnsent ? message : why + unclear,
         );
       });
-    return read(response, server, body !== undefined) as T | undefined;
+    return read(response, server, unclear) as T | undefined;
   };
-  return { get: async (path) => await callApi(path), post: async (path, body) => await callApi(path, body) };
+  return {
+    get: async (path) => await callApi(path, {}),
+    post: async (path, body) => await callApi(path, { body }),
+    call: async (path, schema, options) => {
+      const parsed = schema.safeParse(await callApi(path, options));
+      if (parsed.success) return parsed.data;
+      throw failure(server, "invalid-answer", "its answer is not sealwatch's; check the address");
+    },
+  };
 }
 
 const Refusal = z.object({ error: z.string(), code: z.string().optional() });
 
-const UNCLEAR = "; it may have taken the request, so look at `sealwatch runs` before you repeat it";
-
 /** 409 is the engine's refusal, which is a response like any other. */
-function read({ statusCode, text }: WireResponse, server: string, isChange: boolean): unknown {
+function read({ statusCode, text }: WireResponse, server: string, unclear = ""): unknown {
   if (statusCode === 204) return undefined;
   const json = parseJson(text);
   if ((statusCode === 200 || statusCode === 409) && json !== undefined) return json;
-  const { error: serverMessage, code } = Refusal.safeParse(json).data ?? {};
-  if (code === "no-such-run" || code === "no-such-incident") return undefined;
+  const refusal = Refusal.safeParse(json).data;
+  if (refusal?.code === "no-such-run" || refusal?.code === "no-such-incident") return undefined;
   if (statusCode >= 500)
-    throw failure(
-      server,
-      "server-error",
-      `${serverMessage ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`,
-    );
+    throw failure(server, "server-error", `${refusal?.error ?? `it answers HTTP ${statusCode}`}${unclear}`);
+  if (refusal !== undefined) throw failure(server, "denied", describeRefusal(statusCode, refusal));
   const other = `its answer (HTTP ${statusCode}) is not sealwatch's; check the address, and that a proxy lets /api pass without its own sign-in`;
-  throw failure(server, serverMessage === undefined ? "invalid-answer" : "denied", serverMessage ?? other);
+  throw failure(server, "invalid-answer", other);
+}
+
+/** A 404 without a code means that the server lacks the route. */
+function describeRefusal(statusCode: number, { error, code }: z.infer<typeof Refusal>): string {
+  return statusCode === 404 && code === undefined
+    ? `it does not offer this command (${error}); if it is older than this terminal, upgrade it, or run the command on its host`
+    : error;
 }
 
 function failure(server: string, reason: FailureReason, why: string): FailureError {

@@ -7,7 +7,7 @@ import { expectedAnswer, viewRun, type RunChoice } from "../../runs/engine/view.
 import type { LoadedRun, RunRequest, RunService } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { offeredIds } from "../../runs/screen/offers.ts";
-import { EXIT, reportFailure, type Io } from "../io.ts";
+import { completeCommands, EXIT, reportFailure, type Io } from "../io.ts";
 import { quoteLines } from "../next-action.ts";
 import { promptFor, readReply, takesText } from "./prompt.ts";
 import { renderRun } from "./render-run.ts";
@@ -53,7 +53,7 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
       if (isNew) prompt = openPrompt(loaded, options, changes.notify);
       await changes.next();
     }
-    options.io.err(`the run stays open; continue with: sealwatch follow ${runId}`);
+    options.io.err(completeCommands(options.io, `the run stays open; continue with: sealwatch follow ${runId}`));
     return EXIT.failed;
   } finally {
     prompt?.closed.abort();
@@ -109,10 +109,10 @@ async function print(
     for (const key of printed.stateKeys) if (!stateKeys.includes(key)) printed.keys.delete(key);
     printed.stateKeys = stateKeys;
   }
-  for (const { key, lines } of rendered) {
+  for (const { key, lines, isQuote } of rendered) {
     if (printed.keys.has(key)) continue;
     printed.keys.add(key);
-    for (const line of lines) io.out(line);
+    for (const line of lines) io.out(isQuote ? line : completeCommands(io, line));
   }
 }
 

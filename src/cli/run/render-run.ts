@@ -46,8 +46,8 @@ type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & {
   readonly next?: NextAction | undefined;
 };
 
-/** `isState`: the lines describe the current state, not a past event. */
-type RenderedLine = RunLine & { readonly isState?: true };
+/** `isState`: the lines describe the current state, not a past event. `isQuote`: a person wrote them. */
+type RenderedLine = RunLine & { readonly isState?: true; readonly isQuote?: true };
 
 /** Renders the run so far. Steps whose key is in `printed` are skipped, because a run may have a thousand. */
 export function renderRun(
@@ -67,7 +67,7 @@ export function renderRun(
     .map((note, index) => ({ key: `note:${index}`, note }))
     .filter(({ key, note }) => !printed.has(key) && (details || !isDetailNote(run, note)))
     .map(({ key, note }) => ({
-      line: { key, lines: noteLines({ ...note, kind: noteKind(run, note) }) },
+      line: { key, lines: noteLines({ ...note, kind: noteKind(run, note) }), isQuote: true as const },
       before: stepAfter(note, steps),
     }));
   const notesBefore = (step?: StepRecord) =>

@@ -1,51 +1,44 @@
-import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import { barePath } from "../../audit-log/record-filter.ts";
-import { recentChanges, type ListedChange, type RecentChanges } from "../../diagnosis/recent-changes.ts";
+import type { ListedChange } from "../../diagnosis/recent-changes.ts";
+import type { Reports } from "../../diagnosis/reports/reporter.ts";
 import { AUDIT_EVENT_KINDS } from "../../lib/audit-events.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toIso } from "../../lib/iso-time.ts";
 import { foldChanges, limitChanges, pathSpellings } from "../../lib/search-changes.ts";
 import { parseWindow } from "../audit-log/parse-search.ts";
 import { clean } from "../audit-log/render-result.ts";
-import { whyNoCluster } from "../choose-cluster.ts";
-import { EXIT, type Io } from "../io.ts";
-import { readClusters } from "../read-clusters.ts";
-import type { Env } from "../settings.ts";
+import { EXIT } from "../io.ts";
+import type { AnyTerminal } from "../options.ts";
+import { withReports } from "../reports/with-reports.ts";
 
 export type ChangesFlags = Readonly<Partial<Record<"from" | "to" | "path" | "caller" | "event" | "limit", string>>>;
 
-type ChangesOptions = ChangesFlags & {
-  readonly cluster: string | undefined;
-  readonly env: Env;
-  readonly json: boolean;
-};
-type ClusterChanges = RecentChanges & { readonly cluster: string; readonly more: number };
+type ChangesOptions = ChangesFlags & { readonly cluster: string | undefined; readonly json: boolean };
+type ClusterChanges = Reports["changes"] & { readonly more: number };
 
 const DEFAULT_LIMIT = 50;
 
-export async function changes(io: Io, settings: ConfigSettings, options: ChangesOptions): Promise<number> {
-  const { cluster, env, json, limit } = options;
-  const clusters = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
-  const filter =
-    clusters.length === 0 ? whyNoCluster(settings, cluster ?? "") : parseFilter(options, systemClock.now());
+export async function changes(terminal: AnyTerminal, options: ChangesOptions): Promise<number> {
+  const { io } = terminal;
+  const { cluster, json, limit } = options;
+  const filter = parseFilter(options, systemClock.now());
   if (typeof filter === "string") {
     io.err(`sealwatch changes: ${filter}`);
     return EXIT.badInput;
   }
-  const lists = (await readClusters({ ...settings.config, clusters }, env, "poll")).map(
-    (evaluation): ClusterChanges => {
-      const recent = recentChanges(evaluation.audit);
+  return await withReports(terminal, { kind: "changes", cluster, json }, async (read) => {
+    const lists = (await read()).map((recent): ClusterChanges => {
       const matching = recent.changes.filter(filter);
       const isPlain = !json && limit === undefined && options.path === undefined && options.caller === undefined;
       const found = isPlain ? foldChanges(matching) : matching;
       const shown =
         limit === undefined ? limitChanges(found, json ? Infinity : DEFAULT_LIMIT) : found.slice(0, Number(limit));
-      return { ...recent, cluster: evaluation.cluster, changes: shown, more: found.length - shown.length };
-    },
-  );
-  for (const line of json ? [JSON.stringify(lists.map(toReport), undefined, 2)] : lists.flatMap(render)) io.out(line);
-  return lists.every(({ isComplete }) => isComplete) ? EXIT.fine : EXIT.failed;
+      return { ...recent, changes: shown, more: found.length - shown.length };
+    });
+    for (const line of json ? [JSON.stringify(lists.map(toReport), undefined, 2)] : lists.flatMap(render)) io.out(line);
+    return lists.every(({ isComplete }) => isComplete);
+  });
 }
 
 /** Returns why the flags are invalid, if they are. */

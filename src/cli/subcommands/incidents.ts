@@ -4,7 +4,7 @@ import { formatSpan, openFirst } from "../../incidents/listing.ts";
 import { statusUpdate } from "../../incidents/status-update.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { plain } from "../../lib/plain-text.ts";
-import { EXIT, table, type Io } from "../io.ts";
+import { completeCommands, EXIT, table, type Io } from "../io.ts";
 import { findIncident } from "../run/find-incident.ts";
 import type { RemoteTerminal } from "../run/run-access.ts";
 import { withRuns, type RunTerminal } from "../run/run-terminal.ts";
@@ -70,6 +70,6 @@ function print(io: Io, lines: readonly string[]): number {
 
 function refuse(io: Io, why: string, { json }: IncidentsFlags): number {
   if (json) io.out(JSON.stringify({ ok: false, why, code: "no-such-incident" }));
-  else io.err(`sealwatch incidents: ${why}; \`sealwatch incidents\` lists them`);
+  else io.err(`sealwatch incidents: ${why}; ${completeCommands(io, "`sealwatch incidents`")} lists them`);
   return EXIT.badInput;
 }

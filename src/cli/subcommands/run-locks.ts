@@ -43,7 +43,7 @@ export async function breakLock(terminal: RunTerminal, { cluster, reason, json }
     terminal.io.out(
       json
         ? JSON.stringify({ ...result, by: by.name, cluster })
-        : `${by.name}: cluster ${cluster} is free; run ${lock.run} must lock it again before its next call`,
+        : `${by.name} released the lock of cluster ${cluster}. ${lock.run} must lock it again before its next call.`,
     );
     return EXIT.fine;
   });

@@ -8,8 +8,8 @@ import { namespacePath } from "../../vault/endpoints/namespaces.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import { EXIT, reportFindings } from "../io.ts";
 import type { Cli } from "../options.ts";
-import { renderEntry } from "../render-why.ts";
 import { onActiveNode } from "../on-active-node.ts";
+import { renderEntry } from "../reports/render-why.ts";
 
 type Options = {
   readonly policies: string;
@@ -28,7 +28,7 @@ export async function whyPolicies({ io, env, signal }: Cli, options: Options): P
   const path = barePath(options.query.trim()).replace(/\?.*/u, "");
   const loading = await loadImplicitConfig({ env });
   const mistake =
-    loading === undefined ? "--policies needs a server; set VAULT_ADDR or BAO_ADDR" : findMistake(policies, path);
+    loading === undefined ? "--policies needs a Vault server; set VAULT_ADDR or BAO_ADDR" : findMistake(policies, path);
   if (mistake !== undefined) io.err(`sealwatch why: ${mistake}`);
   if (loading?.ok === false) reportFindings(io, loading.findings, false);
   const config = loading?.ok ? loading.config.clusters[0] : undefined;

@@ -1,43 +1,34 @@
-import type { ConfigSettings } from "../../app/load-settings.ts";
-import { buildAuditView } from "../../diagnosis/audit-view.ts";
-import type { WhyAnswer } from "../../diagnosis/why/answer.ts";
+import type { Reports } from "../../diagnosis/reports/reporter.ts";
 import { toIso } from "../../lib/iso-time.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { clean } from "../audit-log/render-result.ts";
-import { whyNoCluster } from "../choose-cluster.ts";
-import { EXIT, type Io } from "../io.ts";
-import { mapClusters } from "../read-clusters.ts";
-import { renderEntry } from "../render-why.ts";
-import type { Env } from "../settings.ts";
+import { EXIT } from "../io.ts";
+import type { AnyTerminal } from "../options.ts";
+import { renderEntry } from "../reports/render-why.ts";
+import { withReports } from "../reports/with-reports.ts";
 
 type WhyOptions = {
   readonly query: string;
   readonly cluster?: string;
   readonly operation?: string;
   readonly json: boolean;
-  readonly env: Env;
 };
-type ClusterAnswer = WhyAnswer & { readonly cluster: string };
+type ClusterAnswer = Reports["why"];
 
-export async function why(io: Io, settings: ConfigSettings, options: WhyOptions): Promise<number> {
-  const { query, cluster, env, json } = options;
-  const clusters = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
-  const refusal = clusters.length === 0 ? whyNoCluster(settings, cluster ?? "") : findMistake(options);
-  if (refusal !== undefined) {
-    io.err(`sealwatch why: ${refusal}`);
+export async function why(terminal: AnyTerminal, options: WhyOptions): Promise<number> {
+  const { io } = terminal;
+  const { query, cluster, json } = options;
+  const mistake = findMistake(options);
+  if (mistake !== undefined) {
+    io.err(`sealwatch why: ${mistake}`);
     return EXIT.badInput;
   }
-  const answers = await mapClusters(
-    { config: { ...settings.config, clusters }, env, how: "poll" },
-    async (evaluation) => ({
-      cluster: evaluation.cluster,
-      ...(await buildAuditView(evaluation).why.answer(query)),
-    }),
-  );
-  for (const line of json ? [JSON.stringify(answers.map(toReport), undefined, 2)] : answers.flatMap(render))
-    io.out(line);
-  const isFine = answers.every(({ isComplete, entries }) => isComplete && entries.every(({ rank }) => rank === "over"));
-  return isFine ? EXIT.fine : EXIT.failed;
+  return await withReports(terminal, { kind: "why", cluster, json, query }, async (read) => {
+    const answers = await read();
+    for (const line of json ? [JSON.stringify(answers.map(toReport), undefined, 2)] : answers.flatMap(render))
+      io.out(line);
+    return answers.every(({ isComplete, entries }) => isComplete && entries.every(({ rank }) => rank === "over"));
+  });
 }
 
 function findMistake({ query, operation }: WhyOptions): string | undefined {

@@ -6,6 +6,9 @@ export const ROLES = ["viewer", "responder", "approver", "admin"] as const;
 export const Role = z.enum(ROLES);
 export type Role = z.infer<typeof Role>;
 
+/** The role that may see lines of the nodes' logs, and the callers, paths and changes of the audit log (P18). */
+export const LOG_READER_ROLE: Role = "viewer";
+
 /** The value with which a listed person declares that they have no Slack account or no ID token. */
 export const NOBODY = "none";
 

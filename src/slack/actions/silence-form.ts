@@ -1,5 +1,5 @@
 import type { types } from "@slack/bolt";
-import type { Silencer } from "../../alerting/records/silences.ts";
+import { SILENCING_ROLE, type Silencer } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, explainDenial, type Actor } from "../../people/access/person.ts";
 import type { Bot } from "../bot.ts";
@@ -18,8 +18,8 @@ export const NOT_CONFIGURED =
 
 /** Counts the refusal and says why (plain text); undefined if the person may. */
 export function silenceRefusal({ observer }: Pick<Bot, "observer">, actor: Actor, verb: string): string | undefined {
-  if (!covers(actor.role, "responder")) observer.refused("role");
-  return explainDenial(actor, { verb, role: "responder" });
+  if (!covers(actor.role, SILENCING_ROLE)) observer.refused("role");
+  return explainDenial(actor, { verb, role: SILENCING_ROLE });
 }
 
 /** The form's origin: a card (`alert:<short id>`), or the arguments of a command. */

@@ -1,3 +1,4 @@
+import { SILENCING_ROLE } from "../../alerting/records/silences.ts";
 import type { Silence } from "../../alerting/silence.ts";
 import { covers } from "../../people/access/person.ts";
 import { NOT_CONFIGURED, openSilenceForm } from "../actions/silence-form.ts";
@@ -23,7 +24,7 @@ export const silence: Subcommand = {
     if (silencer === undefined) return textContent(NOT_CONFIGURED);
     const listed = await readSilences({ ...bot, silencer });
     if (typeof listed === "string") return textContent(`It is not known what is silenced: ${escape(listed)}`);
-    return render(await ourSilences({ ...bot, silencer }, listed), covers(actor.role, "responder"));
+    return render(await ourSilences({ ...bot, silencer }, listed), covers(actor.role, SILENCING_ROLE));
   },
 };
 

@@ -1,5 +1,5 @@
-import { adviceAction } from "../../diagnosis/next-action.ts";
 import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
+import { withOfferedRunbook } from "../../diagnosis/offered-runbook.ts";
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Response } from "express";
 import type { Timers } from "../../lib/clock.ts";
@@ -9,7 +9,7 @@ import type { SkippedConfigPart } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { findSecret } from "../../lib/secret.ts";
 import type { Site } from "../../lib/site.ts";
-import { covers } from "../../people/access/person.ts";
+import { covers, LOG_READER_ROLE } from "../../people/access/person.ts";
 import type { Shortage } from "../../runs/engine/approver-shortage.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -58,7 +58,7 @@ export function queryText(value: unknown): string {
 
 /** Only a signed-in person with a role sees lines of the nodes' logs, whatever else is open to visitors (P18). */
 export function maySeeLogs(response: Response): boolean {
-  return covers(visitorOf(response).person?.actor.role, "viewer");
+  return covers(visitorOf(response).person?.actor.role, LOG_READER_ROLE);
 }
 
 export async function pollFor({ poll }: Web, response: Response, cluster: VaultCluster): Promise<ClusterStatusView> {
@@ -66,16 +66,11 @@ export async function pollFor({ poll }: Web, response: Response, cluster: VaultC
   return maySeeLogs(response) ? view : withoutLogs(view);
 }
 
-/** A team's own set of runbooks may lack that of the next action, and then the problem's serves. */
 export async function readCluster(web: Web, response: Response, cluster: VaultCluster): Promise<ClusterPanelData> {
   const { measure, catalog } = web;
   const view = await pollFor(web, response, cluster);
-  const problem = view.problems.find(({ isCovered }) => isCovered);
-  const next =
-    problem && view.next?.runbook && !catalog().has(view.next.runbook.id)
-      ? { ...view.next, runbook: adviceAction(view, problem).runbook }
-      : view.next;
-  return { view: { ...view, next }, measures: view.nodes.length === 0 ? undefined : await measure?.(cluster, view) };
+  const measures = view.nodes.length === 0 ? undefined : await measure?.(cluster, view);
+  return { view: withOfferedRunbook(view, catalog()), measures };
 }
 
 /** No cluster holds up or breaks the page. */

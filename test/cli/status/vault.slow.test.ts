@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
-import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { renderPolicyRule } from "../../../src/lib/vault-policy.ts";
 import { openBaoForTest } from "../../support/openbao.ts";

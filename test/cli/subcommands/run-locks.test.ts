@@ -51,7 +51,7 @@ describe("sealwatch break-lock", () => {
     const { code, out, err } = await call(["break-lock", "prod", "--reason", "R1 hangs", "--config", files.config]);
     expect({ code, out }).toEqual({
       code: 0,
-      out: textLike("alice: cluster prod is free; run R1 ... lock it again ..."),
+      out: textLike("alice released the lock of cluster prod. R1 ... lock it again ..."),
     });
     expect(err).toMatch(/run R1 \(lost-peer, gate\).*cluster prod/u);
     expect(err).toContain("another run may change");

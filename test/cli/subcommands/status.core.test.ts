@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import { main } from "../../../src/cli/main.ts";
-import type { NodeReport } from "../../../src/cli/subcommands/status.ts";
+import type { NodeReport } from "../../../src/diagnosis/reports/status-report.ts";
 import { STATUS_POLICY } from "../../support/status-policy.ts";
 import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";

@@ -2,7 +2,7 @@ import { writeFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { expect } from "@jest/globals";
-import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { call } from "../../cli/captured-io.ts";

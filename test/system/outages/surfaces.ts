@@ -1,4 +1,4 @@
-import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { Problem, ForbiddableRemedy } from "../../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "@jest/globals";
-import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
+import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { call } from "../../cli/captured-io.ts";

@@ -1,5 +1,5 @@
-import type { WhyEntry } from "../diagnosis/why/answer.ts";
-import { clean } from "./audit-log/render-result.ts";
+import type { WhyEntry } from "../../diagnosis/why/answer.ts";
+import { clean } from "../audit-log/render-result.ts";
 
 type Shown = Pick<WhyEntry, "headline" | "facts" | "advice" | "stanza" | "commands"> & Partial<WhyEntry>;
 

@@ -1,0 +1,153 @@
+import type { Config } from "../config/schema.ts";
+import type { Clock, Timestamp } from "../lib/clock.ts";
+import { everyName, whyNotUsable, type ClusterNames } from "../lib/cluster-names.ts";
+import { formatDuration, parseDuration } from "../lib/duration.ts";
+import type { Logger } from "../lib/logger.ts";
+import { suggestion } from "../lib/nearest.ts";
+import { findSecret } from "../lib/secret.ts";
+import { silenceStart } from "../lib/silence-start.ts";
+import { explainDenial, type AccessRequirement, type Actor } from "../people/access/person.ts";
+import type { AlertmanagerClient } from "./alertmanager.ts";
+import { SILENCING_ROLE, writeTerminalAuthor } from "./records/silences.ts";
+import type { Matcher, Silence } from "./silence.ts";
+
+export type SilenceRequest = {
+  readonly cluster: string;
+  readonly node?: string | undefined;
+  readonly alert?: string | undefined;
+  /** A duration as it was typed. */
+  readonly for: string;
+  readonly reason: string;
+};
+
+/** `not-made` and `unknown` are failures of Alertmanager; the other codes are refusals. */
+export type SilenceRefusal = {
+  readonly ok: false;
+  readonly code: "not-now" | "role" | "inputs" | "not-made" | "unknown";
+  readonly why: string;
+};
+
+type Result<T> = Promise<({ readonly ok: true } & T) | SilenceRefusal>;
+type Matched = { readonly id: string; readonly matchers: readonly Matcher[] };
+
+/** The silences of the configured clusters, for one person. `list` and `remove` throw `FailureError`. */
+export type ClusterSilences = {
+  readonly list: () => Result<{ readonly silences: readonly Silence[] }>;
+  readonly add: (request: SilenceRequest) => Result<Matched & { readonly endsAt: Timestamp }>;
+  readonly remove: (id: string) => Result<Matched>;
+};
+
+type SilenceOptions = {
+  readonly clusters: Config["clusters"];
+  readonly names: ClusterNames;
+  /** Undefined without `alertmanager.api`. */
+  readonly api: { readonly open: () => AlertmanagerClient; readonly maxMs: number } | undefined;
+  readonly who: () => Promise<Actor>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+};
+
+/** The rules of Slack: a viewer lists, and a responder silences one cluster, with a reason, for at most `maxSilence`. */
+export function createClusterSilences(options: SilenceOptions): ClusterSilences {
+  const { names, logger } = options;
+  return {
+    list: async () =>
+      await withAlertmanager(options, { verb: "see silences", role: "viewer" }, async (alertmanager) => ({
+        ok: true,
+        silences: await readOurs(names, alertmanager),
+      })),
+    add: async (request) =>
+      await withAlertmanager(options, { verb: "silence alerts", role: SILENCING_ROLE }, async (alertmanager, by) => {
+        const why = whyNotSilence(options, request);
+        return why === undefined ? await makeSilence(options, alertmanager, request, by) : refuse("inputs", why);
+      }),
+    remove: async (id) =>
+      await withAlertmanager(options, { verb: "remove a silence", role: SILENCING_ROLE }, async (alertmanager, by) => {
+        const silence = (await readOurs(names, alertmanager)).find((each) => each.id === id);
+        if (silence === undefined)
+          return refuse(
+            "inputs",
+            "no silence of a configured cluster has this id; `sealwatch silence list` shows them",
+          );
+        await alertmanager.expire(id);
+        logger.info("removed a silence", { silence: id, by: by.name });
+        return { ok: true, id, matchers: silence.matchers };
+      }),
+  };
+}
+
+async function withAlertmanager<T>(
+  { api, who }: SilenceOptions,
+  requirement: AccessRequirement,
+  task: (alertmanager: AlertmanagerClient, by: Actor) => Result<T>,
+): Result<T> {
+  if (api === undefined) return refuse("not-now", "silences need `alertmanager.api` in the configuration");
+  const by = await who();
+  const why = explainDenial(by, requirement);
+  if (why !== undefined) return refuse("role", why);
+  const alertmanager = api.open();
+  try {
+    return await task(alertmanager, by);
+  } finally {
+    alertmanager.close();
+  }
+}
+
+async function makeSilence(
+  { clock, logger }: SilenceOptions,
+  alertmanager: AlertmanagerClient,
+  { cluster, node, alert, reason, for: duration }: SilenceRequest,
+  by: Actor,
+): ReturnType<ClusterSilences["add"]> {
+  const named = Object.entries({ alertname: alert, vault_cluster: cluster, vault_node: node });
+  const matchers = named.flatMap(([name, value]): Matcher[] =>
+    value === undefined ? [] : [{ name, operator: "=", value }],
+  );
+  const now = clock.now();
+  const [startsAt, endsAt] = [silenceStart(now), now + (parseDuration(duration) ?? 0)];
+  const createdBy = writeTerminalAuthor(by.name);
+  const created = await alertmanager.create({ matchers, startsAt, endsAt, createdBy, comment: reason.trim() });
+  if (created.outcome === "made") {
+    logger.info("made a silence", { silence: created.id, by: createdBy });
+    return { ok: true, id: created.id, matchers, endsAt };
+  }
+  const what =
+    created.outcome === "unknown"
+      ? "it is not known whether the silence was made; `sealwatch silence list` shows it if so"
+      : "nothing was silenced";
+  return refuse(created.outcome, `${what}: ${created.why}`);
+}
+
+function whyNotSilence({ clusters, names, api }: SilenceOptions, request: SilenceRequest): string | undefined {
+  const { cluster: name, node, reason } = request;
+  const leak = whyNotSend(request);
+  if (leak !== undefined) return leak;
+  const cluster = clusters.find((each) => each.name === name);
+  if (cluster === undefined) return whyNotUsable(names, name);
+  const nodes = cluster.nodes.map((each) => each.name);
+  if (node !== undefined && cluster.discovery === undefined && !nodes.includes(node))
+    return `cluster "${name}" has no node "${node}"${suggestion(node, nodes)}`;
+  const [milliseconds, most] = [parseDuration(request.for) ?? 0, api?.maxMs ?? 0];
+  if (milliseconds < 60_000 || milliseconds > most)
+    return `--for takes a time from 1m to ${formatDuration(most)} (alertmanager.api.maxSilence)`;
+  return reason.trim() === "" ? "say why the alerts are silenced" : undefined;
+}
+
+/** A remote terminal checks this too, so that the secret does not leave its machine (P3). */
+export function whyNotSend(request: Partial<SilenceRequest> & { readonly id?: string }): string | undefined {
+  const secret = findSecret(Object.values(request).join(" "));
+  return secret && `this looks like a ${secret}: it was not sent; treat it as leaked and rotate it now`;
+}
+
+/** Other teams share an Alertmanager, and their silences are not ours to show or remove. */
+async function readOurs(names: ClusterNames, alertmanager: AlertmanagerClient): Promise<readonly Silence[]> {
+  const namesOurs = (matcher: Matcher): boolean =>
+    matcher.name === "vault_cluster" &&
+    matcher.operator.startsWith("=") &&
+    everyName(names).some((name) => alertmanager.accepts(matcher, name));
+  return (await alertmanager.list()).filter(({ state, matchers }) => state !== "expired" && matchers.some(namesOurs));
+}
+
+function refuse(code: SilenceRefusal["code"], why: string): SilenceRefusal {
+  return { ok: false, code, why };
+}

@@ -1,0 +1,46 @@
+import { pollUntilDecided } from "../diagnosis/poll-until-decided.ts";
+import { withOfferedRunbook } from "../diagnosis/offered-runbook.ts";
+import { createReporter, type Reporter } from "../diagnosis/reports/reporter.ts";
+import { limitDutyCycle } from "../lib/cache.ts";
+import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
+import { createClusterReader } from "../web/cluster-reader.ts";
+import { createPollCluster, createReadAnew } from "./diagnose.ts";
+import type { MonitoringContext } from "./monitoring.ts";
+import { systemClock, systemTimers } from "./system.ts";
+
+/** Listing the secrets may take one request for each, so viewers can keep Vault busy with it only this share of the time. */
+const EXPIRY_DUTY_CYCLE = 0.1;
+
+/** The server's reports for terminals, from the diagnosis that Slack and the web UI show. */
+export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringContext): Reporter {
+  const config = reloadable.config.current;
+  // A poll ends by itself. An aborted one would store that every node has timed out.
+  const { signal } = new AbortController();
+  const pollNow = createPollCluster(diagnosis.forStatus, systemClock);
+  const pollShared = createClusterReader(async (cluster) => await pollNow(cluster, { signal }), systemClock);
+  const waiting = { signal, clock: systemClock, timers: systemTimers };
+  const readAnew = createReadAnew({ config, env, logger, view: async () => undefined, watches: NO_WATCHES });
+  const reporter = createReporter({
+    poll: async (cluster) => await pollUntilDecided(async () => await pollShared(cluster), waiting),
+    readAnew: async (cluster) => await readAnew(cluster, { signal }),
+    secretPrefixes: (name) =>
+      (config().clusters.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),
+    fitNextAction: (view) => withOfferedRunbook(view, reloadable.runbooks.current()),
+    clock: systemClock,
+  });
+  const listings = new WeakMap<VaultCluster, () => ReturnType<Reporter["expiry"]>>();
+  return {
+    ...reporter,
+    expiry: async (cluster, query) => {
+      const list =
+        listings.get(cluster) ??
+        limitDutyCycle(async () => await reporter.expiry(cluster, query), EXPIRY_DUTY_CYCLE, systemClock);
+      listings.set(cluster, list);
+      return await list();
+    },
+  };
+}
+
+/** Expiry dates need neither backups nor logs, and the keys are queried. */
+const NO_WATCHES = { backups: [], keys: [] };

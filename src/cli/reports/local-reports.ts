@@ -1,0 +1,48 @@
+import { loginDependencies, openClusters } from "../../app/clusters.ts";
+import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import { systemClock } from "../../app/system.ts";
+import type { ClusterConfig } from "../../config/sections/cluster.ts";
+import { createReporter, type ReportKind } from "../../diagnosis/reports/reporter.ts";
+import { cacheFirstSuccess } from "../../lib/cache.ts";
+import { clusterNames } from "../../lib/cluster-names.ts";
+import { silentLogger } from "../../lib/logger.ts";
+import { resolveSecretPrefix } from "../../lib/secret-prefix.ts";
+import type { RunTerminal } from "../run/run-terminal.ts";
+import type { ReportRequest, ReportSource } from "./report-source.ts";
+
+/** Reads the clusters from this machine, with the configuration's tokens. */
+export async function openLocalReports<Kind extends ReportKind>(
+  { settings, env }: RunTerminal,
+  request: ReportRequest<Kind>,
+): Promise<ReportSource<Kind>> {
+  const { kind, cluster, query = "", skipsLogin = false } = request;
+  const { config } = settings;
+  const wanted = config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
+  const { identityMemory, poll, readAnew } = createTerminalDiagnosis({ ...config, clusters: wanted }, env);
+  const login = !skipsLogin && { login: loginDependencies(env, silentLogger) };
+  const entries = kind === "status" ? wanted : wanted.map(withoutClientChecks);
+  const clusters = openClusters(entries, { env, identityMemory, logger: silentLogger, ...login });
+  const discover = cacheFirstSuccess(clusters.discover);
+  const { signal } = new AbortController();
+  const reporter = createReporter({
+    poll: async (each) => await poll(each, { signal }),
+    readAnew: async (each) => await readAnew(each, { signal }),
+    secretPrefixes: (name) =>
+      (wanted.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),
+    fitNextAction: (view) => view,
+    clock: systemClock,
+  });
+  return {
+    names: clusterNames(config.clusters, settings.leftOut),
+    read: async () => {
+      await discover();
+      return await Promise.all(clusters.all.map(async (each) => await reporter[kind](each, query)));
+    },
+    close: clusters.close,
+  };
+}
+
+/** A list must not make the canaries log in, nor read the secrets' metadata. */
+function withoutClientChecks({ clients, ...rest }: ClusterConfig): ClusterConfig {
+  return { ...rest, clients: clients && { ...clients, canaries: [], secrets: [] } };
+}

@@ -1,0 +1,56 @@
+import type { Clock } from "../../lib/clock.ts";
+import type { SecretPrefix } from "../../lib/secret-prefix.ts";
+import type { VaultCluster } from "../../vault/cluster.ts";
+import { buildAuditView } from "../audit-view.ts";
+import type { Evaluation } from "../evaluation.ts";
+import { recentChanges, type RecentChanges } from "../recent-changes.ts";
+import { listSecrets } from "../rotation/list-secrets.ts";
+import { buildStatusView, type ClusterStatusView } from "../status-view.ts";
+import type { WhyAnswer } from "../why/answer.ts";
+import { buildExpiryList, type ExpiryList } from "./expiry-list.ts";
+import { buildClusterStatus, type ClusterStatus } from "./status-report.ts";
+
+/**
+ * What each command prints about one cluster. All of it may be log text (P18). The API sends it to terminals of other
+ * versions, so it is plain JSON, and keys may be added, but never renamed or removed.
+ */
+export type Reports = {
+  readonly status: ClusterStatus;
+  readonly why: WhyAnswer & { readonly cluster: string };
+  readonly changes: RecentChanges & { readonly cluster: string };
+  readonly expiry: ExpiryList;
+};
+
+export type ReportKind = keyof Reports;
+
+/** Only `why` takes a query. */
+export type Reporter = {
+  readonly [Kind in ReportKind]: (cluster: VaultCluster, query: string) => Promise<Reports[Kind]>;
+};
+
+type ReporterOptions = {
+  readonly poll: (cluster: VaultCluster) => Promise<Evaluation>;
+  /** Reads every PKI mount and token, whatever is remembered of them. */
+  readonly readAnew: ReporterOptions["poll"];
+  readonly secretPrefixes: (cluster: string) => readonly SecretPrefix[];
+  /** Makes the next action name a runbook that can be started here. */
+  readonly fitNextAction: (view: ClusterStatusView) => ClusterStatusView;
+  readonly clock: Clock;
+};
+
+/** A terminal with a configuration runs it itself, and the server runs it for a terminal with `--server` (P13). */
+export function createReporter({ poll, readAnew, secretPrefixes, fitNextAction, clock }: ReporterOptions): Reporter {
+  return {
+    status: async (cluster) => {
+      const evaluation = await poll(cluster);
+      return buildClusterStatus(evaluation, fitNextAction(buildStatusView(evaluation)));
+    },
+    why: async (cluster, query) => ({
+      cluster: cluster.name,
+      ...(await buildAuditView(await poll(cluster)).why.answer(query)),
+    }),
+    changes: async (cluster) => ({ cluster: cluster.name, ...recentChanges((await poll(cluster)).audit) }),
+    expiry: async (cluster) =>
+      buildExpiryList(await readAnew(cluster), await listSecrets(cluster, secretPrefixes(cluster.name), clock)),
+  };
+}

@@ -1,0 +1,94 @@
+/* The API behind `status`, `why`, `changes`, `expiry` and `silence`. */
+import type { Request, RequestHandler, Response, Router } from "express";
+import { z } from "zod";
+import type { ClusterSilences } from "../alerting/cluster-silences.ts";
+import type { Reporter } from "../diagnosis/reports/reporter.ts";
+import { clusterNames } from "../lib/cluster-names.ts";
+import { findSecret } from "../lib/secret.ts";
+import { explainDenial, LOG_READER_ROLE, type Actor } from "../people/access/person.ts";
+import { identify, refuse, refuseUnknownCluster } from "./api-access.ts";
+import { redactTexts } from "./redact-run.ts";
+import type { WebOptions } from "./routes/web.ts";
+import type { SignIn } from "./sign-in/sign-in.ts";
+
+export type ClusterRouteOptions = Pick<WebOptions, "clusters" | "leftOut"> & {
+  readonly signIn: SignIn;
+  readonly reporter: Reporter;
+  /** They check the person's role themselves. */
+  readonly silencesOf: (by: Actor) => ClusterSilences;
+};
+
+const ReportRequest = z.object({ cluster: z.string().optional(), query: z.string().default("") });
+
+const NewSilence = z.object({
+  cluster: z.string(),
+  node: z.string().optional(),
+  alert: z.string().optional(),
+  for: z.string(),
+  reason: z.string(),
+});
+
+const Removal = z.object({ id: z.string() });
+
+export function addClusterRoutes(router: Router, options: ClusterRouteOptions): void {
+  const { clusters, leftOut, reporter } = options;
+  router.get(
+    "/clusters",
+    asLogReader(options, async (_request, response) => response.json(clusterNames(clusters(), leftOut?.()))),
+  );
+  for (const [kind, report] of Object.entries(reporter)) router.get(`/reports/${kind}`, sendReports(options, report));
+  router.get(
+    "/silences",
+    sendSilenceResult(options, async ({ list }) => await list()),
+  );
+  router.post(
+    "/silences",
+    sendSilenceResult(options, async ({ add }, body) => {
+      const { data } = NewSilence.safeParse(body);
+      return data && (await add(data));
+    }),
+  );
+  router.post(
+    "/silences/remove",
+    sendSilenceResult(options, async ({ remove }, body) => {
+      const { data } = Removal.safeParse(body);
+      return data && (await remove(data.id));
+    }),
+  );
+}
+
+/** Reports quote the logs and name callers, so they need a role, whatever is open to visitors (P18). */
+function asLogReader(
+  { signIn }: ClusterRouteOptions,
+  handle: (request: Request, response: Response) => Promise<unknown>,
+): RequestHandler {
+  return async (request, response) => {
+    const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: LOG_READER_ROLE });
+    if (why === undefined) await handle(request, response);
+    else refuse(response, 403, why);
+  };
+}
+
+function sendReports(options: ClusterRouteOptions, report: Reporter[keyof Reporter]): RequestHandler {
+  return asLogReader(options, async (request, response) => {
+    const { data } = ReportRequest.safeParse(request.query);
+    if (data === undefined) return refuse(response, 400, "the request takes at most one cluster and one query");
+    const { cluster, query } = data;
+    if (findSecret(query) !== undefined) return refuse(response, 400, "that looks like a secret, so rotate it");
+    const wanted = options.clusters().filter(({ name }) => cluster === undefined || name === cluster);
+    if (wanted.length === 0) return refuseUnknownCluster(response);
+    return response.json(redactTexts(await Promise.all(wanted.map(async (each) => await report(each, query)))));
+  });
+}
+
+/** `call` gives undefined for a body that it cannot read. */
+function sendSilenceResult(
+  { signIn, silencesOf }: ClusterRouteOptions,
+  call: (silences: ClusterSilences, body: unknown) => Promise<{ readonly ok: boolean } | undefined>,
+): RequestHandler {
+  return async (request, response) => {
+    const result = await call(silencesOf(await identify(signIn, request)), request.body);
+    if (result === undefined) refuse(response, 400, "the request lacks a field of the silence, or one is no text");
+    else response.status(result.ok ? 200 : 409).json(redactTexts(result));
+  };
+}
