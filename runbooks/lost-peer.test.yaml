@@ -8,6 +8,7 @@ tests:
     expect:
       neverReaches: [gone, remove]
       commands: [systemctl start openbao]
+      says: [vault-2 is a healthy member again.]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
 

@@ -80,7 +80,9 @@ goal:
     expect: "!result.peer_known || is_healthy"
     timeout: 20s
     shows:
-      yes: ${inputs.node} is no longer a lost member.
+      yes:
+        - { when: result.peer_known, say: "${inputs.node} is a healthy member again." }
+        - { else: "${inputs.node} is no longer a member of raft." }
       no: [{ say: "${inputs.node} is still a member, and not healthy.", offer: recover-cluster }]
 onCancel:
   steps:
