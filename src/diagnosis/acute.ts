@@ -65,3 +65,36 @@ export function isAvailabilityProblem(name: string): boolean {
 export function isOutageProblem(name: string): boolean {
   return PROBLEMS.some((each) => each.name === name && each.traits?.impact === "outage");
 }
+
+/** Requests to a cluster that is up are slow or fail. */
+export function affectsClients(name: string): boolean {
+  const traits = PROBLEMS.find((each) => each.name === name)?.traits;
+  return traits?.affectsRequests ?? traits?.clientRank !== undefined;
+}
+
+/** A node's error can be the cause of these. The others follow from them, or have a cause of their own. */
+const CAUSED_BY_ERRORS: ReadonlySet<string> = new Set([
+  "audit-device-fails",
+  "cut-off-standby",
+  "empty-node",
+  "failing-takeovers",
+  "hanging-leader",
+  "hanging-takeover",
+  "leader-errors",
+  "leader-writes-nothing",
+  "no-audit-device-writes",
+  "no-leader",
+  "node-without-storage",
+  "requests-fail",
+  "sealed-node",
+  "silent-node",
+  "stalled-standby",
+  "stopped-node",
+  "storage-down",
+  "unreachable-leader",
+  "unreached-node",
+]);
+
+export function mayBeCausedByError(name: string): boolean {
+  return CAUSED_BY_ERRORS.has(name);
+}

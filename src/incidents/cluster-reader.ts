@@ -20,6 +20,8 @@ export type ClusterReaderOptions = {
 /** A cluster's conditions over all time, and its incidents, oldest first. */
 export type ClusterIncidents = {
   readonly conditions: readonly ConditionPeriod[];
+  /** The last poll, if the cluster is not watched any more. */
+  readonly watchedUntil: Timestamp | undefined;
   readonly incidents: readonly Incident[];
   readonly withoutLogs: readonly Incident[];
 };
@@ -85,10 +87,11 @@ export class ClusterReader {
   /** The result expires at the first future time that the derivation has asked about. */
   async #derive(
     cluster: string,
-    { problems, conditions, alerts: recorded }: CachedHistory,
+    history: CachedHistory,
     stored: readonly RecordedAlert[],
     now: Timestamp,
   ): Promise<ClusterIncidents & Pick<CachedIncidents, "expiresAt">> {
+    const { problems, conditions, alerts: recorded } = history;
     const record = {
       problems,
       conditions,
@@ -101,8 +104,13 @@ export class ClusterReader {
       return at <= now;
     };
     const incidents = deriveIncidents(cluster, record, hasPassed);
-    const withoutLogs = incidents.map((each) => (each.cause === undefined ? each : { ...each, cause: undefined }));
-    return { conditions, incidents, withoutLogs, expiresAt };
+    return {
+      conditions,
+      watchedUntil: history.watchedUntil,
+      incidents,
+      withoutLogs: incidents.map(withoutCauses),
+      expiresAt,
+    };
   }
 
   /**
@@ -149,6 +157,12 @@ export class ClusterReader {
       this.#dryRuns.set(id, (await readStart(this.#options.store.runs, id).catch(() => undefined))?.dryRun === true);
     return this.#dryRuns.get(id) !== true;
   }
+}
+
+function withoutCauses(incident: Incident): Incident {
+  if (incident.problems.every(({ cause }) => cause === undefined)) return incident;
+  const problems = incident.problems.map((problem) => ({ ...problem, cause: undefined }));
+  return { ...incident, cause: undefined, problems };
 }
 
 export async function readStart(

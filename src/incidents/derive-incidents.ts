@@ -1,12 +1,12 @@
-import { isAvailabilityProblem, isOutageProblem } from "../diagnosis/acute.ts";
-import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
+import { isAvailabilityProblem } from "../diagnosis/acute.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 import { conditionsDuring, firstSeenUp } from "./conditions.ts";
 import { findSpans, isLasting, QUIET_MS, spanAt, type ClusterRecord, type HasPassed, type Span } from "./find-spans.ts";
-import { DAY_MS, endOf, type RecordedAlert } from "./history.ts";
-import type { Incident, Period } from "./incident.ts";
+import { causeOf, headlineOf, isRelevant } from "./headline.ts";
+import { DAY_MS, endOf, type RecordedProblem } from "./history.ts";
+import type { Incident, Period, ProblemPeriod } from "./incident.ts";
 
 /** A cluster's incidents, oldest first, with their log text. Each problem, alert and run is in at most one. */
 export function deriveIncidents(cluster: string, record: ClusterRecord, hasPassed: HasPassed): readonly Incident[] {
@@ -37,19 +37,10 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, hasPasse
       startedAt: span.from,
       endedAt,
       state: stateOf(span, record, hasPassed),
-      title: titleOf(cluster, own, hasPassed),
+      ...headlineOf(cluster, own, hasPassed),
       worst: WORST_FIRST.find((worst) => own.conditions.some(({ condition }) => condition === worst)) ?? "Unknown",
-      cause: own.problems.find(({ cause, from }) => cause !== undefined && from <= span.to)?.cause,
       conditions: own.conditions,
-      problems: own.problems.map(({ from, to, name, node, mount, isCritical, says }) => ({
-        from,
-        to,
-        name,
-        node,
-        mount,
-        isCritical,
-        says,
-      })),
+      problems: own.problems.map((problem) => toProblemPeriod(problem, own)),
       alerts: own.alerts.map(({ from, to, name, node, group, ...sign }) => ({
         from,
         to,
@@ -61,6 +52,23 @@ export function deriveIncidents(cluster: string, record: ClusterRecord, hasPasse
       runs: own.runs,
     };
   });
+}
+
+function toProblemPeriod(problem: RecordedProblem, own: ClusterRecord): ProblemPeriod {
+  const { from, to, name, node, mount, isCritical, isUnchecked, says, reason } = problem;
+  return {
+    from,
+    to,
+    name,
+    node,
+    mount,
+    isCritical,
+    isUnchecked,
+    says,
+    cause: causeOf(problem),
+    reason,
+    isRelated: isRelevant(problem, own),
+  };
 }
 
 const WORST_FIRST = ["Down", "Degraded", "Unknown", "Healthy"] as const;
@@ -80,37 +88,4 @@ function stateOf({ to }: Span, { conditions }: ClusterRecord, hasPassed: HasPass
   if (to === Infinity) return "open";
   if (firstSeenUp(conditions, to) > to + QUIET_MS) return "unconfirmed";
   return hasPassed(to + QUIET_MS) ? "resolved" : "monitoring";
-}
-
-/** A warning that merely lasted at the same time is not what the incident is about, unless people worked on it. */
-function isRelevant(
-  { isAcute, runbook }: Pick<RecordedAlert, "isAcute" | "runbook">,
-  { runs }: Pick<ClusterRecord, "runs">,
-): boolean {
-  return isAcute || runs.some(({ summary }) => summary.runbook === runbook);
-}
-
-/** The outage if there was one, otherwise what began it. */
-function titleOf(cluster: string, { conditions, problems, alerts, runs }: ClusterRecord, hasPassed: HasPassed): string {
-  const seal = problems.find(({ name }) => name === SEALED_ON_PURPOSE);
-  if (seal !== undefined)
-    return `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`;
-  const relevant = problems.filter((each) => isRelevant(each, { runs }));
-  const confirmed = relevant.filter(({ isConfirmed }) => isConfirmed);
-  const wasDown = conditions.some((each) => each.condition === "Down" && isLasting(each, hasPassed));
-  const problem =
-    [...confirmed, ...relevant].find(({ name }) => wasDown && isOutageProblem(name)) ??
-    [...confirmed, ...relevant].find(({ lead }) => lead) ??
-    relevant[0];
-  if (problem !== undefined) return firstClause(problem.says);
-  const alert = alerts.find((each) => isRelevant(each, { runs }));
-  if (alert !== undefined) return `${alert.name} fired for ${cluster}.`;
-  return runs[0] === undefined
-    ? `${cluster} was Down.`
-    : `The runbook ${runs[0].summary.runbook} was started on ${cluster}.`;
-}
-
-/** A problem's sentence without its explanation. */
-export function firstClause(says: string): string {
-  return says.replace(/[:.] .*$/su, ".");
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { REDACTION } from "../lib/redaction-version.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
-import type { Period } from "./incident.ts";
+import type { NodePeriod, Period } from "./incident.ts";
 
 /* These shapes are stored, so a new field needs a default. */
 
@@ -27,10 +27,14 @@ const RecordedProblem = z.object({
   isCritical: z.boolean(),
   /** It has outlasted an election or a quick restart. */
   isConfirmed: z.boolean(),
+  /** The last poll could not check it, so it may have ended. */
+  isUnchecked: z.boolean().optional(),
   /** At some time `status` led with it, while the cluster was up or while it was Down. */
   lead: z.enum(["up", "down"]).optional(),
   /** Log text. */
   cause: z.string().optional(),
+  /** What the diagnosis made of `cause`, in fixed words such as "a full disk". */
+  reason: z.string().optional(),
 });
 
 const RecordedAlert = z.object({
@@ -50,6 +54,7 @@ const RecordedEvent = z.object({
   at: z.number(),
   kind: z.enum(["restart", "leader", "version", "log", "write"]),
   text: z.string(),
+  node: z.string().optional(),
   /** The same for an event that is seen again in other words. */
   key: z.string().optional(),
 });
@@ -62,11 +67,32 @@ const RecordedNode = z.object({
   startedAt: z.number(),
 });
 
+const NODE_STATES = [
+  "active",
+  "standby",
+  "unsealed",
+  "sealed",
+  "uninitialized",
+  "removed",
+  "foreign",
+  "stopped",
+  "timed-out",
+  "unreachable",
+  "unknown",
+] as const satisfies readonly NodePeriod["state"][];
+
+/** A node's states, oldest first. Each lasts until the next. */
+const RecordedStates = z.object({
+  node: z.string(),
+  changes: z.array(z.object({ at: z.number(), state: z.enum(NODE_STATES).catch("unknown") })).readonly(),
+});
+
 /** With the leader and the nodes as they were last seen, to find the next change. */
 const EventLog = z.object({
   events: z.array(RecordedEvent).readonly().default([]),
   leader: z.string().optional(),
   nodes: z.array(RecordedNode).readonly().default([]),
+  states: z.array(RecordedStates).readonly().default([]),
 });
 
 export type RecordedProblem = Readonly<z.infer<typeof RecordedProblem>>;

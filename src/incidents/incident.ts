@@ -1,4 +1,5 @@
 import type { Condition } from "../diagnosis/condition.ts";
+import type { NodeState } from "../diagnosis/node-state.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 
@@ -15,12 +16,14 @@ export type Incident = {
    * - `unconfirmed`: it is over, but the cluster was not seen up afterwards.
    */
   readonly state: "open" | "monitoring" | "resolved" | "unconfirmed";
-  /** What went wrong, in one sentence without log text or a person's name. */
+  /** Its worst state and what caused that, in one sentence without log text or a person's name. */
   readonly title: string;
   /** The worst condition that was seen; Unknown if the cluster was not watched. */
   readonly worst: Condition;
-  /** The best evidence from Vault's logs. */
+  /** The evidence from Vault's logs for what the title says. */
   readonly cause: LogText | undefined;
+  /** What the diagnosis made of `cause`, in one sentence without log text. */
+  readonly diagnosis?: string | undefined;
   /** Oldest first, as are the other lists. They cover the incident without a gap: unwatched time is Unknown. */
   readonly conditions: readonly ConditionPeriod[];
   readonly problems: readonly ProblemPeriod[];
@@ -38,7 +41,31 @@ export type ProblemPeriod = Period & {
   readonly node?: string | undefined;
   readonly mount?: string | undefined;
   readonly isCritical: boolean;
+  /** The last poll could not check it, so it may have ended. */
+  readonly isUnchecked?: boolean | undefined;
+  /** As the diagnosis said it then. */
   readonly says: string;
+  readonly cause?: LogText | undefined;
+  /** What the diagnosis made of `cause`, in fixed words such as "a full disk". */
+  readonly reason?: string | undefined;
+  /** False for a warning that only lasted at the same time. */
+  readonly isRelated: boolean;
+};
+
+export type NodePeriod = {
+  readonly from: Timestamp;
+  readonly to: Timestamp;
+  readonly state: Exclude<NodeState, "waiting"> | "timed-out";
+};
+
+export type NodeCourse = { readonly name: string; readonly periods: readonly NodePeriod[] };
+
+/** The states of the cluster and its nodes from shortly before an incident until shortly after, each without a gap. */
+export type Course = {
+  readonly from: Timestamp;
+  readonly to: Timestamp;
+  readonly conditions: readonly ConditionPeriod[];
+  readonly nodes: readonly NodeCourse[];
 };
 
 /** Its texts are untrusted. */
@@ -59,6 +86,7 @@ export type ClusterEvent = {
   readonly at: Timestamp;
   readonly kind: "restart" | "leader" | "version" | "log" | "write";
   readonly text: string;
+  readonly node?: string | undefined;
 };
 
 export type TimelineEntry = {
@@ -69,19 +97,24 @@ export type TimelineEntry = {
   readonly runId?: string;
   /** The person who did it. */
   readonly by?: string | undefined;
+  /** The node that restarted or changed its version. */
+  readonly node?: string | undefined;
+  /** A task or a call of a run was carried out. */
+  readonly isWork?: true;
 };
 
 /** What a person has written, on the incident or on one of its runs. Its text is untrusted. */
 export type IncidentNote = { readonly at: Timestamp; readonly by: string; readonly text: string };
 
 export type IncidentDetails = Incident & {
+  readonly course: Course;
   /** Oldest first. */
   readonly notes: readonly IncidentNote[];
   /** Oldest first. It begins with what happened shortly before the first sign. */
   readonly timeline: readonly TimelineEntry[];
 };
 
-/** Without `withLogs`, an incident has no `cause`, and no `log` or `write` entry. */
+/** Without `withLogs`, an incident and its problems have no `cause`, and it has no `log` or `write` entry. */
 export type Audience = { readonly withLogs: boolean };
 
 /** Reads incidents from the store. It makes no request to Vault, and throws if the store fails. */

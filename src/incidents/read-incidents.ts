@@ -4,6 +4,7 @@ import type { RecordStore } from "../runs/runner/ports.ts";
 import { alertPeriods } from "./alert-periods.ts";
 import { ClusterReader, readStart, type ClusterIncidents, type ClusterReaderOptions } from "./cluster-reader.ts";
 import { conditionsDuring } from "./conditions.ts";
+import { courseOf } from "./course.ts";
 import { parseIncidentId } from "./derive-incidents.ts";
 import { QUIET_MS } from "./find-spans.ts";
 import { readEventLog } from "./history.ts";
@@ -19,7 +20,7 @@ type IncidentsOptions = ClusterReaderOptions & {
   readonly hidesLogs?: boolean;
 };
 
-type Found = Pick<ClusterIncidents, "conditions" | "incidents">;
+type Found = Pick<ClusterIncidents, "conditions" | "watchedUntil" | "incidents">;
 
 export function createIncidents(options: IncidentsOptions): Incidents {
   const { store, clusters, hidesLogs = false } = options;
@@ -30,8 +31,8 @@ export function createIncidents(options: IncidentsOptions): Incidents {
     const alerts = alertPeriods(await store.alerts.list());
     // One at a time, so that fifty clusters do not take every connection from the runs.
     return await Array.fromAsync(names, async (name) => {
-      const { conditions, incidents, withoutLogs } = await reader.incidents(name, alerts.get(name));
-      return { conditions, incidents: withLogs ? incidents : withoutLogs };
+      const { conditions, watchedUntil, incidents, withoutLogs } = await reader.incidents(name, alerts.get(name));
+      return { conditions, watchedUntil, incidents: withLogs ? incidents : withoutLogs };
     });
   };
   return {
@@ -50,7 +51,7 @@ export function createIncidents(options: IncidentsOptions): Incidents {
         id,
         async (cluster) => (await read([cluster], forAudience(audience)))[0],
       );
-      return found && (await withDetails(store, found, forAudience(audience)));
+      return found && (await withDetails(options, found, forAudience(audience)));
     },
     conditions: async (cluster, since) => conditionsDuring(await reader.conditions(cluster), { from: since }),
   };
@@ -91,11 +92,11 @@ async function findIncident(
 
 /** Nothing here is cached, so a new note is seen at once on every replica. */
 async function withDetails(
-  store: IncidentsOptions["store"],
-  { incident, incidents, conditions }: FoundIncident,
+  { store, clock }: IncidentsOptions,
+  { incident, incidents, conditions, watchedUntil }: FoundIncident,
   { withLogs }: Audience,
 ): Promise<IncidentDetails> {
-  const [{ events }, ownNotes, runs] = await Promise.all([
+  const [{ events, states }, ownNotes, runs] = await Promise.all([
     readEventLog(store.records, incident.cluster),
     readNotes(store.records, incident, incidents),
     Promise.all(incident.runs.map(async ({ id }) => (await store.runs.read(id)).map(({ event }) => event))),
@@ -108,5 +109,6 @@ async function withDetails(
     previousEnd: incidents.findLast(({ endedAt = Infinity }) => endedAt < incident.startedAt)?.endedAt ?? 0,
   });
   const notes = [...ofRuns.flatMap((run) => run.notes), ...ownNotes].toSorted((left, right) => left.at - right.at);
-  return { ...incident, notes, timeline };
+  const course = courseOf(incident, { conditions, states, watchedUntil, timeline, now: clock.now() });
+  return { ...incident, course, notes, timeline };
 }

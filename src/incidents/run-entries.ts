@@ -5,6 +5,7 @@ import { isDecision, stepAtPath } from "../runbook/steps.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { replay } from "../runs/engine/evolve.ts";
 import { showValue } from "../runs/engine/program.ts";
+import type { Values } from "../runs/engine/run.ts";
 import { sealedOutcome } from "../runs/engine/sealed-outcome.ts";
 import { noteKind } from "../runs/engine/stored-annotations.ts";
 import { writtenNotes } from "../runs/screen/catch-up.ts";
@@ -63,7 +64,11 @@ function entriesOf(run: AnyRun, events: readonly RunEvent[]): readonly TimelineE
     const entry = describe?.(event, { run, step, title: quote(title), previous: events[index - 1] });
     if (entry === undefined) return [];
     const by = event.type === "EvidenceAttached" ? event.evidence.by : "by" in event ? event.by : undefined;
-    return [{ at: event.at, kind: entry[0], runId: run.id, by: by?.name, text: toSentence(entry[1]) }];
+    const isDone = event.type === "StepSucceeded" && isWork(step) && choiceAt(step, event.result) === undefined;
+    const [kind, text] = entry;
+    return [
+      { at: event.at, kind, runId: run.id, by: by?.name, text: toSentence(text), ...(isDone && { isWork: isDone }) },
+    ];
   });
 }
 
@@ -142,10 +147,16 @@ function describeSuccess({ by, result, text }: EventOf<"StepSucceeded">, { step,
     return ["decision", `${by.name} answered ${title} with ${quote(answerLabel(step, result["answer"] ?? ""))}`];
   if (!("manual" in step))
     return ["decision", `${by.name} marked ${title} as done${because(typedReason(text, by.name))}`];
-  const chosen = isDecision(step) ? step.labels?.done : step.instead?.[showValue(result["answer"] ?? "")];
+  const chosen = choiceAt(step, result);
   return chosen === undefined
     ? ["run", `${by.name} completed ${title}${because(step.labels?.done)}`]
     : ["decision", `${by.name} chose ${quote(chosen)} at ${title}`];
+}
+
+/** What a person chose at a task, instead of carrying it out. */
+function choiceAt(step: Step | undefined, result: Values): string | undefined {
+  if (step === undefined || !("manual" in step)) return undefined;
+  return isDecision(step) ? step.labels?.done : step.instead?.[showValue(result["answer"] ?? "")];
 }
 
 function answerLabel({ labels = {}, answer }: Extract<Step, { ask: unknown }>, value: Json): string {

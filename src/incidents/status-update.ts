@@ -1,5 +1,5 @@
+import { affectsClients } from "../diagnosis/acute.ts";
 import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
-import { PROBLEMS } from "../diagnosis/problems/index.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import { shortList } from "../lib/short-list.ts";
@@ -34,7 +34,7 @@ function ongoing(incident: Incident, time: FormatTime): Update {
       `An incident began at ${time(incident.startedAt)}. We cannot confirm that applications can use Vault: requests may fail.`,
       KEEP_RUNNING,
     ];
-  const noticed = problems.filter(affectsClients);
+  const noticed = problems.filter(({ name }) => affectsClients(name));
   if (noticed[0] !== undefined)
     return [
       `Some ${requestsOf(noticed)} have been slow or failing since ${time(noticed[0].from)}.`,
@@ -69,7 +69,7 @@ function pastImpact({ conditions, problems, runs }: Incident, end: Timestamp): r
   const isMinimum = hasGap || runs.some(({ summary }) => summary.runbook === REOPEN_RUNBOOK);
   if (outages.length > 0)
     return [`Vault was unavailable for ${isMinimum ? "at least" : "about"} ${formatTotal(outages, end)}.`];
-  const noticed = problems.filter(affectsClients);
+  const noticed = problems.filter(({ name }) => affectsClients(name));
   if (noticed.length > 0) return [`Some ${requestsOf(noticed)} were slow or failed.`];
   return isMinimum ? ["Requests may have failed."] : [];
 }
@@ -89,11 +89,6 @@ function isClusterSeal({ name, node }: ProblemPeriod): boolean {
 function mayBlockClients({ runs }: Incident): boolean {
   const last = runs.findLast(({ summary }) => summary.runbook === REOPEN_RUNBOOK);
   return last !== undefined && last.summary.state !== "resolved";
-}
-
-function affectsClients({ name }: ProblemPeriod): boolean {
-  const traits = PROBLEMS.find((each) => each.name === name)?.traits;
-  return traits?.affectsRequests ?? traits?.clientRank !== undefined;
 }
 
 function requestsOf(problems: readonly ProblemPeriod[]): string {

@@ -1,9 +1,10 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { shortList } from "../lib/short-list.ts";
-import { firstClause } from "./derive-incidents.ts";
 import { QUIET_MS } from "./find-spans.ts";
 import { LEAD_TIME_MS } from "./history.ts";
 import type { AlertPeriod, ClusterEvent, ConditionPeriod, Incident, TimelineEntry } from "./incident.ts";
+import { formatTotal } from "./listing.ts";
+import { describeWithReason, pastQuote } from "./past-tense.ts";
 
 type TimelineSources = {
   /** The cluster's, over all time. */
@@ -21,16 +22,18 @@ export function buildTimeline(
 ): readonly TimelineEntry[] {
   const { cluster, startedAt, endedAt = Infinity, problems, alerts } = incident;
   const from = Math.max(startedAt - LEAD_TIME_MS, previousEnd + 1);
+  const isOver = problems.every(({ cause, to }) => cause === undefined || to !== undefined);
   const observed: readonly TimelineEntry[] = [
-    ...events.map(({ at, kind, text }) => ({ at, kind, text })),
-    ...problems.map((each) => ({ at: each.from, kind: "problem" as const, text: firstClause(each.says) })),
+    ...events.map(({ at, kind, text, node }) => ({
+      at,
+      kind,
+      node,
+      text: kind === "log" && isOver ? pastQuote(text) : text,
+    })),
+    ...problems.map((each) => ({ at: each.from, kind: "problem" as const, text: describeWithReason(each) })),
     ...conditions
       .filter((each) => each.from >= startedAt && each.from <= endedAt)
-      .map(({ from: at, condition }) => ({
-        at,
-        kind: "condition" as const,
-        text: condition === "Unknown" ? `The state of ${cluster} is Unknown.` : `${cluster} is ${condition}.`,
-      })),
+      .map((each) => ({ at: each.from, kind: "condition" as const, text: describeCondition(cluster, each) })),
   ];
   return [
     ...observed.filter(({ at }) => at >= from && at <= endedAt + QUIET_MS),
@@ -38,6 +41,15 @@ export function buildTimeline(
     ...alertEntries(alerts, "to"),
     ...ofPeople,
   ].toSorted((left, right) => left.at - right.at);
+}
+
+function describeCondition(cluster: string, period: ConditionPeriod): string {
+  const { condition, to } = period;
+  if (condition === "Healthy") return `${cluster} became Healthy.`;
+  const subject = condition === "Unknown" ? `The state of ${cluster}` : cluster;
+  return to === undefined
+    ? `${subject} is ${condition}.`
+    : `${subject} was ${condition} for ${formatTotal([period], to)}.`;
 }
 
 /** One entry for the nodes on which an alert changed at the same time. */

@@ -16,30 +16,52 @@ const FAILURES: readonly (readonly [FailureKind, RegExp])[] = [
   ["unreachable", /connection refused|no route to host|network is unreachable|i\/o timeout/iu],
 ];
 
-const ADVICE: Readonly<Partial<Record<ErrorSubject, Partial<Record<FailureKind, string>>>>> = {
+/** `cause` completes "because of". */
+type GeneralHint = readonly [cause: string, advice: string];
+
+const ADVICE: Readonly<Partial<Record<ErrorSubject, Partial<Record<FailureKind, GeneralHint>>>>> = {
   file: {
-    denied: "The server's user may not use this file. Correct its owner and mode.",
-    missing: "The file is missing. Restore it, mount its volume, or correct its path in the configuration.",
+    denied: ["wrong file permissions", "The server's user may not use this file. Correct its owner and mode."],
+    missing: [
+      "a missing file",
+      "The file is missing. Restore it, mount its volume, or correct its path in the configuration.",
+    ],
   },
   kms: {
-    denied: "The KMS refuses this node. Restore the credentials or the rights that the seal stanza uses.",
-    throttled: "The KMS limits this node's requests. Raise its quota.",
-    missing: "The KMS does not know this key. Restore the key, or correct the seal stanza.",
-    unreachable: "The node cannot reach its KMS. Bring back the KMS or the network to it.",
+    denied: [
+      "a KMS that refused it",
+      "The KMS refuses this node. Restore the credentials or the rights that the seal stanza uses.",
+    ],
+    throttled: ["the KMS's rate limit", "The KMS limits this node's requests. Raise its quota."],
+    missing: ["a missing KMS key", "The KMS does not know this key. Restore the key, or correct the seal stanza."],
+    unreachable: ["an unreachable KMS", "The node cannot reach its KMS. Bring back the KMS or the network to it."],
   },
   storage: {
-    denied: "The storage refuses this node. Restore the credentials or the rights that the storage stanza uses.",
-    throttled: "The storage limits this node's requests. Raise its quota or capacity.",
-    missing: "The storage lacks something that the storage stanza names. Restore it, or correct the stanza.",
-    unreachable: "The node cannot reach its storage. Bring back the storage or the network to it.",
+    denied: [
+      "a storage that refused it",
+      "The storage refuses this node. Restore the credentials or the rights that the storage stanza uses.",
+    ],
+    throttled: ["the storage's rate limit", "The storage limits this node's requests. Raise its quota or capacity."],
+    missing: [
+      "something missing in its storage",
+      "The storage lacks something that the storage stanza names. Restore it, or correct the stanza.",
+    ],
+    unreachable: [
+      "an unreachable storage",
+      "The node cannot reach its storage. Bring back the storage or the network to it.",
+    ],
   },
 };
+
+export const GENERAL_CAUSES: readonly (readonly [advice: string, cause: string])[] = Object.values(ADVICE)
+  .flatMap((ofSubject) => Object.values(ofSubject))
+  .map(([cause, advice]) => [advice, cause]);
 
 /** Advice from what an error is about and how that fails, for errors that no list has. */
 export function findGeneralHints(text: string): readonly HintMatch[] {
   const ofSubject = ADVICE[subjectOf(text)] ?? {};
   return FAILURES.flatMap(([kind, pattern]) => {
-    const [advice, match] = [ofSubject[kind], pattern.exec(text)];
+    const [advice, match] = [ofSubject[kind]?.[1], pattern.exec(text)];
     return advice === undefined || match === null
       ? []
       : { advice, start: match.index, end: match.index + match[0].length };

@@ -99,6 +99,7 @@ const PAST: IncidentDetails = {
   problems: [],
   alerts: [],
   runs: [],
+  course: { from: NOW - 9 * HOUR, to: NOW - 8.3 * HOUR, conditions: [], nodes: [] },
   notes: [],
   timeline: [],
 };
@@ -117,7 +118,7 @@ function openIncident(runs: IncidentDetails["runs"], withLogs: boolean): Inciden
       { from: BEGAN, to: NIGHT - 60_000, condition: "Degraded" },
       { from: NIGHT - 60_000, condition: "Down" },
     ],
-    alerts: [{ name: "VaultNodeDown", node: "vault-2", group: "g", from: BEGAN + 60_000 }],
+    alerts: [{ name: "VaultNodeDown", node: "vault-2", group: "g", from: BEGAN + 60_000, isRelated: true }],
     runs,
     timeline: [
       { at: BEGAN - 90_000, kind: "version", text: "vault-2 now runs 1.20.0." },

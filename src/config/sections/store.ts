@@ -62,7 +62,7 @@ export const Store = z.strictObject({
     ),
   postgres: Postgres.optional().describe("PostgreSQL instead of SQLite, for several instances that share a store."),
   pruneAfter: RunAge.optional().describe(
-    "Deletes a finished run this long after its end, such as `365d`. Default: runs are kept for ever.",
+    "Deletes a finished run, and a note on an incident, after this time, such as `365d`. Default: runs are kept for ever.",
   ),
 });
 export type StoreConfig = z.infer<typeof Store> & {

@@ -1,22 +1,23 @@
-import { SEALED_ON_PURPOSE } from "../../diagnosis/intentional-seal.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
-import { formatRunText } from "../../runbook/format-filled.ts";
-import { cleanText, formatUntrusted, type Line } from "../../runbook/formatting.ts";
-import { plainPath } from "../../runbook/steps.ts";
+import { formatUntrusted } from "../../runbook/formatting.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import type { Impact, Window } from "../../runs/export/impact.ts";
 import { table, time } from "../../runs/export/markdown.ts";
-import { fenced, renderLine, renderMarkdown } from "../../runs/export/render-markdown.ts";
+import { fenced, renderMarkdown } from "../../runs/export/render-markdown.ts";
 import { textChart } from "../../runs/export/text-chart.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { conditionsDuring } from "../conditions.ts";
+import { describeDowntime } from "../course.ts";
 import type { Audience, ConditionPeriod, IncidentDetails, IncidentNote, Period, TimelineEntry } from "../incident.ts";
 import { formatTotal } from "../listing.ts";
 import { readRun, reasonOf } from "../run-entries.ts";
+import { causeSection } from "./cause.ts";
 import { findFollowUps, findLockout, type RunRecord } from "./follow-ups.ts";
+import { clock, inline, quoted, spansOf } from "./text.ts";
+import { workSection } from "./work.ts";
 
 /** An incident, or a run that belongs to none. */
 type PostmortemSubject = Period & {
@@ -69,6 +70,7 @@ export function draftPostmortem(facts: PostmortemFacts): string {
     ...section("Summary", summary(facts)),
     ...section("Impact", impactSection(facts)),
     ...section("Cause", causeSection(facts)),
+    ...section("What was done", workSection(timeline, facts)),
     ...section("Notes", noteSection(incident?.notes ?? ofRuns.flatMap(({ notes }) => notes), from)),
     ...section("Follow-ups", followUpSection(facts)),
     ...section(
@@ -154,7 +156,11 @@ function impactSection(facts: PostmortemFacts): readonly string[] {
     const end = lockout.to === undefined ? "with no recorded end" : `until ${clock(lockout.to, from)}`;
     lines.push(`- **Clients kept out:** from ${clock(lockout.from, from)} ${end}, during the reopening.`);
   }
-  return [lines.join("\n"), ...measured(impact, from)];
+  const nodes = (facts.incident?.course.nodes ?? []).flatMap((node) => {
+    const downtime = describeDowntime(node, facts);
+    return downtime.length === 0 ? [] : `- **${inline(node.name)}:** ${downtime.join(", ")}.`;
+  });
+  return [[...lines, ...nodes].join("\n"), ...measured(impact, from)];
 }
 
 function measured(
@@ -179,59 +185,6 @@ function measured(
     `From ${clock(from, day)} to ${clock(to, day)}, as Prometheus recorded it:`,
     `- **Time without a leader:** ${without}\n- **Failed requests:** ${failed}`,
   ];
-}
-
-const MAX_FINDINGS = 5;
-
-function causeSection({ incident, runs, withLogs }: PostmortemFacts): readonly string[] {
-  // The sentence of a seal is an order, which no longer holds.
-  const problems = (incident?.problems ?? []).map(({ name, says }) =>
-    name === SEALED_ON_PURPOSE ? "The seal was intentional." : says,
-  );
-  const logged = incident?.cause ?? runs.flatMap(({ run }) => run.notes).find(({ kind }) => kind === "log")?.text;
-  const verdicts = runs.flatMap(({ run }) => runFinding(run, problems.length === 0));
-  const parts = [
-    ...(withLogs && logged !== undefined ? findings("From Vault's logs:", [logged]) : []),
-    ...findings("Just before it began:", changesBefore(incident)),
-    ...findings("The first problems that sealwatch diagnosed:", problems),
-    ...verdicts,
-  ];
-  if (incident === undefined) return parts;
-  return [
-    ...(parts.length === 0 ? ["sealwatch recorded no diagnosis."] : parts),
-    ...(withLogs ? [] : ["This copy leaves out Vault's logs. `sealwatch incidents` shows them."]),
-  ];
-}
-
-const JUST_BEFORE_MS = 120_000;
-
-/** Writes are left out: most are harmless, and the audit log's evidence names one that is not. */
-function changesBefore(incident: IncidentDetails | undefined): readonly string[] {
-  const { timeline = [], startedAt = 0 } = incident ?? {};
-  return timeline
-    .filter(
-      ({ at, kind }) =>
-        ["restart", "leader", "version"].includes(kind) && at <= startedAt && startedAt - at < JUST_BEFORE_MS,
-    )
-    .map(({ text }) => text);
-}
-
-/** A run's first verdict. Where nothing was diagnosed, the state in which it found the cluster will do. */
-function runFinding(run: AnyRun, takesState: boolean): readonly string[] {
-  const ended = run.steps.filter(({ status }) => status === "done" || status === "unexpected");
-  const step =
-    ended.find(({ id, kind }) => kind === "causes" || plainPath(id) === "verdict") ??
-    ended.find(({ id }) => takesState && run.results[id]?.["full_strength"] === false);
-  return step?.text === undefined ? [] : [`The run "${inline(run.runbook.title)}" found:`, quoted(run, step.text)];
-}
-
-function quoted(run: AnyRun, text: string): string {
-  return renderMarkdown(formatRunText(run, text)).replaceAll(/^/gmu, "> ");
-}
-
-function findings(caption: string, texts: readonly string[]): readonly string[] {
-  const items = [...new Set(texts)].slice(0, MAX_FINDINGS).map((text) => ({ marker: "-", lines: [spansOf(text)] }));
-  return items.length === 0 ? [] : [caption, renderMarkdown([{ kind: "list", start: undefined, items }])];
 }
 
 function noteSection(notes: readonly IncidentNote[], day: Timestamp): readonly string[] {
@@ -291,22 +244,4 @@ function section(heading: string, parts: readonly string[]): readonly string[] {
 
 function checklist(items: readonly string[]): string {
   return items.map((item) => `- [ ] ${inline(item)}`).join("\n");
-}
-
-/** With the date only if that is not the one of `day`. */
-function clock(at: Timestamp, day: Timestamp): string {
-  return time(at).replace(time(day).slice(0, 11), "");
-}
-
-/** Untrusted text, of which only the backticks are markup. */
-function spansOf(untrusted: string): Line {
-  return cleanText(untrusted)
-    .replaceAll(/\s+/gu, " ")
-    .split(/`([^`]+)`/u)
-    .map((text, index) => ({ kind: index % 2 === 0 ? "text" : "code", text }) as const)
-    .filter(({ text }) => text !== "");
-}
-
-function inline(text: string): string {
-  return renderLine(spansOf(text));
 }

@@ -19,6 +19,7 @@ import {
 import { toSample, type Sample } from "./sample.ts";
 import { pruneEvents, updateEvents } from "./update-events.ts";
 import { pruneHistory, updateHistory } from "./update-history.ts";
+import { updateStates } from "./update-states.ts";
 
 type RecorderOptions = {
   readonly store: Pick<Store, "records" | "alerts" | "runs" | "timedLock">;
@@ -101,6 +102,7 @@ export class HistoryRecorder {
     for (const sample of samples) {
       // A history far in the future comes from a wrong clock.
       if (sample.at <= history.seenAt && history.seenAt < clock.now() + MAX_POLL_GAP_MS) continue;
+      log = { ...log, states: updateStates(log.states, sample, history.seenAt) };
       history = updateHistory(history, sample);
       log = updateEvents(log, sample, isActive || sample.problems.some(({ isAcute }) => isAcute));
     }

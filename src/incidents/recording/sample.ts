@@ -1,14 +1,17 @@
-import { isAcuteProblem } from "../../diagnosis/acute.ts";
+import { isAcuteProblem, mayBeCausedByError } from "../../diagnosis/acute.ts";
 import type { Condition } from "../../diagnosis/condition.ts";
 import type { Evaluation, FoundProblem } from "../../diagnosis/evaluation.ts";
 import { hasConfirmedLeader } from "../../diagnosis/leader-status.ts";
 import { formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
+import type { NodeView } from "../../diagnosis/observation.ts";
 import { briefQuotes } from "../../lib/select-quotes.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
 import { CONFIRMED_MS } from "../../diagnosis/urgency.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { causeOfHint } from "../../server-log/hints.ts";
 import { fingerprintOf } from "../../server-log/message.ts";
 import { LEAD_TIME_MS, type RecordedEvent, type RecordedNode, type RecordedProblem } from "../history.ts";
+import type { NodePeriod } from "../incident.ts";
 
 /** What the history takes from one poll. */
 export type Sample = {
@@ -20,6 +23,8 @@ export type Sample = {
   readonly leader: string | undefined;
   /** Those that respond, or are known to be stopped. */
   readonly nodes: readonly RecordedNode[];
+  /** Of all nodes, by name. */
+  readonly states: ReadonlyMap<string, NodePeriod["state"]>;
   /** Log lines and recent writes. */
   readonly evidence: readonly RecordedEvent[];
 };
@@ -39,10 +44,12 @@ export function toSample(evaluation: Evaluation): Sample {
     // Of what follows from an outage, only the nodes' states add anything.
     problems: [...problems, ...consequences.filter(({ node }) => node !== undefined || view.condition !== "Down")]
       .filter(({ traits }) => traits?.impact !== "advisory")
-      .map((found) => ({ ...toProblem(found, evaluation), ...(found === lead && asLead(view)) })),
+      .map((found) => ({ ...toProblem(found, evaluation), ...(found === lead && asLead(view)) }))
+      .map((problem) => withReason(problem, evaluation)),
     unknown: unknown.filter(({ reason }) => reason !== "not-reported").map(({ name }) => name),
     leader: hasConfirmedLeader(leaderStatus) ? leaderStatus.node : undefined,
     nodes: nodesOf(evaluation),
+    states: new Map(serversOf(evaluation).map((node) => [node.name, stateOf(node)])),
     evidence: [...logEvents(view, lead?.since), ...writeEvents(view)],
   };
 }
@@ -74,14 +81,46 @@ function asLead(view: ClusterStatusView): Pick<RecordedProblem, "lead" | "cause"
   return { lead: view.condition === "Down" ? "down" : "up", cause: quotes.map(withoutHint).join(" ") || undefined };
 }
 
+/** Only a standing error or the message of an exit explains a node. A problem of the whole cluster takes any node's. */
+function withReason(problem: RecordedProblem, { logs }: Evaluation): RecordedProblem {
+  const { node, name, lead } = problem;
+  if (logs === undefined || !mayBeCausedByError(name) || (node === undefined && lead === undefined)) return problem;
+  const isOwn = (each: { readonly node: string }): boolean => each.node === (node ?? each.node);
+  const standing = logs.standing.find(isOwn)?.quote;
+  const quote = standing ?? logs.quotes.find((each) => isOwn(each) && each.relevance === "exit" && each.hint !== "");
+  if (quote === undefined) return problem;
+  const reason = causeOfHint(quote.hint) ?? (standing?.relevance === "exit" ? "an error at startup" : undefined);
+  return {
+    ...problem,
+    cause: withoutHint(quote),
+    reason: reason && `${reason}${node === undefined ? ` on ${quote.node}` : ""}`,
+  };
+}
+
 function withoutHint(quote: LogQuote): string {
   return formatQuote({ ...quote, hint: "" });
 }
 
-function nodesOf({ nodes, logs, processes, topology: { entry } }: Evaluation): readonly RecordedNode[] {
+function serversOf({ nodes, topology: { entry } }: Evaluation): readonly NodeView[] {
+  return nodes.filter(({ name }) => entry?.kind !== "balancer" || entry.name !== name);
+}
+
+const STATES_WITHOUT_ANSWER = {
+  closed: "stopped",
+  silent: "timed-out",
+  unreached: "unreachable",
+  "refuses-us": "unknown",
+} as const;
+
+function stateOf(view: NodeView): NodePeriod["state"] {
+  if (view.contact !== "answers") return STATES_WITHOUT_ANSWER[view.contact];
+  return view.membership === "stranger" ? "foreign" : view.status.state;
+}
+
+function nodesOf(evaluation: Evaluation): readonly RecordedNode[] {
+  const { logs, processes } = evaluation;
   const led = new Map(processes && "value" in processes ? Object.entries(processes.value.byNode) : []);
-  return nodes
-    .filter(({ name }) => entry?.kind !== "balancer" || entry.name !== name)
+  return serversOf(evaluation)
     .filter(({ contact }) => contact === "answers" || contact === "closed")
     .map(({ name, status }) => ({
       name,

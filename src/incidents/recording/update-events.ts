@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { LEAD_TIME_MS, type EventLog, type RecordedEvent, type RecordedNode } from "../history.ts";
 import type { Sample } from "./sample.ts";
+import { pruneStates } from "./update-states.ts";
 
 /** A node's log, its metrics and our first contact date one start differently. */
 const SAME_START_MS = 10_000;
@@ -25,7 +26,7 @@ export function updateEvents(log: EventLog, sample: Sample, keepsEvidence: boole
   if (keepsEvidence) found.push(...sample.evidence);
   let { events } = log;
   for (const event of found) events = withEvent(events, event);
-  return { events, leader, nodes: [...nodes.values()].slice(-MAX_EVENTS) };
+  return { ...log, events, leader, nodes: [...nodes.values()].slice(-MAX_EVENTS) };
 }
 
 function updateNode(before: RecordedNode, seen: RecordedNode, at: Timestamp): RecordedNode {
@@ -38,10 +39,15 @@ function nodeEvents(before: RecordedNode, { name, version, startedAt }: Recorded
   const events: RecordedEvent[] = [];
   if (startedAt > before.startedAt + SAME_START_MS) {
     const verb = before.isStopped || before.startedAt === 0 ? "started" : "restarted";
-    events.push({ at: Math.min(startedAt, at), kind: "restart", text: `${name} ${verb}.` });
+    events.push({ at: Math.min(startedAt, at), kind: "restart", node: name, text: `${name} ${verb}.` });
   }
   if (before.version !== "" && version !== before.version)
-    events.push({ at, kind: "version", text: `${name} went from version ${before.version} to ${version}.` });
+    events.push({
+      at,
+      kind: "version",
+      node: name,
+      text: `${name} went from version ${before.version} to ${version}.`,
+    });
   return events;
 }
 
@@ -56,5 +62,6 @@ export function pruneEvents(log: EventLog, before: Timestamp): EventLog {
     log.events.filter(({ at }) => at >= before),
     ({ kind }) => kind,
   );
-  return { ...log, events: [...byKind.values()].flatMap((events) => events.slice(-MAX_EVENTS)) };
+  const events = [...byKind.values()].flatMap((ofKind) => ofKind.slice(-MAX_EVENTS));
+  return { ...log, events, states: pruneStates(log.states, before) };
 }

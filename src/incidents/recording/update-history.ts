@@ -52,7 +52,7 @@ function updateProblems({ problems, seenAt }: History, sample: Sample): readonly
     const found = added.get(keyOf(problem));
     added.delete(keyOf(problem));
     if (found !== undefined) return merge(problem, found, at);
-    if (problem.isConfirmed && sample.unknown.includes(problem.name)) return problem;
+    if (problem.isConfirmed && sample.unknown.includes(problem.name)) return { ...problem, isUnchecked: true };
     return { ...problem, to: Math.max(problem.from, at - seenAt > MAX_UNSEEN_MS ? seenAt : at) };
   });
   // The diagnosis dates some problems from long before they matter, such as a backup from when it was taken.
@@ -68,11 +68,24 @@ function keyOf({ name, node = "", mount = "" }: RecordedProblem): string {
 function merge(known: RecordedProblem, found: RecordedProblem, at: Timestamp): RecordedProblem {
   return {
     ...known,
+    isUnchecked: undefined,
     isAcute: known.isAcute || found.isAcute,
     isConfirmed: known.isConfirmed || found.isConfirmed,
     lead: known.lead === "down" ? "down" : (found.lead ?? known.lead),
-    cause: at - known.from < CAUSE_SETTLES_MS ? (found.cause ?? known.cause) : (known.cause ?? found.cause),
+    ...betterCause(known, found, at),
   };
+}
+
+/** A cause that the diagnosis has explained replaces one that it has not, and never the other way round. */
+function betterCause(
+  known: RecordedProblem,
+  found: RecordedProblem,
+  at: Timestamp,
+): Pick<RecordedProblem, "cause" | "reason"> {
+  const both = at - known.from < CAUSE_SETTLES_MS ? [found, known] : [known, found];
+  const { cause, reason } =
+    both.find((each) => each.reason !== undefined) ?? both.find((each) => each.cause !== undefined) ?? known;
+  return { cause, reason };
 }
 
 /** Drops what ended before that time, and the oldest of a list that is full. */

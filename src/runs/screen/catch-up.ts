@@ -21,6 +21,8 @@ type WrittenNote = { readonly at: Timestamp; readonly by: string; readonly text:
 type IncidentMemory = {
   /** Log text, in which quotes are in backticks. */
   readonly cause?: string | undefined;
+  /** The same in fixed words, for a reader who may not see logs. */
+  readonly diagnosis?: string | undefined;
   /** Oldest first, with those of its runs. */
   readonly notes: readonly WrittenNote[];
 };
@@ -101,8 +103,8 @@ function causeOf(
   return quote.text === "" ? { text: quote.caption } : { text: `${quote.caption}:`, quote: shorten(quote.text) };
 }
 
-function rememberedCause({ cause }: Partial<IncidentMemory> = {}): Omit<CatchUpLine, "label"> | undefined {
-  if (cause === undefined) return undefined;
+function rememberedCause({ cause, diagnosis }: Partial<IncidentMemory> = {}): Omit<CatchUpLine, "label"> | undefined {
+  if (cause === undefined) return diagnosis === undefined ? undefined : { text: diagnosis };
   const [, text = cause, quote] = /^([^`]*:) `(.*)`$/su.exec(cause) ?? [];
   return quote === undefined ? { text } : { text, quote: shorten(quote) };
 }

@@ -166,7 +166,8 @@ export async function renderRun(
   const { run } = loaded;
   const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
   // Only the catch-up of a direct message needs it.
-  const isCalling = run.status === "open" && run.notes.some(({ to }) => to !== undefined);
+  const isCalling =
+    run.status === "open" && run.notes.some(({ to, at }) => to !== undefined && rendering.clock.now() - at < CALL_MS);
   const incident = isCalling
     ? await rendering.incidents?.get(run.id, { withLogs: true }).catch(() => undefined)
     : undefined;
@@ -195,6 +196,9 @@ export async function renderRun(
   const refreshAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : RERENDER_MS);
   return { ...rendered, againAt: Math.min(rendered.againAt ?? refreshAt, refreshAt) };
 }
+
+/** A call for help or a hand-over has been sent by then. A later catch-up has only the run's own notes. */
+const CALL_MS = 10 * 60_000;
 
 /** A cluster changes without any event of the run. Slack is called only if the card then differs. */
 const RERENDER_MS = 10_000;

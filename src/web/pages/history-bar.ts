@@ -18,15 +18,8 @@ type Range = { readonly from: Timestamp; readonly to: Timestamp };
 export function recentHistory(periods: readonly ConditionPeriod[], now: Timestamp): Html {
   const since = periods.find(({ condition }) => condition !== "Unknown")?.from ?? 0;
   const span = [HOUR, 6 * HOUR].find((each) => now - since <= each) ?? HISTORY_MS;
-  return labelledHistory(periods, { from: now - span, to: now }, [`${span / HOUR}h ago`, "now"]);
-}
-
-export function labelledHistory(
-  periods: readonly ConditionPeriod[],
-  range: Range,
-  [start, end]: readonly [string, string],
-): Html {
-  return html`${historyBar(periods, range)}<div class="axis"><span>${start}</span> <span>${historySummary(periods, range)}</span> <span>${end}</span></div>`;
+  const range = { from: now - span, to: now };
+  return html`${historyBar(periods, range)}<div class="axis"><span>${span / HOUR}h ago</span> <span>${historySummary(periods, range)}</span> <span>now</span></div>`;
 }
 
 /** Each bar shows the worst condition of its time, by colour and by height. */
@@ -47,7 +40,7 @@ export function historyBar(periods: readonly ConditionPeriod[], range: Range): H
 }
 
 /** Such as `Down 4m · Unknown 3h`. Healthy time is named only if there is room. */
-function historySummary(periods: readonly ConditionPeriod[], range: Range): string {
+export function historySummary(periods: readonly ConditionPeriod[], range: Range): string {
   return durations(periods, range)
     .filter(([condition], _index, all) => all.length <= 2 || condition !== "Healthy")
     .map(([condition, ms]) => `${condition} ${briefDuration(ms)}`.replaceAll(" ", "\u00A0"))

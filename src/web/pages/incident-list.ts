@@ -12,7 +12,7 @@ export function incidentPath({ id }: Incident): string {
 
 /** Its own title may name a version, an address or an error, which a summary leaves out. */
 export function incidentTitle({ title, cluster, alerts }: Incident, { mayRead }: Reader): Html {
-  return logText(mayRead ? title : `${alerts[0]?.name ?? "Incident"} on ${cluster}`);
+  return logText(mayRead ? title : `${alerts.find(({ isRelated }) => isRelated)?.name ?? "Incident"} on ${cluster}`);
 }
 
 const STATES = {

@@ -1,16 +1,19 @@
 import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
-import type { AlertPeriod, IncidentDetails, TimelineEntry } from "../../incidents/incident.ts";
+import type { AlertPeriod, IncidentDetails, Period, ProblemPeriod } from "../../incidents/incident.ts";
+import { formatTotal } from "../../incidents/listing.ts";
+import { describeWithReason } from "../../incidents/past-tense.ts";
 import { statusUpdate } from "../../incidents/status-update.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { cleanText } from "../../runbook/formatting.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterLink } from "./cluster-list.ts";
-import { CONDITION_TONES, conditionChip } from "./condition.ts";
-import { labelledHistory } from "./history-bar.ts";
+import { conditionChip } from "./condition.ts";
 import { incidentCard } from "./incident-card.ts";
+import { courseSection } from "./incident-lanes.ts";
 import { causeText, incidentChip, incidentDuration, incidentPath, incidentTitle } from "./incident-list.ts";
-import { notesSection, type RefusedNote } from "./incident-notes.ts";
+import { mayAddNote, notesSection, type RefusedNote } from "./incident-notes.ts";
+import { shownEntries, timelineSection } from "./incident-timeline.ts";
 import { runSection } from "./run-list.ts";
 import { briefDuration, clockTag, dateTag, logText, type Reader, type StoreReadResult } from "./text.ts";
 
@@ -22,23 +25,26 @@ type IncidentContent = {
   readonly refused?: RefusedNote | undefined;
 };
 
-const NOTES: Partial<Record<IncidentDetails["state"], string>> = {
+const CAVEATS: Partial<Record<IncidentDetails["state"], string>> = {
   monitoring: "It seems to be over. A new problem or alert would still belong to this incident.",
   unconfirmed: "It has ended, but sealwatch did not see the cluster Healthy afterwards.",
 };
 
+/** What to do now, then what happened and why, then what people wrote and did. */
 export function incidentPage({ incident, view, runs, refused }: IncidentContent, reader: Reader): Page {
-  const { state, cluster, alerts } = incident;
+  const { state, cluster } = incident;
+  const { mayRead } = reader;
   const loaded = runs.ok ? runs.value : undefined;
   const open = loaded?.filter(({ run }) => run.status === "open");
-  const body = html`<p class="eyebrow soft">${incidentChip(incident)} Incident of ${dateTag(incident.startedAt)}</p>
-    <h1>${incidentTitle(incident, reader)}</h1>${state in NOTES && html`<p class="soft">${NOTES[state]}</p>`}
-    ${refused && html`<p class="banner bad" role="alert">The note was not added: ${refused.why}</p>`}
+  const entries = shownEntries(incident, reader);
+  const body = html`${refused && html`<p class="banner bad" role="alert">The note was not added: ${refused.why}</p>`}
+    <p class="eyebrow soft">${incidentChip(incident)} Incident of ${dateTag(incident.startedAt)}</p>
+    <h1>${incidentTitle(incident, reader)}</h1>${state in CAVEATS && html`<p class="soft">${CAVEATS[state]}</p>`}
     ${view && incidentCard({ view, incident: undefined, runs: open }, reader, html`Now, ${clockTag(view.at, view.at)}`)}
-    ${summary(incident, loaded ?? [], reader)}
-    <div class="columns"><div>${reader.mayRead && html`${notesSection(incident, reader, refused)}${shareSection(incident, reader)}`}${timeline(incident, reader)}</div>
-      <div>${runSection("Runs", runs, reader)}
-      <section><h2>Alerts</h2>${alerts.length === 0 ? html`<p class="soft">None.</p>` : html`<ul class="rows">${alerts.map(alertRow)}</ul>`}</section></div></div>`;
+    ${summary(isQuotedNow(incident, view) ? { ...incident, cause: undefined } : incident, loaded ?? [], reader)}
+    ${courseSection(incident, entries, state === "open")}
+    <div class="columns"><div>${mayRead && notesSection(incident, reader, refused)}${timelineSection(incident, entries)}</div>
+      <div>${runSection("Runs", runs, reader)}${mayRead && problemSection(incident)}${alertSection(incident)}${mayRead && statusSection(incident, reader)}</div></div>`;
   const isLive = state === "open" || state === "monitoring";
   return {
     title: `${state}: Incident on ${cluster}`,
@@ -48,19 +54,25 @@ export function incidentPage({ incident, view, runs, refused }: IncidentContent,
   };
 }
 
+/** While the node still logs the cause, the card above the summary has it. */
+function isQuotedNow({ cause = "" }: IncidentDetails, view: ClusterStatusView | undefined): boolean {
+  return view?.next?.logQuotes?.some(({ text }) => text !== "" && cause.includes(text)) === true;
+}
+
 function summary(incident: IncidentDetails, runs: readonly LoadedRun[], reader: Reader): Html {
-  const { cluster, worst, startedAt, endedAt, conditions } = incident;
-  const range = { from: startedAt, to: endedAt ?? reader.now };
+  const { cluster, worst, endedAt, conditions, notes } = incident;
+  const outages = conditions.filter(({ condition }) => condition === "Down");
+  const people = new Set([...runs.flatMap(peopleOf), ...notes.map(({ by }) => by)]);
   const facts = {
     Cluster: clusterLink(cluster),
-    "Worst state": conditionChip(worst),
-    Ended: endedAt === undefined ? "" : dateTag(endedAt),
+    "Worst state": html`${conditionChip(worst)}${outages.length > 0 && html` <span class="whole">${formatTotal(outages, reader.now)}</span>`}`,
     Duration: incidentDuration(incident, reader),
-    People: reader.mayRead ? [...new Set(runs.flatMap(peopleOf))].join(", ") : "",
+    Ended: endedAt === undefined ? "" : dateTag(endedAt),
+    People: reader.mayRead ? [...people].join(", ") : "",
   };
-  return html`<section><dl class="facts">${Object.entries(facts).map(([label, value]) => value !== "" && html`<div><dt class="label">${label}</dt><dd>${value}</dd></div>`)}</dl>
-    ${labelledHistory(conditions, range, ["start", endedAt === undefined ? "now" : "end"])}
-    ${incident.cause !== undefined && html`<h2 class="label cause">Cause, from the logs</h2>${causeText(incident)}`}</section>`;
+  const buttons = html`<p class="end">${mayAddNote(reader) && html`<a class="button" href="#note-text">Add a note</a>`}<a class="button" href="${incidentPath(incident)}/postmortem.md">Draft the post-mortem</a></p>`;
+  return html`<section class="summary"><dl class="facts">${Object.entries(facts).map(([label, value]) => value !== "" && html`<div><dt class="label">${label}</dt><dd>${value}</dd></div>`)}</dl>
+    ${incident.cause !== undefined && html`<div class="cause"><h2 class="label">Cause, from the logs</h2>${causeText(incident)}</div>`}${reader.mayRead && buttons}</section>`;
 }
 
 function peopleOf({ run }: LoadedRun): readonly string[] {
@@ -68,42 +80,53 @@ function peopleOf({ run }: LoadedRun): readonly string[] {
   return [run.startedBy, run.assignee, ...others].map(({ name }) => name);
 }
 
-function shareSection(incident: IncidentDetails, { now }: Reader): Html {
+function statusSection(incident: IncidentDetails, { now }: Reader): Html {
   return html`<section><div class="head"><h2>Status update</h2><span class="soft">for application owners</span></div>
-    <pre class="update">${cleanText(statusUpdate(incident, now))}</pre>
-    <a class="button" href="${incidentPath(incident)}/postmortem.md">Draft the post-mortem</a></section>`;
+    <pre class="update">${cleanText(statusUpdate(incident, now))}</pre></section>`;
 }
 
-const KINDS: Readonly<Record<TimelineEntry["kind"], string>> = {
-  restart: "Restart",
-  leader: "Leader",
-  version: "Version",
-  log: "Log",
-  write: "Audit log",
-  condition: "State",
-  problem: "Problem",
-  alert: "Alert",
-  run: "Run",
-  decision: "Decision",
-  note: "Note",
-};
-
-/** The others may hold people, reasons, versions or addresses. */
-const SUMMARY_KINDS: ReadonlySet<TimelineEntry["kind"]> = new Set(["condition", "restart", "leader"]);
-
-function timeline({ timeline: entries, startedAt, conditions }: IncidentDetails, { mayRead }: Reader): Html {
-  const rows = entries
-    .filter(({ kind }) => mayRead || SUMMARY_KINDS.has(kind))
-    .map(({ at, kind, text, runId }) => {
-      const period = kind === "condition" ? conditions.find(({ from }) => from === at) : undefined;
-      const label =
-        runId === undefined ? KINDS[kind] : html`<a href="/runs/${encodeURIComponent(runId)}">${KINDS[kind]}</a>`;
-      return html`<li class="${kind} ${period && CONDITION_TONES[period.condition]}"><p class="label">${clockTag(at, startedAt)} · ${label}</p>${logText(text)}</li>`;
-    });
-  return html`<section><h2>Timeline</h2><ol class="timeline">${rows}</ol></section>`;
+/** Each has its own cause: an incident can have several faults. */
+function problemSection({ problems, startedAt, cause }: IncidentDetails): Html | false {
+  const row = (problem: ProblemPeriod): Html =>
+    html`<li><div class="row"><span class="grow">${logText(describeWithReason(problem))}</span>${signChip(problem, problem.isUnchecked === true ? "may have ended" : "now")}</div>
+      <div class="soft">${periodText(problem, startedAt)}</div>${problem.cause !== undefined && problem.cause !== cause && html`<p class="quote">${logText(problem.cause)}</p>`}</li>`;
+  return problems.length > 0 && signSection("Problems", problems, row);
 }
 
-function alertRow({ name, node, from, to }: AlertPeriod): Html {
-  return html`<li><div class="row"><b class="grow">${cleanText(name)}</b><span class="chip ${to === undefined ? "bad" : "idle"}">${to === undefined ? "firing" : "ended"}</span></div>
-    <div class="soft">${node !== undefined && `${cleanText(node)} · `}${dateTag(from)}${to !== undefined && ` · ${briefDuration(to - from)}`}</div></li>`;
+function alertSection({ alerts, startedAt }: IncidentDetails): Html {
+  const row = (alert: AlertPeriod): Html =>
+    html`<li><div class="row"><b class="grow">${cleanText(alert.name)}</b>${signChip(alert, "firing")}</div>
+      <div class="soft">${alert.node !== undefined && `${cleanText(alert.node)} · `}${periodText(alert, startedAt)}</div></li>`;
+  return signSection("Alerts", alerts, row);
+}
+
+const MAX_SIGNS = 8;
+
+/** Those that last come first. Warnings that only coincided with the incident are one click away. */
+function signSection<T extends ProblemPeriod | AlertPeriod>(
+  title: string,
+  signs: readonly T[],
+  row: (sign: T) => Html,
+): Html {
+  const related = signs
+    .filter(({ isRelated }) => isRelated)
+    .toSorted((left, right) => Number(right.to === undefined) - Number(left.to === undefined));
+  const list = (listed: readonly T[]): Html => html`<ul class="rows">${listed.map(row)}</ul>`;
+  const fold = (key: string, label: string, listed: readonly T[]): Html | false =>
+    listed.length > 0 &&
+    html`<details id="${key}-${title}"><summary>${listed.length} ${label}</summary>${list(listed)}</details>`;
+  return html`<section><h2>${title}</h2>${related.length === 0 ? html`<p class="soft">None belongs to this incident.</p>` : list(related.slice(0, MAX_SIGNS))}
+    ${fold("more", "more", related.slice(MAX_SIGNS))}${fold(
+      "unrelated",
+      "unrelated, at the same time",
+      signs.filter(({ isRelated }) => !isRelated),
+    )}</section>`;
+}
+
+function signChip({ to }: Period, lasting: string): Html {
+  return to === undefined ? html`<span class="chip bad">${lasting}</span>` : html`<span class="chip idle">ended</span>`;
+}
+
+function periodText({ from, to }: Period, near: number): Html {
+  return html`${clockTag(from, near)}${to !== undefined && ` · ${briefDuration(to - from)}`}`;
 }

@@ -1,3 +1,5 @@
+import { INCIDENT_STYLE } from "./incident.ts";
+
 /** The overview, and the pages of clusters and incidents. */
 export const STATUS_STYLE = `
 .hero{display:flex;gap:1rem;align-items:center;margin:2rem 0 1.5rem}
@@ -17,7 +19,6 @@ export const STATUS_STYLE = `
 .next{background:var(--page);border-radius:.6rem;padding:.6rem 1rem}.next pre{background:var(--card)}
 .responder{display:flex;gap:.8rem;align-items:center;justify-content:space-between;margin-top:.8rem;padding-top:.7rem;border-top:1px solid var(--line)}
 .responder>*{margin:0}.responder>:not(p){flex:none}.responder button{margin:0}
-.cause{margin-top:1rem}.cause+.quote{margin:0}
 .quote{margin:.7rem 0;padding-left:.75rem;border-left:3px solid var(--line);font-size:.925rem}
 .cluster>.head h2{font-size:1.2rem}.part{margin-top:.8rem;padding-top:.3rem;border-top:1px solid var(--line)}.cluster>p>a{font-size:.875rem}.cluster>details,.cluster>.soft{margin-top:.5rem}
 .nodes{display:flex;flex-wrap:wrap;gap:.4rem;list-style:none;margin:0;padding:0}
@@ -37,14 +38,8 @@ export const STATUS_STYLE = `
 .fleet .value{font-size:inherit}.fleet small{position:absolute;left:-200rem}
 .past>li{display:grid;grid-template-columns:minmax(0,1fr) auto;gap:.15rem .8rem;align-items:start}.past p{grid-column:1/-1;margin:0}
 .search{display:flex;gap:.5rem;align-items:end}.search label{flex:0 1 32rem;min-width:0;margin:0;color:var(--soft);font-size:.875rem}.search :is(input,select){margin-top:.25rem;color:var(--ink)}.search button{flex:none;margin:0}
-.facts{display:flex;flex-wrap:wrap;gap:.6rem 2.5rem;margin:0}.facts dd{margin:0;font-weight:600}.facts .label{margin:0}.facts~.history{height:1.25rem;margin-top:1rem;mask:none}
+.facts{display:flex;flex-wrap:wrap;gap:.6rem 2.5rem;margin:0}.facts dd{margin:0;font-weight:600}.facts .label{margin:0}
 .eyebrow{margin-top:var(--pad)}.eyebrow+h1{margin-top:.5rem}
-.timeline{list-style:none;margin:.8rem 0 0 .3rem;padding:0}
-.timeline>li{position:relative;padding:0 0 .9rem 1.2rem;border-left:2px solid var(--line)}.timeline>li:last-child{border-color:transparent;padding-bottom:0}
-.timeline>li::before{content:"";position:absolute;left:-6px;top:0;width:10px;height:10px;border-radius:50%;background:var(--bar,var(--idlebar));box-shadow:0 0 0 3px var(--card)}
-.timeline .label{line-height:.7rem}.timeline>.condition{--idlebar:var(--soft);font-weight:600}
-.notes>li{padding-left:0}.notes .label{margin:0}.notes .label b{color:var(--ink)}.note textarea{max-width:none;margin-top:.25rem}.note>div{display:flex;gap:.5rem;align-items:center}.note button{flex:none}
-pre.update{font:inherit;font-size:.925rem}
 @media (max-width:62rem){.columns{display:block}
 .tiles{grid-auto-flow:row;grid-template-columns:repeat(2,minmax(0,1fr));gap:1rem 1.25rem}.tiles>.plotted{grid-row:auto}
 .fleet>li{grid-template-columns:3fr 4fr 5fr 4fr;gap:.3rem .4rem;align-items:start;padding:.7rem 0;font-size:.85rem}.fleet>.label{display:none}
@@ -52,4 +47,4 @@ pre.update{font:inherit;font-size:.925rem}
 .fleet small{position:static;display:block;color:var(--soft);font-size:.75rem}.fleet .history{grid-column:1/-1;height:.9rem}}
 @media (max-width:34rem){.hero{margin:1.1rem 0;gap:.75rem}.hero>i{width:2.75rem;height:2.75rem}.hero h1{font-size:1.35rem}.incident h2{font-size:1.05rem}.next{padding:.4rem .7rem}
 .nodes>li{padding:.35rem .45rem}.nodes span{font-size:.75rem}.facts{display:grid;grid-template-columns:auto auto;column-gap:1rem}}
-`;
+${INCIDENT_STYLE}`;

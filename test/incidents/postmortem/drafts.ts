@@ -10,7 +10,7 @@ type Recorded = Partial<History & Pick<EventLog, "events">>;
 
 export async function storeHistory(records: RecordStore, { events = [], ...history }: Recorded): Promise<void> {
   const whole = { conditions: [], problems: [], alerts: [], seenAt: Date.now(), ...history };
-  for (const [key, value] of toRecords("prod", whole, { events, nodes: [] })) await records.put(key, value);
+  for (const [key, value] of toRecords("prod", whole, { events, nodes: [], states: [] })) await records.put(key, value);
 }
 
 /** Stores the runs as R1, R2 and so on, each a minute after the one before, and drafts from that store. */

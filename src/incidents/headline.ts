@@ -1,0 +1,131 @@
+import { affectsClients, isOutageProblem } from "../diagnosis/acute.ts";
+import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
+import { isLasting, type ClusterRecord, type HasPassed } from "./find-spans.ts";
+import { endOf, type RecordedAlert, type RecordedProblem } from "./history.ts";
+import type { Incident, LogText, Period } from "./incident.ts";
+import { describeProblem, describeWithReason, pastQuote } from "./past-tense.ts";
+
+type Headline = Pick<Incident, "title" | "cause" | "diagnosis">;
+
+/** `own` is the part of the cluster's record that belongs to the incident. */
+export function headlineOf(cluster: string, own: ClusterRecord, hasPassed: HasPassed): Headline {
+  const relevant = own.problems.filter((each) => isRelevant(each, own));
+  const outage = worstOutage(own, hasPassed);
+  const worst = outage === undefined ? worstProblem(relevant) : outageProblem(relevant, outage);
+  const explained = worst && explanationOf(worst, relevant, outage);
+  const cause = explained && causeOf(explained);
+  const seal = own.problems.find(({ name }) => name === SEALED_ON_PURPOSE);
+  if (seal !== undefined)
+    return { title: `${seal.node === undefined ? "" : `${seal.node} of `}${cluster} was sealed on purpose.`, cause };
+  const state = describeState(cluster, own, outage, worst);
+  if (worst === undefined)
+    return { title: outage === undefined ? titleWithoutProblem(cluster, own) : `${state}.`, cause };
+  const diagnosis = explained?.reason === undefined ? undefined : describeWithReason(explained);
+  const sentence = diagnosis ?? describeProblem(worst);
+  return { title: state === undefined ? sentence : `${state}: ${asClause(sentence, cluster)}`, cause, diagnosis };
+}
+
+/** A warning that merely lasted at the same time is not what the incident is about, unless people worked on it. */
+export function isRelevant(
+  { isAcute, runbook }: Pick<RecordedAlert, "isAcute" | "runbook">,
+  { runs }: Pick<ClusterRecord, "runs">,
+): boolean {
+  return isAcute || runs.some(({ summary }) => summary.runbook === runbook);
+}
+
+export function causeOf({ cause, to }: RecordedProblem): LogText | undefined {
+  return cause === undefined || to === undefined ? cause : pastQuote(cause);
+}
+
+/** The one that lasts, or else the longest. An election is no outage. */
+function worstOutage({ conditions }: ClusterRecord, hasPassed: HasPassed): Period | undefined {
+  const outages = conditions.filter((each) => each.condition === "Down" && isLasting(each, hasPassed));
+  return best(outages, (each) => [endOf(each) - each.from]);
+}
+
+function outageProblem(problems: readonly RecordedProblem[], outage: Period): RecordedProblem | undefined {
+  return best(
+    problems.filter((each) => overlaps(each, outage)),
+    (each) => [isOutageProblem(each.name), each.to === undefined, each.isConfirmed, each.lead !== undefined],
+  );
+}
+
+/** What is wrong now, or once all has ended, what hurt most. Of equals it takes the first. */
+function worstProblem(problems: readonly RecordedProblem[]): RecordedProblem | undefined {
+  return best(problems, (each) => [
+    each.isConfirmed && each.lead !== undefined,
+    each.lead !== undefined,
+    each.to === undefined,
+    affectsClients(each.name),
+    each.reason !== undefined,
+    each.cause !== undefined,
+  ]);
+}
+
+/**
+ * The problem whose cause explains the worst one: during an outage any that fell into it, and otherwise itself or the
+ * one that its node had just before. The cause of another fault in the same incident explains nothing (P20).
+ */
+function explanationOf(
+  worst: RecordedProblem,
+  problems: readonly RecordedProblem[],
+  outage: Period | undefined,
+): RecordedProblem | undefined {
+  const isOfSameFault = (each: RecordedProblem): boolean =>
+    outage === undefined
+      ? each === worst || (each.node !== undefined && each.node === worst.node && overlaps(each, worst))
+      : overlaps(each, outage);
+  return best(
+    problems.filter((each) => each.cause !== undefined && isOfSameFault(each)),
+    (each) => [each.reason !== undefined, each.node !== undefined, each.to === undefined],
+  );
+}
+
+/** Undefined if the cluster was not seen Degraded, or was Down for a moment that the worst problem does not explain. */
+function describeState(
+  cluster: string,
+  { conditions }: ClusterRecord,
+  outage: Period | undefined,
+  worst: Period | undefined,
+): string | undefined {
+  const seen = new Set(conditions.map(({ condition }) => condition));
+  if (outage === undefined && (seen.has("Down") || !seen.has("Degraded"))) return undefined;
+  const state = outage === undefined ? "Degraded" : "Down";
+  const last = conditions.findLast(({ condition }) => condition !== "Unknown");
+  const isOver =
+    conditions.at(-1)?.to !== undefined ||
+    last?.condition !== state ||
+    (outage === undefined && worst?.to !== undefined);
+  if (isOver) return `${cluster} was ${state}`;
+  return `${cluster} ${last === conditions.at(-1) ? "is" : "was last seen"} ${state}`;
+}
+
+/** For the place behind the cluster's name. */
+function asClause(sentence: string, cluster: string): string {
+  const short = [" ", ",", "."].reduce(
+    (text, next) => text.replace(` of ${cluster}${next}`, next).replace(` (${cluster})${next}`, next),
+    sentence,
+  );
+  if (short.startsWith(`${cluster} `)) return `it${short.slice(cluster.length)}`;
+  return short.replace(/^[A-Z][a-z]*(?= )/u, (word) => word.toLowerCase());
+}
+
+function titleWithoutProblem(cluster: string, own: ClusterRecord): string {
+  const alert = own.alerts.find((each) => isRelevant(each, own));
+  if (alert !== undefined) return `${alert.name} fired for ${cluster}.`;
+  const [run] = own.runs;
+  return run === undefined ? `${cluster} was Down.` : `The runbook ${run.summary.runbook} was started on ${cluster}.`;
+}
+
+/** Also if one begins where the other ends. */
+function overlaps(left: Period, right: Period): boolean {
+  return left.from <= endOf(right) && right.from <= endOf(left);
+}
+
+/** The first with the highest scores, of which an earlier one outweighs all later ones. */
+function best<T>(items: readonly T[], score: (item: T) => readonly (number | boolean)[]): T | undefined {
+  return items.toSorted((left, right) => {
+    const ofLeft = score(left);
+    return score(right).reduce<number>((order, value, index) => order || Number(value) - Number(ofLeft[index]), 0);
+  })[0];
+}
