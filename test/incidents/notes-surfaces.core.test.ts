@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
+import { storeNote } from "../../src/incidents/notes.ts";
 import { ACTIONS, BLOCKS, KEYS, VIEWS } from "../../src/slack/ids.ts";
 import { call } from "../cli/captured-io.ts";
 import { byKey } from "../slack/fixture.ts";
@@ -145,5 +146,35 @@ describe("notes on an incident", () => {
     const section = sectionOf((await terminal("BOB", "incidents", incident, "--postmortem")).out, "Notes");
 
     for (const text of ["It was the audit log.", "during", "by run", "from the list"]) expect(section).toContain(text);
+  });
+
+  it("are taken from a terminal beside the store", async () => {
+    const { configFile, env, directory } = fixture;
+    const local = ["--config", configFile, "--id-token-file", `${directory}/BOB`];
+
+    expect(await call(["note", run.runId, "from the host", ...local], env)).toMatchObject({ code: 0 });
+    expect((await notes()).at(-1)).toMatchObject({ by: "bob", text: "from the host" });
+  });
+
+  it("are refused for a drill that has ended, which has no incident", async () => {
+    const by = { id: "alice", name: "alice", role: "responder", groups: [] };
+    const request = { runbook: "hand-over", inputs: { cluster: "prod" }, by, origin: { surface: "cli" }, drill: true };
+    const { runId } = await fixture.app.core.runs.start(request);
+    await abortOpenRuns(fixture);
+
+    expect(JSON.parse((await terminal("BOB", "note", runId, "late", "--json")).out)).toMatchObject({ code: "ended" });
+  });
+
+  it("are deleted by `store prune` once they are old enough", async () => {
+    const { app, configFile, env } = fixture;
+    const before = await notes();
+    const old = { id: "old", at: from - 3 * 1440 * MINUTE, by: { id: "bob", name: "bob" }, text: "old" };
+    await storeNote(app.core.store.records, { cluster: "prod", startedAt: from, endedAt: from }, old);
+    expect(await notes()).toHaveLength(before.length + 1);
+
+    const { out } = await call(["store", "prune", "--older-than", "2d", "--json", "--config", configFile], env);
+
+    expect(JSON.parse(out)).toMatchObject({ notes: 1 });
+    expect(await notes()).toEqual(before);
   });
 });

@@ -58,8 +58,8 @@ describeWith(["chromium"], "the overview and the incidents in a browser", () => 
       await page.locator(selector).getByRole("button", { name: "Copy" }).click();
       await page.locator("#said", { hasText: /^Copied$/u }).waitFor();
       await page.evaluate(`document.body.append(document.createElement("textarea"))`);
-      await page.locator("textarea").press("ControlOrMeta+V");
-      return await page.locator("textarea").inputValue();
+      await page.locator("body > textarea").press("ControlOrMeta+V");
+      return await page.locator("body > textarea").inputValue();
     };
     await page.goto(web.address);
     await liveUpdate(page);
