@@ -1,4 +1,5 @@
 import type { Evaluation } from "../diagnosis/evaluation.ts";
+import { wait } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { createPeriodicTask } from "../lib/periodic-task.ts";
@@ -7,14 +8,19 @@ import type { MonitoringContext } from "./monitoring.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-const RECORD_EVERY_MS = 1000;
+/** Lets the scrape be served first, and the polls of several clusters be recorded together. */
+const COLLECT_MS = 1000;
+/** A poll ends this pause. */
+const IDLE_MS = 3_600_000;
 const STOP_MS = 1000;
 
 /** Records what this process's polls find, for the incidents. It makes no poll of its own. */
 export function historySubsystem({ config, store, diagnosis, logger }: MonitoringContext): Subsystem {
   const newest = new Map<string, Evaluation>();
+  let wake = (): void => {};
   const unsubscribe = diagnosis.subscribe((evaluation) => {
     if (evaluation.at >= (newest.get(evaluation.cluster)?.at ?? 0)) newest.set(evaluation.cluster, evaluation);
+    wake();
   });
   let stop: (() => Promise<void>) | undefined;
   // The store reports its own failures.
@@ -36,10 +42,13 @@ export function historySubsystem({ config, store, diagnosis, logger }: Monitorin
         newest.clear();
         await recorder.record(evaluations, { isFinal }).catch(log);
       };
-      const task = createPeriodicTask(async () => {
-        if (newest.size > 0) await record(false);
-        return RECORD_EVERY_MS;
+      const task = createPeriodicTask(async (stopped) => {
+        if (newest.size === 0) return IDLE_MS;
+        await wait(COLLECT_MS, systemTimers, stopped);
+        await record(false);
+        return 0;
       }, systemTimers);
+      wake = task.trigger;
       task.start();
       stop = async () => {
         const flushed = task.stop().then(async () => await record(true));
