@@ -81,7 +81,7 @@ export function createFamilyRules({
 }
 
 /** Tests whether a family may have samples with these names, which are without the prefix, or shows the prefix. */
-export function wantedFamilies(names: readonly string[]): (family: string) => boolean {
+function wantedFamilies(names: readonly string[]): (family: string) => boolean {
   const families = names.flatMap((name) => [name, name.replace(/_(?:sum|count|bucket)$/u, "")]);
   return fitsAny([...new Set([...families, ...WELL_KNOWN_METRICS])].map((name) => `*_${name}`));
 }

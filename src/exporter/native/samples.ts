@@ -1,5 +1,6 @@
 import { callBudget, type Deadline } from "../../diagnosis/call-budget.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
+import { setNewest } from "../../lib/cache.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
@@ -7,7 +8,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { createMetricNames, type ShortName } from "../../vault/telemetry/metric-names.ts";
 import { readBlocks, type Block } from "../../vault/telemetry/page-reader.ts";
 import { NAME, parseSample, type PageFamily } from "../../vault/telemetry/text-format.ts";
-import { fitsAny, wantedFamilies } from "./family-rules.ts";
+import { createFamilyRules, fitsAny, type FamilyRules } from "./family-rules.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
 const DEADLINE_SHARE = 0.4;
@@ -32,14 +33,30 @@ export async function samplesWithin(
 ): Promise<readonly NativeSample[]> {
   const { body } = await node.stream(sysMetrics, call);
   const capture = createNativeCapture(names);
-  const isWanted = wantedFamilies(names);
+  const { rulesOf } = matchersOf(names);
   try {
     for await (const blocks of readBlocks(body, () => {}))
-      for (const block of blocks.filter(({ family }) => isWanted(family.name))) capture.add(block);
+      for (const block of blocks.filter(({ family }) => rulesOf(family.name).isWanted)) capture.add(block);
   } catch (error) {
     throw new FailureError(toFailure(error));
   }
   return capture.samples;
+}
+
+type Matchers = { readonly isWanted: (sample: string) => boolean; readonly rulesOf: (family: string) => FamilyRules };
+
+/** Every scrape wants the same names, and tests them against hundreds of families. Each module has its own names. */
+const cachedMatchers = new Map<string, Matchers>();
+const MAX_CACHED_MATCHERS = 8;
+
+function matchersOf(names: readonly string[]): Matchers {
+  const key = names.join(" ");
+  const matchers = cachedMatchers.get(key) ?? {
+    isWanted: fitsAny(names),
+    rulesOf: createFamilyRules({ isShown: () => true, reserved: new Set(), wanted: names }),
+  };
+  setNewest(cachedMatchers, key, matchers, MAX_CACHED_MATCHERS);
+  return matchers;
 }
 
 /** Keeps those samples of a page that collectors want. Read `samples` once, when the page has ended. */
@@ -48,7 +65,7 @@ export type NativeCapture = { readonly samples: readonly NativeSample[]; readonl
 /** The names are without the prefix, and `*` in them matches any text. */
 export function createNativeCapture(names: readonly string[]): NativeCapture {
   const blocks: Block[] = [];
-  const isWanted = fitsAny(names);
+  const { isWanted } = matchersOf(names);
   const { learn, shorten } = createMetricNames();
 
   const knownAs = (name: string, family: PageFamily): ShortName | undefined => {
