@@ -10,7 +10,7 @@ import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../d
 import { usedCollectors } from "../exporter/modules.ts";
 import type { KeyWatch } from "../kms/watch.ts";
 import { cachedRead } from "../lib/cache.ts";
-import { abortable, finishesInTime } from "../lib/deadline.ts";
+import { abortable, finishesInTime, withDeadline } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
@@ -158,7 +158,10 @@ function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: numb
   const read = createRecordedRuns();
   return (cluster, withinMs) => async (since) => {
     const reading = view(async ({ runs }) => await read(runs, cluster, since));
-    return (await abortable(reading, timeoutSignal(withinMs), lateStore)) ?? [];
+    const runs = await withDeadline(reading, { timers: systemTimers, timeoutMs: withinMs }, () => {
+      throw lateStore();
+    });
+    return runs ?? [];
   };
 }
 

@@ -7,7 +7,7 @@ import { toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { debugText } from "./debug-page.ts";
-import { chooseFormat, CONTENT_TYPES, expose, PAGE_END, type PageFormat } from "./expose.ts";
+import { chooseFormat, CONTENT_TYPES, createExpose, expose, PAGE_END, type Expose, type PageFormat } from "./expose.ts";
 import { DEFAULT_MODULE, type ExporterSetup, type ScrapeTimeouts } from "./modules.ts";
 import { createRulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory } from "./probe-history.ts";
@@ -26,10 +26,15 @@ export type MetricsRouterOptions = {
   readonly observe?: ScrapeState["observe"];
   readonly logger?: Logger;
   /** Default: `timeoutSignal`. */
-  readonly deadline?: (milliseconds: number) => AbortSignal;
+  readonly deadline?: (milliseconds: number, ended: AbortSignal) => AbortSignal;
 };
 
-type Scraper = Required<MetricsRouterOptions> & ScrapeState & { readonly limiter: Limiter };
+type Scraper = Required<MetricsRouterOptions> &
+  ScrapeState & {
+    readonly limiter: Limiter;
+    /** For the two parts of `/metrics`. */
+    readonly writers: Readonly<Record<"clusters" | "self", Expose>>;
+  };
 
 type Exchange = { readonly request: Request; readonly response: Response };
 
@@ -61,6 +66,7 @@ export function createMetricsRouter(options: MetricsRouterOptions): Router {
     rules: createRulesCache(),
     logFailures: createFailureLog(logger),
     limiter: createLimiter(),
+    writers: { clusters: createExpose(), self: createExpose() },
   };
   const router = Router();
   router.get("/metrics", (request, response) => {
@@ -127,9 +133,11 @@ async function sendMetrics(
 
   const { native, nativeFamilies, scraped } = scrape(probeRequest, deadlineOf(scraper, response, timeoutMs), scraper);
   const ours = scraped.then(async (found) => {
+    const families = found?.families ?? [];
     // The process' own metrics belong on `/metrics`, not on the page of every target.
-    const self = probeRequest.target.name === ALL ? await scraper.self.families() : [];
-    return (await expose(found?.families ?? [], format)) + (await expose(self, format));
+    if (probeRequest.target.name !== ALL) return await expose(families, format);
+    const { writers, self } = scraper;
+    return (await writers.clusters(families, format)) + (await writers.self(await self.families(), format));
   });
   if (native === undefined) {
     const page = await ours;
@@ -157,7 +165,11 @@ async function sendDebug(
 function deadlineOf({ deadline }: Scraper, response: Response, timeoutMs: number): ScrapeDeadline {
   const closed = new AbortController();
   response.on("close", () => closed.abort());
-  return { signal: AbortSignal.any([deadline(timeoutMs), closed.signal]), timeoutMs, disconnected: closed.signal };
+  return {
+    signal: AbortSignal.any([deadline(timeoutMs, closed.signal), closed.signal]),
+    timeoutMs,
+    disconnected: closed.signal,
+  };
 }
 
 /** A function is called only after the parts before it have been read. */

@@ -84,11 +84,15 @@ export function setLimit(milliseconds: number, callback: () => void, { keepsAliv
   return cancel;
 }
 
-/** `AbortSignal.timeout` in running time. Like that, it does not keep the process alive. */
-export function timeoutSignal(milliseconds: number): AbortSignal {
+/**
+ * `AbortSignal.timeout` in running time. Like that, it does not keep the process alive. Once `ended` aborts, the
+ * signal never does, and its limit no longer keeps the heartbeat going.
+ */
+export function timeoutSignal(milliseconds: number, ended?: AbortSignal): AbortSignal {
   const controller = new AbortController();
   const abort = (): void =>
     controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
-  setLimit(milliseconds, abort, { keepsAlive: false });
+  const cancel = setLimit(milliseconds, abort, { keepsAlive: false });
+  ended?.addEventListener("abort", cancel, { once: true });
   return controller.signal;
 }

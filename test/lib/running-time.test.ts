@@ -79,6 +79,16 @@ describe("a limit in running time (P20)", () => {
     cancel();
   });
 
+  it("is cancelled once the work of its signal has ended", () => {
+    const ended = new AbortController();
+    const signal = timeoutSignal(15_000, ended.signal);
+    ended.abort();
+
+    expect([...timers.values()].filter(({ dueAt }) => dueAt >= 15_000)).toEqual([]);
+    run(16_000);
+    expect(signal.aborted).toBe(false);
+  });
+
   it("lets an idle process rest", () => {
     timeoutSignal(15_000);
     run(15_001);
