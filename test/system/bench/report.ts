@@ -17,6 +17,8 @@ export type Row = {
   readonly ours: number;
   /** Absent where the target is a plain limit. */
   readonly floor?: number;
+  /** Where the true ratio lies, with a confidence of 90 %. */
+  readonly interval?: readonly [low: number, high: number];
   /** What is demanded; of the ratio, unless it is `ours` itself that must reach it. */
   readonly target?:
     { readonly atMost: number; readonly of?: "ours" } | { readonly atLeast: number; readonly of?: "ours" };
@@ -42,18 +44,33 @@ export function reportLimit(what: string, ours: number, atMost: number, unit: st
 
 /** Formats the cells of a table row. */
 export function lineOf(row: Row): readonly string[] {
-  const { what, unit, ours, floor, target } = row;
+  const { what, unit, ours, floor, target, interval } = row;
   const bound = target && ("atMost" in target ? `<= ${target.atMost}` : `>= ${target.atLeast}`);
   const wanted = bound === undefined ? "" : `${bound} ${target?.of === "ours" ? unit : "x"}`;
   const met = isMet(row);
-  const verdict = met === undefined ? "" : met ? "met" : "MISSED";
+  const verdict = met === undefined ? "" : `${met ? "met" : "MISSED"}${isWithinNoise(row) ? ", within the noise" : ""}`;
+  const range = interval === undefined ? "" : ` (${interval.map((each) => each.toFixed(2)).join(" to ")})`;
   return [
     what,
     `${digits(ours)} ${unit}`,
-    ...(floor === undefined ? ["", ""] : [`${digits(floor)} ${unit}`, `${(ours / floor).toFixed(2)} x`]),
+    ...(floor === undefined ? ["", ""] : [`${digits(floor)} ${unit}`, `${(ours / floor).toFixed(2)} x${range}`]),
     wanted,
     verdict,
   ];
+}
+
+function isWithinNoise(row: Row): boolean {
+  const [low, high] = (row.interval ?? []).map((ratio) => isMet({ ...row, ours: ratio, floor: 1 }));
+  return low !== high;
+}
+
+const RESAMPLES = 2000;
+
+/** The 90 % interval of a figure, by the bootstrap: it is computed again from rounds that are drawn at random. */
+export function confidenceInterval<T>(rounds: readonly T[], figure: (some: readonly T[]) => number): [number, number] {
+  const resample = (): T[] => rounds.map(() => rounds[Math.floor(Math.random() * rounds.length)] as T);
+  const values = Array.from({ length: RESAMPLES }, () => figure(resample()));
+  return [percentile(values, 0.05), percentile(values, 0.95)];
 }
 
 /** Writes one comparison as a line: the ratio of the medians, its target, both medians and both peaks of memory. */
