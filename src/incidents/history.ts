@@ -128,8 +128,12 @@ export function toRecords(
   return new Map([
     [`history:${cluster}`, JSON.stringify({ ...periods, ...REDACTION })],
     [`history-events:${cluster}`, JSON.stringify({ ...log, ...REDACTION })],
-    [`history-seen:${cluster}`, JSON.stringify(seenAt)],
+    toSeenRecord(cluster, seenAt),
   ]);
+}
+
+export function toSeenRecord(cluster: string, seenAt: Timestamp): readonly [key: string, text: string] {
+  return [`history-seen:${cluster}`, JSON.stringify(seenAt)];
 }
 
 type StoredHistory = { readonly text: string | undefined; readonly seenAt: Timestamp };

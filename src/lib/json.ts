@@ -17,6 +17,15 @@ export function canonicalJson(value: Json): string {
   return JSON.stringify(value);
 }
 
+/** Compares plain data. It is quick for values that share most of their parts. */
+export function isSameData(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (Array.isArray(left) && Array.isArray(right))
+    return left.length === right.length && left.every((item, index) => isSameData(item, right[index]));
+  if (!isRecord(left) || !isRecord(right)) return false;
+  return Object.keys({ ...left, ...right }).every((key) => isSameData(left[key], right[key]));
+}
+
 /** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real response is near these. */
 const LIMITS = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
 

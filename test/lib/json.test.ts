@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { canonicalJson, type Json } from "../../src/lib/json.ts";
+import { canonicalJson, isSameData, type Json } from "../../src/lib/json.ts";
 
 const anyJson = fc.jsonValue() as fc.Arbitrary<Json>;
 
@@ -48,4 +48,16 @@ describe("canonicalJson", () => {
       }),
     );
   });
+});
+
+it.each([
+  [{ a: [1, { b: 2 }] }, { a: [1, { b: 2 }] }, true],
+  [{ a: 1, b: undefined }, { a: 1 }, true],
+  [{ a: [1, { b: 2 }] }, { a: [1, { b: 3 }] }, false],
+  [{ a: 1 }, { a: 1, b: 2 }, false],
+  [[1], [1, 2], false],
+  [[], {}, false],
+  [[], undefined, false],
+])("compares the data %j and %j", (left, right, isSame) => {
+  expect([isSameData(left, right), isSameData(right, left)]).toEqual([isSame, isSame]);
 });

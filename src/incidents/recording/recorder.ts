@@ -2,6 +2,7 @@ import { readFiringAlerts } from "../../alerting/firing-alerts.ts";
 import { isAcuteAlert } from "../../diagnosis/acute.ts";
 import type { Evaluation } from "../../diagnosis/evaluation.ts";
 import { cacheAge, type Clock, type Timers } from "../../lib/clock.ts";
+import { isSameData } from "../../lib/json.ts";
 import { holdLock, type RenewingLock } from "../../lib/timed-lock.ts";
 import type { Store } from "../../runs/store/store.ts";
 import { alertPeriods, mergeAlertPeriods } from "../alert-periods.ts";
@@ -12,6 +13,7 @@ import {
   readHistory,
   STORE_EVERY_MS,
   toRecords,
+  toSeenRecord,
   type EventLog,
   type History,
   type RecordedAlert,
@@ -29,7 +31,13 @@ type RecorderOptions = {
   readonly timers: Timers;
 };
 
-type Recorded = { readonly history: History; readonly log: EventLog; readonly records: ReadonlyMap<string, string> };
+type Recorded = {
+  readonly history: History;
+  readonly log: EventLog;
+  readonly records: ReadonlyMap<string, string>;
+  /** The stored alerts that `history` already has. */
+  readonly merged?: readonly RecordedAlert[];
+};
 
 const RETENTION_MS = 90 * DAY_MS;
 const LOCK_MS = 15_000;
@@ -107,15 +115,14 @@ export class HistoryRecorder {
       log = updateEvents(log, sample, isActive || sample.problems.some(({ isAcute }) => isAcute));
     }
     const oldest = clock.now() - Math.min(pruneAfterMs, RETENTION_MS);
-    history = pruneHistory(
-      { ...history, alerts: mergeAlertPeriods(history.alerts, await this.#storedAlerts(cluster)) },
-      oldest,
-    );
+    const merged = await this.#storedAlerts(cluster);
+    const alerts = isSameData(merged, before.merged) ? history.alerts : mergeAlertPeriods(history.alerts, merged);
+    history = pruneHistory({ ...history, alerts }, oldest);
     log = pruneEvents(log, oldest);
-    const records = toRecords(cluster, history, log);
+    const records = updateRecords(cluster, before, { history, log });
     if (this.#lock?.lost.aborted !== false) return false;
     for (const [key, text] of records) if (text !== before.records.get(key)) await store.records.put(key, text);
-    this.#recorded.set(cluster, { history, log, records });
+    this.#recorded.set(cluster, { history, log, records, merged });
     return true;
   }
 
@@ -127,12 +134,24 @@ export class HistoryRecorder {
     return recorded;
   }
 
-  async #storedAlerts(cluster: string): Promise<readonly RecordedAlert[] | undefined> {
+  async #storedAlerts(cluster: string): Promise<readonly RecordedAlert[]> {
     const { store, clock } = this.#options;
     if (this.#alerts === undefined || cacheAge(this.#alerts.at, clock.now()) >= 4 * STORE_EVERY_MS)
       this.#alerts = { at: clock.now(), byCluster: alertPeriods(await store.alerts.list()) };
-    return this.#alerts.byCluster.get(cluster);
+    return this.#alerts.byCluster.get(cluster) ?? [];
   }
+}
+
+/** Turning a long history into text is most of the cost of a write, so an unchanged one keeps its text. */
+function updateRecords(
+  cluster: string,
+  before: Recorded,
+  { history, log }: Pick<Recorded, "history" | "log">,
+): Recorded["records"] {
+  const isQuiet = isSameData({ ...before.history, seenAt: history.seenAt }, history) && isSameData(before.log, log);
+  return isQuiet
+    ? new Map([...before.records, toSeenRecord(cluster, history.seenAt)])
+    : toRecords(cluster, history, log);
 }
 
 /** A cluster on which nothing happens costs one small write in `STORE_EVERY_MS`. */

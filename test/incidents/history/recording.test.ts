@@ -1,4 +1,4 @@
-import { describe, expect, it } from "@jest/globals";
+import { describe, expect, it, jest } from "@jest/globals";
 import { draftPostmortem, subjectOf } from "../../../src/incidents/postmortem/draft.ts";
 import { call, createTraffic, missing, read } from "../../diagnosis/audit/audit-traffic.ts";
 import { NOW } from "../../diagnosis/cluster-state.ts";
@@ -54,6 +54,19 @@ describe("the history", () => {
     const periods = await prod.incidents.conditions("prod", NOW - MINUTE);
 
     expect(periods.map(({ condition }) => condition)).toEqual(["Unknown", "Healthy", "Unknown", "Healthy", "Unknown"]);
+  });
+
+  it("turns no period into text while nothing changes", async () => {
+    using prod = watchCluster();
+    const resolve = await prod.fire("VaultNodeSealed");
+    await prod.stay(SEALED, 3 * MINUTE);
+    await resolve();
+    await prod.stay(HEALTHY, 5 * MINUTE);
+    using stringify = jest.spyOn(JSON, "stringify");
+    await prod.stay(HEALTHY, 10 * MINUTE);
+
+    expect(stringify.mock.calls.filter(([value]) => value?.conditions ?? value?.events)).toEqual([]);
+    expect(Number(await prod.store.records.get("history-seen:prod"))).toBeGreaterThan(prod.state.now - MINUTE);
   });
 
   it("goes on after a corrupt record", async () => {
