@@ -1,4 +1,5 @@
 import type { ActionServices, PollCluster } from "../actions/services.ts";
+import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../diagnosis/evaluate.ts";
@@ -105,18 +106,16 @@ type PeekedClusters = Pick<TerminalDiagnosis, "identityMemory"> &
 
 /** Begins to read the store at once, so that it is done when the nodes have responded. */
 export function peekClusters(
-  { store, clusters }: Pick<Config, "store" | "clusters">,
+  config: Pick<Config, "store" | "clusters" | "isImplicit">,
   env: DiagnosisOptions["env"],
 ): PeekedClusters {
+  const names = new Map(config.clusters.map(({ name }) => [storedName(config, name), name]));
+  const nameOf = (stored: string): string => names.get(stored) ?? stored;
   const identities = new Map<string, ClusterIdentity>();
   const peek: DiagnosisStore["list"] = async () => {
-    const seen = await peekStore(
-      store,
-      clusters.map(({ name }) => name),
-      { env, logger: silentLogger },
-    );
-    for (const [name, identity] of seen.identities) if (identity !== undefined) identities.set(name, identity);
-    return seen.memories;
+    const seen = await peekStore(config.store, [...names.keys()], { env, logger: silentLogger });
+    for (const [name, identity] of seen.identities) if (identity !== undefined) identities.set(nameOf(name), identity);
+    return seen.memories.map(({ cluster, memory }) => ({ cluster: nameOf(cluster), memory }));
   };
   const unused = [peek()];
   return {

@@ -1,5 +1,6 @@
 import type { KmsKeyReader } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
+import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
 import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../diagnosis/evaluation.ts";
@@ -81,7 +82,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       backups: backupsOf(options, name),
       keys: keysOf(name, isFresh()),
       delivery: delivery.sourceOf(name),
-      runs: runsOf(name, storeMs),
+      runs: runsOf(storedName(config(), name), storeMs),
       records: options.records,
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,

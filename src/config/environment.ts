@@ -33,7 +33,12 @@ type Variables = Readonly<Partial<Record<Name, FoundVariable>>>;
 
 type FromEnvironment = Pick<ClusterConfig, "namespace" | "token" | "tls">;
 
-const CLUSTER = "default";
+export const IMPLICIT_CLUSTER = "default";
+
+/** Without a configuration, a report may call the cluster by its own name, but the store knows it as `default`. */
+export function storedName({ isImplicit }: Pick<Config, "isImplicit">, cluster: string): string {
+  return isImplicit === true ? IMPLICIT_CLUSTER : cluster;
+}
 
 /**
  * Builds a configuration with one cluster, `default`, from the `VAULT_*` and `BAO_*` variables; undefined if they name
@@ -41,7 +46,11 @@ const CLUSTER = "default";
  */
 export function configFromEnvironment(env: Environment): CompletedConfig | undefined {
   if (variablesOf(env).ADDR === undefined) return undefined;
-  return withEnvironment({ ...Config.parse({ clusters: [{ name: CLUSTER }] }), isImplicit: true }, env, "error");
+  return withEnvironment(
+    { ...Config.parse({ clusters: [{ name: IMPLICIT_CLUSTER }] }), isImplicit: true },
+    env,
+    "error",
+  );
 }
 
 /** `VAULT_ADDR` or `BAO_ADDR`, whichever names the server; undefined if neither does. */

@@ -31,6 +31,34 @@ describe("without a configuration", () => {
     expect(await nodesSeen(envOf(files))).toBe(3);
   });
 
+  it("calls the cluster by its own name for people, and `default` for scripts", async () => {
+    await using files = await startClusterFiles();
+    await using unnamed = await startClusterFiles({}, { clusterName: "vault-cluster-0a1b2c3d" });
+    const env = { ...envOf(files), VAULT_TOKEN: files.cluster.rootToken };
+    const status = async (...args: readonly string[]) => (await call(["status", ...args], env)).out;
+
+    expect(await status()).toMatch(/^prod: /u);
+    expect(await status("prod")).toMatch(/^prod: /u);
+    expect(await status("default")).toMatch(/^default: /u);
+    expect(JSON.parse(await status("--json"))).toMatchObject([{ cluster: "default" }]);
+    expect((await call(["status"], envOf(unnamed))).out).toMatch(/^default: /u);
+  });
+
+  it("remembers under the cluster's own name what a run saw, and prints a command that starts", async () => {
+    await using files = await startClusterFiles();
+    const env = { ...envOf(files), VAULT_TOKEN: files.cluster.rootToken };
+    await call(["run", "first-look"], env);
+    await files.cluster.stop("vault-2");
+
+    const [own, stored] = [await call(["status"], env), await call(["status", "default"], env)];
+    const nodesOf = ({ out }: typeof own) => out.match(/^ +vault-\d +\S+/gmu);
+    const printed = /sealwatch (run .*)/u.exec(own.out)?.[1]?.split(" ") ?? [];
+
+    expect([own.code, nodesOf(own)]).toEqual([1, nodesOf(stored)]);
+    expect(own.out).not.toContain("default");
+    expect((await call([...printed, "--dry-run"], env)).out).toMatch(/^run-\w+: /u);
+  });
+
   it("knows the node at the address by its raft id too", async () => {
     await using files = await startClusterFiles();
     const env = { ...envOf(files, 0), VAULT_TOKEN: files.cluster.rootToken };

@@ -1,9 +1,10 @@
+import { ownName } from "../../config/own-name.ts";
 import { hostname } from "node:os";
 import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { ShipperName } from "./log-shippers.ts";
-import { EVERY_ADDRESS, ownName, splitPair, type Answers } from "./questions.ts";
+import { EVERY_ADDRESS, splitPair, type Answers } from "./questions.ts";
 import type { DiscoveredCluster, NodeEntry } from "./read-cluster.ts";
 
 /** Every decision of `init`, from which its files are written. */
@@ -42,7 +43,7 @@ export function makePlan(found: DiscoveredCluster, answers: Answers, hasAlertman
   const { prometheus, alertmanager, slackChannel, helm, image = "", node } = answers;
   return {
     found,
-    name: answers.name ?? ownName(found) ?? "",
+    name: answers.name ?? ownName(found.clusterName) ?? "",
     nodes: node?.map(splitPair).map(([name, address]) => ({ name, address })) ?? found.nodes,
     pods: podsToDiscover(found, answers),
     people: peopleOf(answers),

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { ownName } from "../../config/own-name.ts";
 import { Config } from "../../config/schema.ts";
 import { AlertmanagerApi } from "../../config/sections/alertmanager-api.ts";
 import { Prometheus } from "../../config/sections/runbook-services.ts";
@@ -54,21 +55,13 @@ export function splitPair(pair: string): readonly [name: string, value: string] 
   return [name.trim(), rest.join("=").trim()];
 }
 
-/** Vault makes up such a name if its configuration has none. No one could type it at night. */
-const GENERATED_NAME = /^(?:vault|bao|openbao)-cluster-[0-9a-f]{8}$/u;
-
-export function ownName({ clusterName }: DiscoveredCluster): string | undefined {
-  const name = clusterName.toLowerCase();
-  return GENERATED_NAME.test(name) || unfit(LowerCaseName, name) !== undefined ? undefined : name;
-}
-
 const QUESTIONS: readonly Question[] = [
   { key: "helm", text: "", need: () => "no", whyNot: (value) => unfit(KubernetesName, value) },
   { key: "listen", text: "", need: () => "no", whyNot: whyNotListen },
   {
     key: "name",
     text: "What do you call this cluster, such as prod?",
-    need: (_answers, found) => (ownName(found) === undefined ? "required" : "no"),
+    need: (_answers, found) => (ownName(found.clusterName) === undefined ? "required" : "no"),
     whyNot: (value) => unfit(LowerCaseName, value) && "use lower-case letters, digits, dots, hyphens and underscores",
   },
   {

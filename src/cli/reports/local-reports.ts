@@ -8,6 +8,7 @@ import { clusterNames } from "../../lib/cluster-names.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { resolveSecretPrefix } from "../../lib/secret-prefix.ts";
 import type { RunTerminal } from "../run/run-terminal.ts";
+import { withoutClusterInput, withOwnName } from "./own-name.ts";
 import type { ReportRequest, ReportSource } from "./report-source.ts";
 
 /** Reads the clusters from this machine, with the configuration's tokens. */
@@ -16,7 +17,7 @@ export async function openLocalReports<Kind extends ReportKind>(
   request: ReportRequest<Kind>,
 ): Promise<ReportSource<Kind>> {
   const { kind, cluster, query = "", skipsLogin = false } = request;
-  const { config } = settings;
+  const config = await withOwnName(settings.config, request, env);
   const wanted = config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
   const { identityMemory, poll, readAnew } = createTerminalDiagnosis({ ...config, clusters: wanted }, env);
   const login = !skipsLogin && { login: loginDependencies(env, silentLogger) };
@@ -29,7 +30,7 @@ export async function openLocalReports<Kind extends ReportKind>(
     readAnew: async (each) => await readAnew(each, { signal }),
     secretPrefixes: (name) =>
       (wanted.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),
-    fitNextAction: (view) => view,
+    fitNextAction: (view) => (config === settings.config ? view : withoutClusterInput(view)),
     clock: systemClock,
   });
   return {
