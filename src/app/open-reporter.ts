@@ -4,7 +4,6 @@ import { createReporter, type Reporter } from "../diagnosis/reports/reporter.ts"
 import { limitDutyCycle } from "../lib/cache.ts";
 import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import { createClusterReader } from "../web/cluster-reader.ts";
 import { createPollCluster, createReadAnew } from "./diagnose.ts";
 import type { MonitoringContext } from "./monitoring.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -17,12 +16,12 @@ export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringC
   const config = reloadable.config.current;
   // A poll ends by itself. An aborted one would store that every node has timed out.
   const { signal } = new AbortController();
-  const pollNow = createPollCluster(diagnosis.forStatus, systemClock);
-  const pollShared = createClusterReader(async (cluster) => await pollNow(cluster, { signal }), systemClock);
+  // Unlike a page, a script that has just changed a node must not get a reading from before.
+  const poll = createPollCluster(diagnosis.forStatus, systemClock);
   const waiting = { signal, clock: systemClock, timers: systemTimers };
   const readAnew = createReadAnew({ config, env, logger, view: async () => undefined, watches: NO_WATCHES });
   const reporter = createReporter({
-    poll: async (cluster) => await pollUntilDecided(async () => await pollShared(cluster), waiting),
+    poll: async (cluster) => await pollUntilDecided(async () => await poll(cluster, { signal }), waiting),
     readAnew: async (cluster) => await readAnew(cluster, { signal }),
     secretPrefixes: (name) =>
       (config().clusters.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),

@@ -13,8 +13,8 @@ const SHARED_MS = 2000;
 /**
  * Caches each cluster's state, so that twenty people with the page open do not query a struggling Vault twenty times.
  */
-export function createClusterReader<T>(poll: (cluster: VaultCluster) => Promise<T>, clock: Clock): typeof poll {
-  const reads = new WeakMap<VaultCluster, () => Promise<T>>();
+export function createClusterReader(poll: Sources["poll"], clock: Clock): Sources["poll"] {
+  const reads = new WeakMap<VaultCluster, () => Promise<ClusterStatusView>>();
   const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
     const read = reads.get(cluster) ?? cachedRead(async () => await poll(cluster), keeping);

@@ -147,8 +147,18 @@ describe("a colleague who has only a token", () => {
   });
 });
 
-describe("a server that cannot report on every cluster", () => {
-  it("turns a watched status to Unknown when it goes away", async () => {
+describe("a remote status", () => {
+  it("does not repeat a reading from before a node stopped", async () => {
+    await using program = await startServer();
+    const status = async () => (await call(["status", ...flagsOf(program, "dave")])).code;
+    expect(await status()).toBe(0);
+
+    await program.cluster.stop("vault-2");
+
+    expect(await status()).toBe(1);
+  });
+
+  it("turns Unknown when the server goes away during --watch", async () => {
     await using program = await startServer();
     const { io, out } = captureIo();
     const interrupted = new AbortController();
@@ -167,7 +177,7 @@ describe("a server that cannot report on every cluster", () => {
     expect(await ending).toBe(1);
   });
 
-  it("is not healthy while its configuration leaves a cluster out", async () => {
+  it("is not healthy while the server's configuration leaves a cluster out", async () => {
     await using program = await startServer();
     await program.stopApp();
     const file = await program.configure({ "clusters.1": { name: "staging", nodes: "none" } });
