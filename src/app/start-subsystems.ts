@@ -218,6 +218,7 @@ async function readSlackConfig(slack: Slack, environment: SecretEnvironment): Pr
     steps,
     escalateTo,
     command: slack.command,
+    directMessages: slack.directMessages,
     remindAfterMs: slack.remindAfter,
     escalateAfterMs: slack.escalateAfter,
     botToken: await readSecret(slack.botToken, environment),

@@ -29,6 +29,7 @@ export type Bot = Services & {
   readonly channel: string;
   readonly channelOf: (cluster: string | undefined) => string;
   readonly escalateTo?: string | undefined;
+  readonly directMessages?: SlackBotConfig["directMessages"];
   /** Serialises the work on silences. */
   readonly serialize: KeyedMutex["run"];
 };
@@ -125,6 +126,8 @@ export type SlackBotConfig = SlackRoute & {
   readonly escalateAfterMs?: number;
   /** The id of a channel, user group or person; default: no escalation. */
   readonly escalateTo?: string | undefined;
+  /** With `false`, people are addressed only in channels. */
+  readonly directMessages?: boolean | undefined;
 };
 
 export type GateApprovers = {

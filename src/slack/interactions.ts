@@ -136,16 +136,24 @@ function locationOfClick({ channel, message, container }: ClickBody, fallback: s
   return { channel: channel?.id ?? fallback, threadTs: isInChannel ? undefined : threadTs };
 }
 
-/** Next to the button, where the person is looking. A click in Home has no channel and gets a direct message. */
+/** Next to the button, where the person is looking. A click in Home has no channel. */
 function replyMethods(
-  { outgoing }: Bot,
+  bot: Bot,
   { user, channel, response_url: url }: ClickBody,
   location: MessageLocation,
 ): readonly ReplyMethod[] {
+  const { outgoing } = bot;
   const ways: ReplyMethod[] = [];
   if (channel !== undefined) ways.push(async (content) => await outgoing.postEphemeral(location, user.id, content));
   if (url !== undefined) ways.push(async (content) => await outgoing.respond(url, content));
-  return [...ways, async (content) => await outgoing.direct(user.id, content)];
+  return [...ways, lastReplyMethod(bot, user.id)];
+}
+
+function lastReplyMethod({ outgoing, channel, directMessages }: Bot, member: string): ReplyMethod {
+  return async (content) =>
+    directMessages === false
+      ? await outgoing.postEphemeral({ channel, threadTs: undefined }, member, content)
+      : await outgoing.direct(member, content);
 }
 
 /** A payload from Slack, and its name in the log. */
@@ -308,7 +316,7 @@ async function replyWithOutcome(bot: Bot, { user, view }: SubmitBody, outcome: O
   const location = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : locationOf(metadata);
   await reply(bot, typeof text === "string" ? textContent(text) : text, [
     async (content) => await bot.outgoing.postEphemeral(location, user.id, content),
-    async (content) => await bot.outgoing.direct(user.id, content),
+    lastReplyMethod(bot, user.id),
   ]);
 }
 

@@ -6,13 +6,23 @@ import type { Actor } from "../people/access/person.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { DELETE_YOURSELF, rememberPasted } from "./actions/delete-message.ts";
 import type { Bot } from "./bot.ts";
-import { buttons, context, expanded, section, type Content } from "./render/content.ts";
+import { buttons, context, expanded, section, textContent, type Content } from "./render/content.ts";
+import { mentions } from "./render/mrkdwn.ts";
 import { ACTIONS, KEYS } from "./ids.ts";
 import { findPastedSecret, rotation } from "./secrets.ts";
 
 type ScanDependencies = Pick<
   Bot,
-  "outgoing" | "messages" | "runs" | "alerts" | "observer" | "channel" | "channelOf" | "clusters" | "logger"
+  | "outgoing"
+  | "messages"
+  | "runs"
+  | "alerts"
+  | "observer"
+  | "channel"
+  | "channelOf"
+  | "clusters"
+  | "logger"
+  | "directMessages"
 >;
 
 /**
@@ -48,12 +58,14 @@ function isOurs(
   return where === channel || clusters.some(({ name }) => channelOf(name) === where);
 }
 
-/** Only the direct message counts as a warning, because Slack does not promise to deliver an ephemeral one. */
+/** Slack does not promise to deliver an ephemeral message, so only the direct message or the mention counts. */
 async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
   const content = expanded(warning(kind, channel, await deletionOf(bot, message)));
   const results = await Promise.allSettled([
-    bot.outgoing.direct(author, content),
+    bot.directMessages === false
+      ? bot.outgoing.post({ channel, threadTs }, [], mentionOf(author, kind), false)
+      : bot.outgoing.direct(author, content),
     bot.outgoing.postEphemeral({ channel, threadTs }, author, content),
   ]);
   for (const result of results)
@@ -63,6 +75,12 @@ async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: s
         error: redact(toFailure(result.reason).message),
       });
   return results[0].status === "fulfilled";
+}
+
+function mentionOf(author: string, kind: string): Content {
+  return textContent(
+    `${mentions([author])} :rotating_light: One of your messages seems to contain a ${kind}. Invalidate it: ${rotation(kind)}. Then delete the message.`,
+  );
 }
 
 /** The value for the delete button; undefined if the author must delete the message by hand. */

@@ -113,6 +113,7 @@ function createBot(options: SlackBotOptions): Bot {
     outgoing: createOutgoing({ ...config, clock, observer, logger }),
     channel,
     escalateTo: config.escalateTo,
+    directMessages: config.directMessages,
     serialize: createKeyedMutex().run,
   };
 }

@@ -60,10 +60,18 @@ describe("a channel that Slack refuses", () => {
   it.each([
     { name: "a channel", escalateTo: OTHER, begins: ":warning:" },
     { name: "a person", escalateTo: "U0CAROL", begins: "<@U0CAROL> :warning:" },
+    {
+      name: "a person, without direct messages",
+      escalateTo: "U0CAROL",
+      begins: "<@U0CAROL> :warning:",
+      directMessages: false,
+    },
     { name: "a user group, in the default channel", escalateTo: "S0DBA", begins: "<!subteam^S0DBA> :warning:" },
-  ])("is reported once to escalateTo, with what fires: $name", async ({ escalateTo, begins }) => {
+  ])("is reported once to escalateTo, with what fires: $name", async ({ escalateTo, begins, directMessages }) => {
     const channelOf = (cluster: string | undefined) => (cluster === undefined ? OTHER : CHANNEL);
-    await using press = await openPublisherFixture({ publisher: { channelOf, waits: { ...waits, escalateTo } } });
+    await using press = await openPublisherFixture({
+      publisher: { channelOf, directMessages, waits: { ...waits, escalateTo } },
+    });
     press.slack.setChannel({ id: OTHER, name: "other" });
     archive(press);
     await press.alert(alertGroup());
@@ -72,6 +80,9 @@ describe("a channel that Slack refuses", () => {
     await untilRetried(press, 3);
     const [notice, ...others] = [...press.slack.messages(), ...press.slack.directMessages(escalateTo)];
     expect(others).toEqual([]);
+    expect(press.slack.directMessages(escalateTo).length > 0).toBe(
+      escalateTo === "U0CAROL" && directMessages !== false,
+    );
     expect(notice?.text).toContain(`${begins} *sealwatch cannot post in <#${CHANNEL}>*`);
     expect(textOf(notice)).toContain("Firing: VaultNodeSealed");
   });

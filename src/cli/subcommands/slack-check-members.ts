@@ -2,9 +2,11 @@ import type { Config } from "../../config/schema.ts";
 import { channelOf, type Slack } from "../../config/sections/slack.ts";
 import { covers, NOBODY } from "../../people/access/person.ts";
 import type { SlackCheckResults } from "../../slack/setup/examine-slack.ts";
-import { ok, warning, type Verdict } from "../verdict.ts";
+import { ok, problem, warning, type Verdict } from "../verdict.ts";
 
 type Settings = Pick<Config, "access" | "clusters"> & { readonly slack: Slack };
+
+const MEMBERS_ONLY = ". Direct messages are off, so make sure that every approver and key holder is in the channel";
 
 /** By each channel with cards: whether the people whom its threads mention are in it. */
 export function evaluateMembers(config: Settings, exam: SlackCheckResults): ReadonlyMap<string, Verdict> {
@@ -14,10 +16,13 @@ export function evaluateMembers(config: Settings, exam: SlackCheckResults): Read
 
 function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResults): Verdict {
   const members = exam.members.get(channel) ?? { error: "no response" };
-  if (!("value" in members))
-    return ok(
-      `not checked: ${"needed" in members ? `to see who is outside the channel, add the optional scope ${members.needed}` : members.error}`,
-    );
+  if (!("value" in members)) {
+    const why =
+      "needed" in members
+        ? `to see who is outside the channel, add the optional scope ${members.needed}`
+        : members.error;
+    return ok(`not checked: ${why}${config.slack.directMessages === false ? MEMBERS_ONLY : ""}`);
+  }
   const { needed, unknown } = neededPeople(config, exam);
   const absent = needed.filter(({ id }) => !members.value.includes(id));
   const outside = [...Map.groupBy(absent, ({ id }) => id)].map(([id, entries]) => {
@@ -25,9 +30,11 @@ function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResu
     return `${name} (${[...new Set(entries.map(({ duty }) => duty))].join(", ")})`;
   });
   const rest = unknown.length === 0 ? "" : `; not checked, because no member id is known: ${unknown.join(", ")}`;
+  // Without direct messages, nothing else reaches them.
+  const verdict = config.slack.directMessages === false ? problem : warning;
   return outside.length === 0
     ? ok(`no approver, key holder or escalation contact is outside the channel${rest}`)
-    : warning(
+    : verdict(
         `outside the channel: ${outside.join(", ")}${rest}`,
         "invite them: Slack does not notify them of mentions there",
       );

@@ -39,6 +39,10 @@ export const Slack = z.strictObject({
       "Post critical problems, and callers that fail, without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
     ),
   quoteLogs: z.boolean().optional().describe("Show lines of the nodes' logs, redacted; default: yes."),
+  directMessages: z
+    .boolean()
+    .optional()
+    .describe("Also send a direct message to people who must act; default: yes. Mentions in the channel always stay."),
   steps: z
     .enum(["classic", "plan"])
     .default("classic")

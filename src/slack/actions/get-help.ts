@@ -33,7 +33,11 @@ export const getHelp = runModalButton(
         optional(BLOCKS.people, "Who", { type: "multi_users_select", max_selected_items: MAX_HELPERS }),
         optional(BLOCKS.reason, "What do you need?", { type: "plain_text_input", max_length: 500 }),
         optional(BLOCKS.helpOptions, "Also", { type: "checkboxes", options }),
-        context("They are mentioned in the thread, and get a direct message with a catch-up."),
+        context(
+          bot.directMessages === false
+            ? "They are mentioned in the thread. Slack notifies only members of this channel."
+            : "They are mentioned in the thread, and get a direct message with a catch-up.",
+        ),
       ],
     );
   },

@@ -14,6 +14,7 @@ const RECENT_MS = 5 * 60_000;
 const RETRY_MS = 10_000;
 
 type DirectMessages = {
+  readonly isOff: boolean;
   readonly wanted: readonly DesiredMessage[];
   readonly records: Records;
   readonly now: Timestamp;
@@ -21,7 +22,11 @@ type DirectMessages = {
 };
 
 /** One call for each person who has not had the direct message of a recent post. Each has a lane of their own. */
-export function planDirect(sender: Sender, { wanted, records, now, render }: DirectMessages): readonly SlackCall[] {
+export function planDirect(
+  sender: Sender,
+  { isOff, wanted, records, now, render }: DirectMessages,
+): readonly SlackCall[] {
+  if (isOff) return [];
   return wanted.flatMap(({ key, direct }) => {
     const at = postedAt(records.get(key));
     if (direct === undefined || at === undefined || now - at > RECENT_MS) return [];

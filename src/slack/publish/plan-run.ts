@@ -67,6 +67,7 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   });
   const closings = closingCalls(planner, loaded, { wanted, records, location });
   const direct = planDirect(sender, {
+    isOff: rendering.directMessages === false,
     wanted,
     records,
     now: rendering.clock.now(),
@@ -149,6 +150,7 @@ export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "membe
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
+  readonly directMessages?: boolean | undefined;
   readonly facts: (cluster: string) => Promise<ClusterStatusView | undefined>;
   readonly incidents?: Incidents | undefined;
   readonly waits: Omit<ReminderSettings, "postedAt" | "linkOf">;

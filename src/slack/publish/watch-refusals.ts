@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import type { MessageStore, Outbox } from "../../runs/runner/ports.ts";
 import { alertCardText } from "../render/alert-card.ts";
 import { context, section, type DesiredMessage } from "../render/content.ts";
-import { link, mentions } from "../render/mrkdwn.ts";
+import { isMemberId, link, mentions } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
 import { fromRecord, isRecent, refusalLine, toRecord, type ChannelRefusal } from "../refused-channels.ts";
 import { classifySlackError } from "../web-client.ts";
@@ -78,7 +78,7 @@ function createRecorder({ messages, outbox, clock }: Dependencies) {
 }
 
 type RefusalPlanner = Pick<AlertPlanner, "sender" | "alerts" | "channelOf" | "externalUrl"> & {
-  readonly rendering: Pick<RunRenderOptions, "waits" | "clock">;
+  readonly rendering: Pick<RunRenderOptions, "waits" | "clock" | "directMessages">;
 };
 
 const SHOWN_GROUPS = 5;
@@ -88,8 +88,9 @@ export async function planRefusal(planner: RefusalPlanner, channel: string): Pro
   const { sender, rendering, channelOf } = planner;
   const { escalateTo } = rendering.waits;
   if (escalateTo === undefined) return UP_TO_DATE;
-  // A user group cannot get a direct message, so it is mentioned in the default channel.
-  const to = escalateTo.startsWith("S") ? channelOf(undefined) : escalateTo;
+  // Those who cannot get a direct message, such as a user group, are mentioned in the default channel.
+  const isMentioned = escalateTo.startsWith("S") || (isMemberId(escalateTo) && rendering.directMessages === false);
+  const to = isMentioned ? channelOf(undefined) : escalateTo;
   const refusal = fromRecord(await sender.ledger.get(KEYS.refusal(channel)));
   if (to === channel || refusal?.kind !== "channel" || refusal.isOver || !isRecent(refusal, rendering.clock.now()))
     return UP_TO_DATE;

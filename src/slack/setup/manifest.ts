@@ -25,7 +25,11 @@ export function manifestFor(needs: SlackRequirements, url: string | undefined): 
     },
     features: {
       // Direct messages arrive in the messages tab, which is read-only.
-      app_home: { home_tab_enabled: true, messages_tab_enabled: true, messages_tab_read_only_enabled: true },
+      app_home: {
+        home_tab_enabled: true,
+        messages_tab_enabled: needs.directMessages !== false,
+        messages_tab_read_only_enabled: true,
+      },
       bot_user: { display_name: "sealwatch", always_online: true },
       slash_commands: [
         {

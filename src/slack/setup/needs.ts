@@ -13,6 +13,7 @@ export type SlackRequirements = {
   /** `slack.deletionToken` is set. */
   readonly deletion: boolean;
   readonly command?: string | undefined;
+  readonly directMessages?: boolean | undefined;
 };
 
 export function requirementsOf(
@@ -24,6 +25,7 @@ export function requirementsOf(
     userGroups: access.groups.some(({ slackUserGroup }) => slackUserGroup !== undefined),
     channels,
     command: slack?.command,
+    directMessages: slack?.directMessages,
     deletion: slack?.deletionToken !== undefined,
   };
 }
@@ -97,7 +99,7 @@ export const SCOPES: readonly ScopeRequirement[] = [
   {
     scope: "chat:write",
     token: "bot",
-    why: "cards, threads, gates, answers to one person, direct messages",
+    why: "cards, threads, gates, and messages to one person",
     without: "nothing can be posted",
     spare: false,
     when: "always",

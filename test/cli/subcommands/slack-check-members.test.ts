@@ -5,9 +5,9 @@ import { PEOPLE, startSlackFiles } from "../slack-files.ts";
 const RELEASED_SCOPES = ["commands", "chat:write", "files:write", "channels:history", "users:read", "usergroups:read"];
 const IDS = ["U0ALICE", "U0BOB", "U0DANA", "U0ERIN", "U0BOSS"];
 
-async function check(members: readonly string[], scopes = [...RELEASED_SCOPES, "channels:read"]) {
+async function check(members: readonly string[], scopes = [...RELEASED_SCOPES, "channels:read"], slack = {}) {
   await using files = await startSlackFiles({
-    slack: { escalateTo: "U0BOSS" },
+    slack: { escalateTo: "U0BOSS", ...slack },
     cluster: { keyHolders: ["dana", "the safe"] },
     access: {
       people: [...PEOPLE, { name: "dana", slack: "U0DANA", role: "viewer" }],
@@ -31,6 +31,13 @@ it("warns of approvers, key holders and escalateTo outside the channel, and name
   expect(result).toEqual({ code: 0, faults: 1 });
   expect(seen).toMatch(/: bob \(approver\), U0ERIN .*dana \(key holder\), U0BOSS .*not checked.*the safe$/u);
   expect(seen).not.toContain("alice");
+});
+
+it("fails for people outside the channel if direct messages are off, and demands no scope for that", async () => {
+  const off = { directMessages: false };
+  expect(await check([], undefined, off)).toMatchObject({ code: 1, faults: 1 });
+  expect(await check(IDS, undefined, off)).toMatchObject({ code: 0, faults: 0 });
+  expect(await check([], RELEASED_SCOPES, off)).toMatchObject({ code: 0, faults: 0 });
 });
 
 it("finds them on a large channel's last page", async () => {

@@ -34,6 +34,13 @@ describe("sealwatch slack manifest", () => {
     expect(settings.socket_mode_enabled).toBe(true);
   });
 
+  it("has no Messages tab without direct messages", async () => {
+    const on = (await manifest({ slack: SLACK })).read();
+    const off = (await manifest({ slack: { ...SLACK, directMessages: false } })).read();
+    expect([on, off].map(({ features }) => features.app_home.messages_tab_enabled)).toEqual([true, false]);
+    expect(off.oauth_config).toEqual(on.oauth_config);
+  });
+
   it("adds user groups, the deletion of messages and private channels where they are used", async () => {
     const groups = [{ name: "approvers", role: "approver", slackUserGroup: "S0APPROVERS" }];
     const slack = { ...SLACK, deletionToken: { env: "NOT_SET" } };
