@@ -128,9 +128,9 @@ steps:
     title: The standbys may lack the new key
     when: product == "vault" && nodes.expected > 1 && has(steps.rotate) && !has(steps.rotate.replaced_term)
     say: >-
-      The key is rotated, but the call got no answer, and Vault's standbys do not report their key. One that lacks it
-      seals itself when it takes over, and the cluster goes down. Start the runbook restart-standbys before the leader
-      changes. Another rotation does not help.
+      The key is rotated, but sealwatch saw no answer to the call, and Vault's standbys do not report their key. One that
+      lacks it seals itself when it takes over, and the cluster goes down. Start the runbook restart-standbys before the
+      leader changes, unless you ran the command yourself and it reported success. Another rotation does not help.
     offer: restart-standbys
     finish: stopped
   - id: done

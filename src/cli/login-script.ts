@@ -5,7 +5,7 @@ import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { renderPolicy } from "../lib/vault-policy.ts";
 import { chooseCluster } from "./choose-cluster.ts";
 import { EXIT, type Io } from "./io.ts";
-import { BAO_FALLBACK, mintingCommands, mintings, policyRules, programOf } from "./subcommands/policy.ts";
+import { BAO_FALLBACK, isReadOnly, mintingCommands, mintings, policyRules, programOf } from "./subcommands/policy.ts";
 
 export type LoginFlags = {
   readonly cluster?: string;
@@ -19,7 +19,7 @@ type Method = "kubernetes" | "approle";
 /** A login, and the part of `sealwatch policy` that its token needs. An AppRole is named after its role id. */
 type Login = Extract<Auth, { method: Method }> & { readonly role: string; readonly part: keyof typeof POLICY_NAMES };
 
-const POLICY_NAMES = {
+export const POLICY_NAMES = {
   all: "sealwatch",
   operator: "sealwatch-operator",
   snapshots: "sealwatch-snapshots",
@@ -127,7 +127,7 @@ function roleCommands(
           `audience=${shellWord(account.audience)}`,
         ]),
     `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}`,
-    part === "operator" ? OPERATOR_TOKEN : RENEWABLE_TOKEN,
+    part === "operator" ? OPERATOR_TOKEN : renewableToken(needed.includes("all") && isReadOnly(settings.config)),
   ];
   return [
     `export ${program.toUpperCase()}_NAMESPACE=${shellWord(namespace)}\nprepare_auth ${shellWord(mount)}\n`,
@@ -141,8 +141,10 @@ function roleCommands(
   ];
 }
 
-/** sealwatch renews this token, and logs in again when it has expired. The `default` policy lets it renew. */
-const RENEWABLE_TOKEN = "token_ttl=1h token_max_ttl=24h token_no_default_policy=false token_type=service";
+/** sealwatch renews this token, and logs in again when it has expired. Its own policy or `default` lets it renew. */
+function renewableToken(hasOwnRules: boolean): string {
+  return `token_ttl=1h token_max_ttl=24h token_no_default_policy=${hasOwnRules} token_type=service`;
+}
 
 /** It lives for one approved call. Tokens with a number of uses, and batch tokens, mint nothing. */
 const OPERATOR_TOKEN = "token_ttl=5m token_max_ttl=5m token_no_default_policy=true token_type=service token_num_uses=0";

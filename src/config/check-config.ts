@@ -147,9 +147,26 @@ function checkCluster(cluster: ClusterConfig, path: DocumentPath) {
     ...(operator !== undefined && token === undefined && auth === undefined
       ? [{ ...choiceProblem([...path, "operator"], NO_READ_CREDENTIAL), severity: "warning" } as const]
       : []),
+    ...checkReadOnly(cluster, path),
     ...backups.flatMap((backup, at) => checkBackup(backup, [...path, "backups", at])),
     ...backups.flatMap((backup, at) => checkTake(backup, cluster, [...path, "backups", at])),
     ...kmsKeys.flatMap(({ aws = {} }, at) => checkAwsKeys(aws, [...path, "kmsKeys", at, "aws"])),
+  ];
+}
+
+function checkReadOnly({ readOnly, operator, operatorToken, kubernetes }: ClusterConfig, path: DocumentPath) {
+  if (readOnly !== true) return [];
+  const refuse = (key: string, fix: string) =>
+    choiceProblem(
+      [...path, key],
+      `this lets sealwatch change a cluster that has \`readOnly\`; ${fix}, or remove \`readOnly\``,
+    );
+  return [
+    ...(operator === undefined ? [] : [refuse("operator", "remove `operator`")]),
+    ...(operatorToken === undefined ? [] : [refuse("operatorToken", "remove `operatorToken`")]),
+    ...(kubernetes !== undefined && !kubernetes.readOnly
+      ? [refuse("kubernetes", "set `kubernetes.readOnly: true` too")]
+      : []),
   ];
 }
 

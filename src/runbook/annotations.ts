@@ -25,6 +25,8 @@ export type Annotations = {
   readonly summary?: string;
   /** It reports an approved call that failed, and that a person may make instead. */
   readonly fallback?: true;
+  /** With `fallback`: nothing failed, because people make every call on this cluster. */
+  readonly byHand?: true;
   readonly warning?: true;
   /** The warnings in a task's text. */
   readonly prohibitions?: string;

@@ -11,7 +11,7 @@ import type { Tokens } from "./transport.ts";
 
 export type TokenConfig = Pick<
   ClusterConfig,
-  "name" | "token" | "operatorToken" | "operator" | "auth" | "namespace"
+  "name" | "token" | "operatorToken" | "operator" | "auth" | "namespace" | "readOnly"
 > & {
   /** Where `auth` stands in the configuration, if it is not the cluster's own. */
   readonly authKey?: string;
@@ -55,10 +55,11 @@ export function createClusterTokens(config: TokenConfig, dependencies: TokenDepe
 }
 
 function operateSource(
-  { name, operator, operatorToken }: TokenConfig,
+  { name, operator, operatorToken, readOnly }: TokenConfig,
   read: TokenSource | undefined,
   env: TokenDependencies["env"],
 ): TokenSource | undefined {
+  if (readOnly === true) return undefined;
   if (operator !== undefined) return approvalOnly(name);
   return operatorToken === undefined ? read : createTokenSource(operatorToken, env);
 }

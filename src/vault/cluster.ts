@@ -88,8 +88,11 @@ export type IdentityMemory = {
 
 /** Provides the credentials for calls that change something. */
 export type Operator = {
-  /** `minted`: a token for each approved call. `static`: `operatorToken`, or the read token. `none`: no changes. */
-  readonly kind: "minted" | "static" | "none";
+  /**
+   * `minted`: a token for each approved call. `static`: `operatorToken`, or the read token. `read-only`: people make the
+   * approved calls. `none`: no changes.
+   */
+  readonly kind: "minted" | "static" | "read-only" | "none";
   /** Shown in the gate before the approval: where the credential will come from, and when there can be none. */
   readonly describe: (action: string) => string;
   /** If this throws `FailureError`, the action was not called. For `static`, `end` revokes nothing. */

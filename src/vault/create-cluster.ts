@@ -25,7 +25,17 @@ import { createVaultTransport } from "./transport.ts";
 
 export type ClusterAddress = Pick<
   ClusterConfig,
-  "name" | "product" | "clusterId" | "namespace" | "nodes" | "tls" | "token" | "auth" | "operatorToken" | "operator"
+  | "name"
+  | "product"
+  | "clusterId"
+  | "namespace"
+  | "nodes"
+  | "tls"
+  | "token"
+  | "auth"
+  | "operatorToken"
+  | "operator"
+  | "readOnly"
 > &
   Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort" | "clients">> &
   Pick<TokenConfig, "authKey"> & { readonly kubernetes?: object | undefined };

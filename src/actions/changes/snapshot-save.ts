@@ -2,12 +2,18 @@ import { z } from "zod";
 import type { SnapshotTarget } from "../../backup/snapshot-target.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { shellWord } from "../../lib/shell-word.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { orUnknown, unauditedRead, unlessFailed } from "../shared/calls.ts";
-import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
+import {
+  readActive,
+  readActivePreconditions,
+  readOnlyRefusal,
+  readPermittedPrecondition,
+} from "../shared/preconditions.ts";
 
 const CALL = { path: "sys/storage/raft/snapshot", capabilities: ["read"] } as const satisfies PolicyRule;
 const NAME = "vault.snapshot-save";
@@ -74,6 +80,12 @@ export const snapshotSave = defineAction({
 });
 
 async function readFacts(context: ActionContext, active: VaultNode, input: Input): Promise<readonly Precondition[]> {
+  if (context.cluster.operator.kind === "read-only") {
+    // Not `cliCommand`: on Kubernetes, that would save the file inside a pod.
+    const program = (await context.cluster.product(unauditedRead(context))) === "openbao" ? "bao" : "vault";
+    const command = `${program} operator raft snapshot save -address=${shellWord(active.address)} ${shellWord(input.name)}`;
+    return [readOnlyRefusal(context, `run \`${command}\` with your own login`)];
+  }
   const [free, permitted] = await Promise.all([
     readNameUnusedFact(context, input),
     readPermittedPrecondition(context, active, [CALL], NAME),

@@ -14,12 +14,16 @@ export const backupDestination = defineCheck({
       .describe("A name in the cluster's `backups`; default: the first that stores files."),
   }),
   output: z.object({
-    ready: z.boolean().describe("It is configured and can be read; a directory can also be written."),
+    ready: z
+      .boolean()
+      .describe("It is configured and can be read; a directory can also be written. False on a `readOnly` cluster."),
     summary: z.string().describe("Where snapshots go, or what is wrong and how to fix it."),
   }),
   sentence: ({ summary }) => summary,
   policy: [],
   read: async ({ cluster, services: { snapshots }, signal }, { destination }) => {
+    if (cluster.operator.kind === "read-only")
+      return { ready: false, summary: `sealwatch only watches ${cluster.name}, so runs save no snapshot.` };
     const where = snapshots?.describe(cluster.name, destination);
     if (where === undefined) {
       const wanted = destination === undefined ? "" : ` "${destination}"`;

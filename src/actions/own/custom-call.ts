@@ -16,7 +16,12 @@ import {
   type Values,
 } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { identityPrecondition, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
+import {
+  identityPrecondition,
+  readActivePreconditions,
+  readOnlyRefusal,
+  readPermittedPrecondition,
+} from "../shared/preconditions.ts";
 import { argvText, toProgramFailure, describeSuccess, describeExit, programFact } from "../shared/programs.ts";
 import { deliver, fillHttp, httpFact, httpText, isExpected, requireHttp, unexpectedStatus } from "./http-request.ts";
 import { declaredOutputs, readOutputs, parseResponse } from "./outputs.ts";
@@ -134,7 +139,9 @@ async function readVaultFacts(context: ActionContext, filled: FilledCall, reques
   const rule = ruleFor(request, fillRequest(filled, request).path);
   const minted = mintingFor(filled.call, request).nameFor(filled.values);
   return await readActivePreconditions(context, async (active) => [
-    await readPermittedPrecondition(context, active, [rule], minted),
+    context.cluster.operator.kind === "read-only"
+      ? readOnlyRefusal(context, `make the call yourself (${describe(filled).text})`)
+      : await readPermittedPrecondition(context, active, [rule], minted),
   ]);
 }
 

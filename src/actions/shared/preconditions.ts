@@ -90,6 +90,8 @@ export async function readPermittedPrecondition(
   if (calls.length === 0) return permittedFact(true, "not needed", "Vault is not called: no token is needed");
   if (operator.kind === "none") return permittedFact(false, "none", operator.describe(action));
   if (active === undefined) return permittedFact(false, "no leader", NO_LEADER_FOR_TOKEN);
+  if (operator.kind === "read-only")
+    return permittedFact(true, "by hand", `${operator.describe(action)}: the run shows the command after the approval`);
   if (operator.kind === "static") return await evaluateConfigured(context, active, calls);
   return permittedFact(true, "minted at approval", operator.describe(action));
 }
@@ -110,6 +112,11 @@ export async function readPermittedUnlessTimeout(
       "it is not known whether the token for actions may do it: the leader did not say within 2 s",
     )
   );
+}
+
+/** For a call without a `manualCommand`: on a read-only cluster, its approval would lead nowhere. */
+export function readOnlyRefusal({ cluster }: ActionContext, instead: string): Precondition {
+  return permittedFact(false, "read-only", `sealwatch only watches ${cluster.name}; ${instead}, then skip this step`);
 }
 
 const NO_LEADER_FOR_TOKEN =

@@ -1,4 +1,5 @@
 import { cleanText } from "../../runbook/formatting.ts";
+import { isByHand, openFallback } from "../../runs/engine/fallback.ts";
 import {
   LAST_LINES,
   currentProgramOutput,
@@ -53,14 +54,15 @@ export function renderRunStatus(run: OpenRun | FinishedRun, render: RenderText):
       const key = `${phase.name}:${phase.step}:${attemptsOf(run, phase.step)}.${run.gates.length}:${stateText}`;
       const printed = currentProgramOutput(run);
       const wrote = printedLines(printed && viewProgramOutput(printed, LAST_LINES), "    ");
+      const exits = exitLines(run);
       return [
         {
-          key,
+          key: `${key}:${exits.length > 0}`,
           lines: [
             ...titleLines(run, render),
             `  ${render(`! ${stateSentence(run)}`, phase.step).join("\n")}`,
             ...wrote,
-            ...nextActionLines(run),
+            ...exits,
           ],
         },
       ];
@@ -155,4 +157,9 @@ function attemptsOf(run: OpenRun, step: string): number {
 export function printedLines(printed: ProgramOutputView | undefined, indent: string): readonly string[] {
   if (printed === undefined) return [];
   return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
+}
+
+/** While a person is to run the approved command, no other command is shown beside it. */
+function exitLines(run: OpenRun): readonly string[] {
+  return isByHand(run) && openFallback(run)?.instruction?.isExpired !== true ? [] : nextActionLines(run);
 }

@@ -15,7 +15,13 @@ import type { Config } from "../../config/schema.ts";
 import { Operator, type ClusterConfig } from "../../config/sections/cluster.ts";
 import { HARDENING_POLICY, ROOT_TOKENS_POLICY } from "../../diagnosis/hardening/read.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { mergePolicy, mintedPolicyName, renderPolicy, type PolicyRule } from "../../lib/vault-policy.ts";
+import {
+  isForChildNamespaces,
+  mergePolicy,
+  mintedPolicyName,
+  renderPolicy,
+  type PolicyRule,
+} from "../../lib/vault-policy.ts";
 import { withIncluded } from "../../runbook/catalog/load.ts";
 import { restoreDrillPolicy } from "../../vault/endpoints/inventory.ts";
 import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";
@@ -99,12 +105,17 @@ function notesFor({ config: { clusters } }: Settings, part: OnePolicy): readonly
   if (part === "investigation" || part === "drill") return [];
   if (part === "snapshots")
     return clusters.some(({ backups }) => backups.some(({ take }) => take?.auth !== undefined)) ? [OWN_TOKEN] : [];
-  const minting = clusters.flatMap(({ name, operator }) => (operator === undefined ? [] : [name]));
-  const mixed = minting.length > 0 && minting.length < clusters.length && part !== "exporter";
+  if (isReadOnly({ clusters })) return [NO_DEFAULT_POLICY];
+  const hasActions = part !== "exporter" && !clusters.every(onlyReadsWithToken);
+  const minting = clusters.flatMap(({ name, operator }) => (hasActions && operator !== undefined ? [name] : []));
+  const watched = clusters.flatMap(({ name, readOnly }) => (hasActions && readOnly === true ? [name] : []));
   return [
     ...(clusters.some(({ auth }) => auth !== undefined) ? [OWN_TOKEN] : []),
-    ...(mixed
+    ...(minting.length > 0
       ? [`# with the calls of actions, which ${minting.join(", ")} mints for: leave those lines out there`]
+      : []),
+    ...(watched.length > 0
+      ? [`# with the calls of actions: do not write it to ${watched.join(", ")}, which sealwatch only watches`]
       : []),
   ];
 }
@@ -112,6 +123,9 @@ function notesFor({ config: { clusters } }: Settings, part: OnePolicy): readonly
 /** A token renews and revokes itself through Vault's `default` policy, which it has unless its role removes it. */
 const OWN_TOKEN =
   "# for auth: lookup-self, renew-self and revoke-self come with the `default` policy; leave it on the role (no token_no_default_policy)";
+
+const NO_DEFAULT_POLICY =
+  "# sealwatch only watches, and needs nothing from the `default` policy: set token_no_default_policy=true on its role";
 
 const HARDENING_NOTES = [
   "# the two lines for auth/token are POWERFUL: they show every token's accessor, owner and policies, and an accessor is all",
@@ -133,17 +147,43 @@ export function policyRules(settings: Settings, part: OnePolicy): readonly Polic
   if (part === "snapshots") return SNAPSHOT_POLICY;
   const reading = part === "runbooks" ? [] : exporterPolicy(config);
   const taking = part === "all" && config.clusters.some(takesWithReadToken) ? SNAPSHOT_POLICY : [];
-  return mergePolicy([...reading, ...taking, ...(part === "exporter" ? [] : runbookRules(settings))]);
+  const rules = [...reading, ...taking, ...(part === "exporter" ? [] : runbookRules(settings))];
+  return mergePolicy(isReadOnly(config) ? strictlyReading(rules) : rules);
+}
+
+export function isReadOnly({ clusters }: Pick<Config, "clusters">): boolean {
+  return clusters.every(({ readOnly }) => readOnly === true);
+}
+
+/** What the token needs of Vault's `default` policy. The rest of that policy would let it renew other people's leases. */
+const OWN_TOKEN_POLICY: readonly PolicyRule[] = [
+  { path: "auth/token/lookup-self", capabilities: ["read"] },
+  { path: "auth/token/renew-self", capabilities: ["update"] },
+  { path: "auth/token/revoke-self", capabilities: ["update"] },
+  { path: "sys/capabilities-self", capabilities: ["update"] },
+];
+
+/** A lookup needs `update`. In a rule for child namespaces, that would also allow overwriting a secret at such a path. */
+function strictlyReading(rules: readonly PolicyRule[]): readonly PolicyRule[] {
+  return [
+    ...rules.filter((rule) => !(isForChildNamespaces(rule) && rule.capabilities.includes("update"))),
+    ...OWN_TOKEN_POLICY,
+  ];
 }
 
 function takesWithReadToken({ backups }: ClusterConfig): boolean {
   return backups.some(({ take }) => take !== undefined && take.token === undefined && take.auth === undefined);
 }
 
-/** If every cluster mints tokens for actions, this token only reads. Otherwise it must also allow the actions. */
+/** If every cluster mints tokens or is read-only, this token only reads. Otherwise it must also allow the actions. */
 function runbookRules(settings: Settings): readonly PolicyRule[] {
-  const minted = settings.config.clusters.every(({ operator }) => operator !== undefined);
-  return minted ? readingPolicyFor(policySources(settings)) : policyFor(policySources(settings));
+  return settings.config.clusters.every(onlyReadsWithToken)
+    ? readingPolicyFor(policySources(settings))
+    : policyFor(policySources(settings));
+}
+
+function onlyReadsWithToken({ operator, readOnly }: ClusterConfig): boolean {
+  return operator !== undefined || readOnly === true;
 }
 
 export function mintings(settings: Settings): readonly MintingSetup[] {

@@ -160,6 +160,12 @@ export const Cluster = z.strictObject({
   operator: Operator.optional().describe(
     "Mints a token for each approved call, instead of using one that can always act.",
   ),
+  readOnly: z
+    .boolean()
+    .optional()
+    .describe(
+      "sealwatch only watches: its policy allows no change, and a person makes each approved call with the command that the run shows. Default: no.",
+    ),
   commands: ServerCommands.optional().describe(
     "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
   ),

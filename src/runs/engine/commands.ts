@@ -132,6 +132,8 @@ type RunnerCommand =
       readonly isRevoked?: true;
       /** It got no credential, or timed out before it was sent. */
       readonly isUnsent?: true;
+      /** It was not sent, because the cluster is read-only. */
+      readonly isByHand?: true;
     }
   | { readonly type: "quote-logs"; readonly lines: readonly string[] }
   | { readonly type: "record-progress"; readonly attempt: string; readonly text: string }

@@ -48,7 +48,7 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
     const { failure } = outcome;
     // SAFETY: what the action or the server refuses for good must not be done by hand either.
     const isOwnProblem = command.isUnsent === true || failure.reason === "denied" || failure.retryable;
-    const annotations = isOwnProblem ? offerFallback(phase.plan, program) : undefined;
+    const annotations = isOwnProblem ? offerFallback(phase.plan, program, command.isByHand) : undefined;
     return emit(
       ...followedBy(run, credentialNotes, (state) => fail(state, { step, failure, annotations, at, program })),
     );
@@ -61,8 +61,10 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   return emit(...credentialNotes, begun);
 }
 
-function offerFallback({ call }: Plan, { actions }: Program): Annotations | undefined {
-  return actions.get(call.name)?.manualCommand === undefined ? undefined : { fallback: true };
+function offerFallback({ call }: Plan, { actions }: Program, byHand?: true): Annotations | undefined {
+  return actions.get(call.name)?.manualCommand === undefined
+    ? undefined
+    : { fallback: true, ...(byHand && { byHand }) };
 }
 
 type AttemptedPhase = Extract<Phase, { name: "attempted" }>;

@@ -5,7 +5,7 @@ import { isHeld } from "./decide-hold.ts";
 import { emit, followedBy, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { withFullStop } from "./failure-summary.ts";
-import { openFallback } from "./fallback.ts";
+import { isByHand, openFallback } from "./fallback.ts";
 import { planDifferences } from "./plan.ts";
 import type { Program } from "./program.ts";
 import type { Fallback, FallbackInstruction, OpenRun, Plan } from "./run.ts";
@@ -19,7 +19,10 @@ export function recordFallback(reading: Reading, run: OpenRun, program: Program)
   const { step, instruction: before } = fallback;
   const { at, verdict, evidence } = reading;
   if (verdict === "done" && before !== undefined) {
-    const text = `${evidence} (seen after sealwatch's own call had failed; sealwatch did not repeat it)`;
+    const how = isByHand(run)
+      ? "made by hand"
+      : "seen after sealwatch's own call had failed; sealwatch did not repeat it";
+    const text = `${evidence} (${how})`;
     const voided: readonly RunEvent[] =
       run.phase.name === "gate"
         ? [{ type: "GateVoided", at, gate: run.phase.gate.id, differences: ["the change is there now"] }]

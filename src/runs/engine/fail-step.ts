@@ -15,7 +15,8 @@ export type StepFailure = Annotated & {
 };
 
 export function failOnce(run: OpenRun, { step, failure, annotations, at }: StepFailure): readonly RunEvent[] {
-  const { onFailure } = stepOf(run, step);
+  // A call that is left to a person has not failed yet, so the run waits for it.
+  const onFailure = annotations?.byHand ? "ask" : stepOf(run, step).onFailure;
   const summary = summarizeFailure(failure);
   const failed: RunEvent = { type: "StepFailed", at, step, failure, annotations: withSummary(summary, annotations) };
   if (run.cancelling !== undefined || run.dryRun || onFailure === "continue") return [failed];

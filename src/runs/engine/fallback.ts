@@ -29,6 +29,11 @@ export function openFallback({ phase, fallback }: OpenRun): Fallback | undefined
   return (phase.name === "stuck" || phase.name === "gate") && phase.step === fallback?.step ? fallback : undefined;
 }
 
+/** The run waits for a person to make an approved call on a read-only cluster. Nothing has failed. */
+export function isByHand({ phase }: OpenRun): boolean {
+  return phase.name === "stuck" && phase.annotations?.byHand === true;
+}
+
 export function failureChoices(run: OpenRun): readonly ("confirm-manual" | "retry" | "skip")[] {
   return openFallback(run)?.instruction?.needsConfirmation ? ["confirm-manual", "retry", "skip"] : ["retry", "skip"];
 }

@@ -155,7 +155,7 @@ async function readManualCommand(effect: Extract<Effect, { type: "fallback" }>, 
 
 type PerformResult = Pick<
   Command<"record-performed">,
-  "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked" | "isUnsent"
+  "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked" | "isUnsent" | "isByHand"
 >;
 
 /** The credential is obtained for this one call, after its approval, and released right after it. */
@@ -176,7 +176,7 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
       : await context.cluster.operator.open(credentialRequest, { signal: context.signal }),
   );
   // Without a credential no call was made, whatever the failure was.
-  if (!session.ok) return { ...unsent(session.failure), credential: undefined };
+  if (!session.ok) return { ...withoutSession(context, session.failure), credential: undefined };
   // Only the changes of a built-in Vault action are all known to pass this guard.
   let mayBeSent = action.grants.length === 0 || action.manualCommand === undefined;
   const cluster = guardCluster(session.value.cluster, async () => {
@@ -195,6 +195,16 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
     ...result,
     credential: revoked === "not-needed" ? undefined : text,
     ...(revoked === "verified" && { isRevoked: true }),
+  };
+}
+
+function withoutSession({ cluster }: ActionContext, failure: Failure): Omit<PerformResult, "credential"> {
+  if (cluster.operator.kind !== "read-only") return unsent(failure);
+  const summary = `Approved. sealwatch only watches ${cluster.name}, so you make this call.`;
+  return {
+    outcome: { ok: false, failure: { ...failure, reason: "refused", summary } },
+    isUnsent: true,
+    isByHand: true,
   };
 }
 

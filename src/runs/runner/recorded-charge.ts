@@ -6,6 +6,7 @@ import type { Runbook } from "../../runbook/schema.ts";
 import { childPath, firstStepOfPhase, plainPath, stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
+import { isByHand } from "../engine/fallback.ts";
 import { isWithdrawn } from "../engine/guard.ts";
 import type { OpenRun, Phase, Run } from "../engine/run.ts";
 import { isAtWork } from "../engine/same-work.ts";
@@ -32,7 +33,7 @@ export function recordedChargeOf(events: readonly RunEvent[], run: Run = replay(
     title: run.runbook.title,
     leader: run.assignee.name,
     task: (task?.title ?? "Verify the result").replaceAll("`", ""),
-    status: isWithdrawn(phase) ? "paused" : (STATUSES[phase.name] ?? "open"),
+    status: isWithdrawn(phase) ? "paused" : isByHand(run) ? "open" : (STATUSES[phase.name] ?? "open"),
     activeAt: events.findLast(isActivity)?.at ?? run.startedAt,
     nodes: nodesAtWork(events),
   };

@@ -3,6 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { shownText } from "../engine/failure-summary.ts";
 import { changeableAnswer } from "../engine/rewind.ts";
+import { isByHand } from "../engine/fallback.ts";
 import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
 import { sealedOutcome, shownStateText, type RunOutcome } from "../engine/sealed-outcome.ts";
 import { viewRun } from "../engine/view.ts";
@@ -70,7 +71,8 @@ export function nextOf(run: OpenRun): NonNullable<Screen["next"]> {
   if (run.cancelling !== undefined || run.phase.name === "between") return { action: stateText, who: undefined };
   const needsApprover = run.phase.name === "gate" || run.phase.name === "unknown";
   const who = nextActor === undefined || needsApprover ? nextActor : run.assignee.name;
-  return { action: `${PREFIXES[run.phase.name] ?? ""}${currentTitle(run)}`, who };
+  const prefix = isByHand(run) ? "By hand: " : (PREFIXES[run.phase.name] ?? "");
+  return { action: `${prefix}${currentTitle(run)}`, who };
 }
 
 /** Like `shownStateText`, with a failure in one sentence. */

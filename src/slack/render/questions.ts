@@ -1,5 +1,6 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
+import { isByHand } from "../../runs/engine/fallback.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { currentProgramOutput } from "../../runs/engine/program-output.ts";
 import type { AskingPhase, LockHolder, ManualPhase, OpenRun, Phase, UnknownPhase } from "../../runs/engine/run.ts";
@@ -175,7 +176,7 @@ function manualMessage(run: OpenRun, phase: ManualPhase, mention: Mention): Cont
 
 function stuckMessage(run: OpenRun, step: string, mention: Mention): Content {
   const text = failureText(run) ?? "";
-  const title = head(mention, `:raised_hand: *Failed:* ${line(stepTitle(run, step))}`);
+  const title = head(mention, `:raised_hand: *${isByHand(run) ? "By hand" : "Failed"}:* ${line(stepTitle(run, step))}`);
   const blocks: Block[] = [
     section(`${title}\n${escape(text)}`),
     ...programOutputBlocks(currentProgramOutput(run)),

@@ -22,6 +22,11 @@ type OperatorDependencies = Pick<MintingOptions, "cluster" | "transports" | "clu
 export function createOperator(config: TokenConfig, dependencies: OperatorDependencies): Operator {
   const { name, operator, operatorToken, token, auth, namespace } = config;
   const { login, ...rest } = dependencies;
+  if (config.readOnly === true)
+    return refusingOperator(
+      "read-only",
+      `sealwatch only watches ${name} (clusters[].readOnly), so a person makes this call`,
+    );
   if (operator !== undefined) {
     const explanation = unusable(name, "there is no login here", "this part of sealwatch only reads");
     return login === undefined
@@ -49,7 +54,7 @@ function staticOperator(cluster: () => VaultCluster, source: string): Operator {
   };
 }
 
-function refusingOperator(kind: "minted" | "none", message: string): Operator {
+function refusingOperator(kind: Exclude<Operator["kind"], "static">, message: string): Operator {
   return {
     kind,
     describe: () => message,

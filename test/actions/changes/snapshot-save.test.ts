@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { snapshotSave } from "../../../src/actions/changes/snapshot-save.ts";
+import { backupDestination } from "../../../src/actions/checks/backup-destination.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
@@ -35,6 +36,19 @@ describe("vault.snapshot-save", () => {
   it("is refused where the name is taken, and where nothing is configured", async () => {
     expect(await saving({ find: async () => await Promise.resolve(STORED) }).broken(well())).toEqual(["free"]);
     expect(await saving({ describe: () => undefined }).broken(well())).toEqual(["target"]);
+  });
+
+  it("gives the command instead of a gate on a read-only cluster, where no destination is ready", async () => {
+    const fake = well();
+    Object.assign(fake.cluster.operator, { kind: "read-only" });
+
+    const broken = (await saving().facts(fake)).filter(({ ok }) => !ok);
+
+    expect(broken).toMatchObject([{ text: expect.stringMatching(/operator raft snapshot save \S+ night\.snap`/u) }]);
+    const snapshots = { describe: () => "/backups", check: async () => {} };
+    expect(await backupDestination.read({ ...contextOf(fake), services: { snapshots } }, {})).toMatchObject({
+      ready: false,
+    });
   });
 
   it("saves what the active node sends, and gives what the file is", async () => {

@@ -33,11 +33,15 @@ const NOT_DONE: RunCommand = { type: "record-probe", ...call, verdict: "not-done
 const PLANNED: RunCommand = { type: "record-preconditions", ...person, holder: "host:1:a", outcome: reading() };
 const TO_SECOND_GATE = [response({ outcome: failed("timeout") }), NOT_DONE, PLANNED];
 
-function afterAttempt(commands: readonly RunCommand[], effect: "once" | "idempotent" = "once") {
+function withCommands(effect: "once" | "idempotent") {
   const actions = new Map(
     [...program.actions].map(([name, usual]) => [name, { ...usual, effect, manualCommand: true }]),
   );
-  const { run, events } = play([...toAttempted, ...commands], { ...program, actions });
+  return { ...program, actions };
+}
+
+function afterAttempt(commands: readonly RunCommand[], effect: "once" | "idempotent" = "once") {
+  const { run, events } = play([...toAttempted, ...commands], withCommands(effect));
   const screens = firstScreens(events);
   expect(screens.join("")).not.toContain("Xyzzy");
   return { run: run as OpenRun, shownOn: screens.filter((screen) => screen.includes("the-command")).length };
@@ -46,6 +50,7 @@ function afterAttempt(commands: readonly RunCommand[], effect: "once" | "idempot
 it.each([
   ["is denied", [DENIED]],
   ["gets no token", [response({ outcome: failed("refused"), isUnsent: true })]],
+  ["is left to a person", [response({ outcome: failed("refused"), isUnsent: true, isByHand: true })]],
   ["has no effect", [response({}), NOT_DONE]],
   ["times out without effect", TO_SECOND_GATE],
 ])("gives the command of a call that %s, and ends the step at its effect without another call", (_name, failing) => {
@@ -55,6 +60,28 @@ it.each([
   const { run, shownOn } = afterAttempt([...failing, watch(), watch({ verdict: "done" })]);
   expect([run.phase, run.attempts, shownOn]).toMatchObject([{ step: "absent" }, 1, 0]);
   expect(run.gates.map(({ outcome }) => outcome)).not.toContain("open");
+});
+
+it("calls it a failure on no screen if a call is left to a person", () => {
+  const screensOf = (more: object) =>
+    firstScreens(
+      play(
+        [...toAttempted, response({ outcome: failed("refused"), isUnsent: true, ...more }), watch()],
+        withCommands("once"),
+      ).events,
+    );
+
+  expect(screensOf({}).join("")).toContain("Failed");
+  expect(screensOf({ isByHand: true }).join("")).not.toMatch(/failed/iu);
+});
+
+it("offers a terminal the retry of a call that is left to a person only when its approval has expired", () => {
+  const left = response({ outcome: failed("refused"), isUnsent: true, isByHand: true });
+  const terminalAt = (at: number) =>
+    firstScreens(play([...toAttempted, left, watch({ at })], withCommands("once")).events)[2];
+
+  expect(terminalAt(call.at)).not.toContain("sealwatch retry");
+  expect(terminalAt(T0 + 600 * MINUTE)).toContain("sealwatch retry");
 });
 
 it.each<[string, RunCommand[]]>([

@@ -131,6 +131,8 @@ export const operator: Rule = {
     if (isImplicit === true)
       return [ok("without a configuration no runbook can change anything; see `sealwatch init`")];
     if (isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
+    if (config.readOnly === true)
+      return [ok("sealwatch only watches; runbooks show people the command of each change")];
     if (config.operator === undefined) return [ok(hasAnyToken(config) ? ONE_FOR_ALL : NONE)];
     if (trials === undefined) return [notTried("minting", exam)];
     if (trials.length === 0) return [ok("no runbook in use has an action that calls Vault")];
