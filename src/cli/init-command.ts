@@ -9,9 +9,10 @@ export function addInitCommand(program: Command, cli: Cli): void {
   program
     .command("init")
     .description(
-      "read the cluster at VAULT_ADDR or BAO_ADDR, and write a configuration, a script for Vault, and files for Prometheus and Alertmanager; changes nothing in Vault, and overwrites no file",
+      "read the cluster at VAULT_ADDR or BAO_ADDR, and write a configuration, a script for Vault, files for Prometheus and Alertmanager, and a page for their review; changes nothing in Vault, and overwrites no file",
     )
     .option("--approver <name>", "a person who may approve; with Slack, NAME=MEMBER_ID; repeatable", collect)
+    .option("--watch-only", "give sealwatch no right to change anything; runbooks then show people each command")
     .option("--name <name>", "the cluster's name in alerts and approvals; default: its cluster_name")
     .option(
       "--node <name=url>",
@@ -23,6 +24,7 @@ export function addInitCommand(program: Command, cli: Cli): void {
     .option("--prometheus-config <file>", "write a copy of this prometheus.yml with the additions")
     .option("--alertmanager-config <file>", "write a copy of this alertmanager.yml with the additions")
     .option("--slack-channel <id>", "the channel for cards, such as C0123ABCD; also writes the app's manifest")
+    .option("--no-direct-messages", "with Slack: only mention people in the channel")
     .addOption(
       new Option("--log-shipper <name>", "also write each node's fragment for this shipper of its log").choices(
         SHIPPERS,

@@ -160,6 +160,11 @@ const cases: Readonly<Record<string, Case>> = {
     ),
   ),
   "init --log-shipper": { without: INIT, with: `${INIT} --log-shipper=x`, shows: /syslog-ng/u },
+  "init --no-direct-messages": { without: INIT, with: `${INIT} --no-direct-messages`, shows: /needs --slack-channel/u },
+  "init --watch-only": {
+    with: "init --out=watching --name=prod --approver=alice --node=a=https://a.example --watch-only",
+    shows: /only watches/u,
+  },
   "init --image": { without: INIT, with: `${INIT} --image=x`, shows: /add --helm/u },
   "init --pod-namespace": { without: INIT, with: `${INIT} --pod-namespace=x`, shows: /add --helm/u },
   "init --prometheus-config": { with: `${INIT} --helm=x --prometheus-config=x`, shows: /leave out/u },

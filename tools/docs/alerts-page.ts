@@ -1,4 +1,5 @@
 import type { Rule, Severity } from "../../src/alerting/rule-files.ts";
+import { stripTemplate } from "../../src/alerting/strip-template.ts";
 import { generatedNote, markdownTable } from "./markdown.ts";
 
 const SECTIONS: readonly (readonly [Severity, string])[] = [
@@ -58,16 +59,6 @@ To see alerts fire on a test cluster, \`--speed 60\` divides every \`for\`, rang
 function alertRow({ alert, for: wait, labels, annotations }: Rule): readonly string[] {
   const runbooks = (labels.runbook ?? "").split(/\{\{.*?\}\}/u).filter((id) => id !== "");
   return [`\`${alert}\``, wait, runbooks.join(" or "), stripTemplate(annotations.summary)];
-}
-
-/** A summary without its template. Of a choice among problems it keeps the fallback text; of another, all branches. */
-function stripTemplate(summary: string): string {
-  return summary
-    .replace(/^\{\{\/\* says \*\/\}\}.*\{\{ else -\}\}\s*/u, "")
-    .replaceAll(/\{\{ (?:or )?\$labels\.(?:vault_)?(\w+) [^}]*\}\}/gu, "*$1*")
-    .replaceAll(/\{\{ \$value[^}]*\}\}/gu, "…")
-    .replaceAll(/\s*\{\{-? else[^}]*\}\}/gu, " / ")
-    .replaceAll(/\{\{[^}]*\}\}/gu, "");
 }
 
 function thresholdRows(rules: readonly Rule[]): readonly (readonly string[])[] {

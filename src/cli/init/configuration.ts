@@ -1,9 +1,11 @@
+import { resolve } from "node:path";
 import type { z } from "zod";
 import type { Config } from "../../config/schema.ts";
+import { TELEMETRY_STANZA } from "../telemetry-advice.ts";
 import { commentedYaml, type Comments } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
 import { raftPathOf } from "./raft-path.ts";
-import type { LogFiles } from "./log-files.ts";
+import type { LogFiles } from "./local-servers.ts";
 import type { NodeEntry } from "./read-cluster.ts";
 
 type ConfigInput = z.input<typeof Config>;
@@ -27,8 +29,6 @@ export const RELEASE = "sealwatch";
 /** Of the service account's token, so that Vault cannot use it at the Kubernetes API. */
 export const AUDIENCE = "vault";
 
-export const TELEMETRY_STANZA = 'telemetry { prometheus_retention_time = "24h" disable_hostname = true }';
-
 function secret({ helm }: Plan, name: string): { readonly file: string } {
   return { file: helm === undefined ? `secrets/${name}` : `/etc/sealwatch/secrets/${RELEASE}/${name}` };
 }
@@ -48,6 +48,7 @@ export function configurationOf(plan: Plan): ConfigInput {
         channel: slackChannel,
         appToken: secret(plan, SECRETS.slackApp),
         botToken: secret(plan, SECRETS.slackBot),
+        ...(!plan.hasDirectMessages && { directMessages: false }),
       },
     }),
     ...(plan.logShipper !== undefined && { serverLogs: { push: { token: secret(plan, SECRETS.logs) } } }),
@@ -70,29 +71,31 @@ function clusterOf(plan: Plan): ClusterInput {
     name,
     product,
     namespace,
-    ...(pods === undefined ? { nodes: nodes.map((node) => withLogFile(node, plan)) } : discoveryOf(pods, found)),
+    ...(pods === undefined ? { nodes: nodes.map((node) => withLogFile(node, plan)) } : discoveryOf(pods, plan)),
     raftPath: found.raft && found.pods === undefined ? raftPathOf(found.raft, nodes) : undefined,
     ...(isShort && { expectedNodes: size }),
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
     auth: login("sealwatch"),
-    operator: { auth: login("sealwatch-operator") },
+    ...(plan.isWatchOnly ? { readOnly: true } : { operator: { auth: login("sealwatch-operator") } }),
   };
 }
 
 /** `--node` may have renamed the nodes. A pod of sealwatch cannot read this host's files. */
-export function withLogFile(node: NodeEntry, { found, helm }: Plan): NodeEntry & LogFiles {
-  const name = found.nodes.find(({ address }) => address === node.address)?.name;
-  return helm === undefined && name !== undefined ? { ...node, ...found.logFiles?.get(name) } : node;
+export function withLogFile(node: NodeEntry, { found, helm, newAuditDevice }: Plan): NodeEntry & LogFiles {
+  const server = found.localServers?.get(found.nodes.find(({ address }) => address === node.address)?.name ?? "");
+  if (helm !== undefined || server === undefined) return node;
+  const { path = "stdout" } = newAuditDevice ?? {};
+  return { ...node, ...server.files, ...(path !== "stdout" && { auditLog: { file: resolve(server.folder, path) } }) };
 }
 
 function discoveryOf(
   { statefulSet, namespace, isPlainHttp }: NonNullable<Plan["pods"]>,
-  { tls, certificateNames = [] }: Plan["found"],
+  { found: { tls, certificateNames = [] }, isWatchOnly }: Plan,
 ): Pick<ClusterInput, "discovery" | "kubernetes"> {
   const serverName = tls.serverName ?? podServerName(statefulSet, certificateNames);
   return {
     discovery: { type: "kubernetes", namespace, ...(isPlainHttp ? { scheme: "http" } : { serverName }) },
-    kubernetes: { namespace, statefulSet },
+    kubernetes: { namespace, statefulSet, ...(isWatchOnly && { readOnly: true }) },
   };
 }
 
@@ -140,6 +143,7 @@ const COMMENTS: Comments = {
   "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
   "clusters.0.raftPath": "Recovery commands use this. It was read from one node: check that it is right on every host.",
   "clusters.0.auth": "This login only reads.",
+  "clusters.0.readOnly": "sealwatch only watches. After an approval, a runbook shows the command for a person to run.",
   "clusters.0.operator": "This login mints a token for each approved call. None is kept.",
   exporter: `Adds the active node's own metrics to /metrics. Vault has none by default: each node needs\n${TELEMETRY_STANZA}`,
   investigations: "`sealwatch audit-log search --list` saves stolen tokens here, for a runbook to revoke.",

@@ -7,15 +7,23 @@ import { requirementsOf } from "../../slack/setup/needs.ts";
 import { loginScript } from "../login-script.ts";
 import { rulesText } from "../subcommands/alerts.ts";
 import { manifestText } from "../subcommands/slack-manifest.ts";
+import { shippedAuditFile } from "./audit-device.ts";
 import { AUDIENCE, configurationText, helmValuesText, RELEASE, SECRETS } from "./configuration.ts";
-import { SHIPPERS, shippedAuditFile } from "./log-shippers.ts";
-import { alertmanagerFile, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
+import {
+  ADDITIONS_FILE,
+  ALERTMANAGER_FILE,
+  MANIFEST_FILE,
+  REVIEW_FILE,
+  RULES_FILE,
+  SCRIPT_FILE,
+} from "./file-names.ts";
+import { SHIPPERS } from "./log-shippers.ts";
+import { alertmanagerFile, prometheusText, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
+import { reviewPage } from "./review/page.ts";
+import { serverAdditions } from "./server-additions.ts";
 import type { NewFile } from "./write-files.ts";
-
-export const SCRIPT_FILE = "vault-setup.sh";
-export const MANIFEST_FILE = "slack-manifest.yaml";
 
 export function mainFile({ helm }: { readonly helm?: unknown }): string {
   return helm === undefined ? DEFAULT_CONFIG_FILE : "values.yaml";
@@ -27,24 +35,34 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
   const webhookToken = randomSecret();
   const account = helm && { namespace: helm.namespace, name: RELEASE, audience: AUDIENCE };
   const manifest = manifestText(requirementsOf(settings.config, "both"), undefined);
-  return [
+  const additions = serverAdditions(plan);
+  const files = [
     helm === undefined
       ? { path: mainFile(plan), text: configurationText(plan), purpose: "the configuration" }
       : { path: mainFile(plan), text: helmValuesText(plan), purpose: "the values for the chart" },
     {
       path: SCRIPT_FILE,
       text: `${loginScript(settings, { account, clusterId: found.clusterId })}\n`,
-      purpose: "creates the policies, the read login and the operator's login",
+      purpose: plan.isWatchOnly
+        ? "creates one policy and one login, which only read"
+        : "creates the policies, the read login and the operator's login",
     },
+    ...(additions === undefined ? [] : [{ path: ADDITIONS_FILE, text: additions, purpose: "what the servers lack" }]),
     ...(helm === undefined ? await monitoringFiles(plan, flags, webhookToken) : []),
     ...(slackChannel === undefined ? [] : [{ path: MANIFEST_FILE, text: manifest, purpose: "the Slack app" }]),
     ...shipperFiles(plan),
     ...secretFiles(plan, webhookToken),
   ];
+  const review = await reviewPage(plan, settings, files);
+  return [
+    { path: REVIEW_FILE, text: review, purpose: "one page for the reviewer: alerts, rights and Slack" },
+    ...files,
+  ];
 }
 
 /** A fragment holds the token. */
-function shipperFiles({ logShipper, name: cluster, nodes, externalUrl, found }: Plan): readonly NewFile[] {
+function shipperFiles(plan: Plan): readonly NewFile[] {
+  const { logShipper, name: cluster, nodes, externalUrl, found } = plan;
   if (logShipper === undefined) return [];
   const { extension, fragment } = SHIPPERS[logShipper];
   const token = randomSecret();
@@ -54,7 +72,7 @@ function shipperFiles({ logShipper, name: cluster, nodes, externalUrl, found }: 
     text: fragment({
       ...server,
       token,
-      auditFile: shippedAuditFile(found),
+      auditFile: shippedAuditFile(plan),
       url: `${externalUrl}/logs/${cluster}/${encodeURIComponent(name)}`,
     }),
     isSecret: true,
@@ -83,7 +101,7 @@ async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: strin
   return [
     ...prometheus,
     {
-      path: "alertmanager/alertmanager.yml",
+      path: ALERTMANAGER_FILE,
       ...(await alertmanagerFile(plan, alertmanagerConfig)),
       ...ofProgram(alertmanagerConfig, "the route, the receiver and the inhibitions"),
     },

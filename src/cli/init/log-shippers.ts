@@ -10,18 +10,12 @@ export type ShipperSettings = {
   readonly auditFile: string;
 };
 
-type Shipper = { readonly extension: string; readonly fragment: (settings: ShipperSettings) => string };
-
-/** The usual path stands in for one that the cluster has not reported in full. */
-export function shippedAuditFile({
-  product,
-  auditPath,
-}: {
-  readonly product: string;
-  readonly auditPath?: string | undefined;
-}): string {
-  return auditPath?.startsWith("/") === true ? auditPath : `/var/log/${product}/audit.log`;
-}
+type Shipper = {
+  readonly extension: string;
+  /** The user and group of its package's service; undefined if that runs as root. */
+  readonly user: string | undefined;
+  readonly fragment: (settings: ShipperSettings) => string;
+};
 
 /** The half of an audit log that sealwatch reads. */
 const WANTED = `"type":"response"|"error":"[^"]|"path":"${UNANSWERED}`;
@@ -40,6 +34,7 @@ const BACKLOG = "16MB";
  */
 export const SHIPPERS = {
   opentelemetry: {
+    user: "otelcol-contrib",
     extension: "yaml",
     fragment: ({ url, token, unit, auditFile }) => {
       const exporter = (logs_endpoint: string) => ({
@@ -71,6 +66,7 @@ export const SHIPPERS = {
     },
   },
   "fluent-bit": {
+    user: undefined,
     extension: "yaml",
     fragment: ({ url, token, unit, auditFile }) => {
       const { protocol, hostname, port, pathname } = new URL(url);
@@ -120,6 +116,7 @@ export const SHIPPERS = {
     },
   },
   vector: {
+    user: "vector",
     extension: "yaml",
     fragment: ({ url, token, unit, auditFile }) => {
       const sink = (input: string, uri: string, encoding: object) => ({
@@ -151,6 +148,7 @@ export const SHIPPERS = {
     },
   },
   "syslog-ng": {
+    user: undefined,
     extension: "conf",
     fragment: ({
       url,

@@ -7,10 +7,10 @@ import { refusal, toFailure } from "../../lib/failure.ts";
 import { isRecord } from "../../lib/json.ts";
 import { packageRoot } from "../../lib/package/files.ts";
 import { commentedYaml } from "./commented-yaml.ts";
+import { RULES_FILE } from "./file-names.ts";
 import type { Plan } from "./plan.ts";
 import type { NewFile } from "./write-files.ts";
 
-export const RULES_FILE = "sealwatch.rules.yaml";
 export const WEBHOOK_TOKEN_FILE = "sealwatch-token";
 
 /** The name of the scrape job and of the receiver. */

@@ -3,6 +3,7 @@ import { hostname } from "node:os";
 import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
+import { planAuditDevice, type NewAuditDevice } from "./audit-device.ts";
 import type { ShipperName } from "./log-shippers.ts";
 import { EVERY_ADDRESS, splitPair, type Answers } from "./questions.ts";
 import type { DiscoveredCluster, NodeEntry } from "./read-cluster.ts";
@@ -24,7 +25,11 @@ export type Plan = {
   /** With Slack and no Alertmanager, the bot posts problems itself. A webhook would turn that off. */
   readonly hasWebhook: boolean;
   readonly slackChannel: string | undefined;
-  readonly logShipper?: ShipperName | undefined;
+  readonly hasDirectMessages: boolean;
+  readonly isWatchOnly: boolean;
+  readonly logShipper: ShipperName | undefined;
+  /** Set if the cluster has no audit device that sealwatch can follow. */
+  readonly newAuditDevice: NewAuditDevice | undefined;
   readonly helm: { readonly namespace: string; readonly image: string } | undefined;
 };
 
@@ -52,6 +57,10 @@ export function makePlan(found: DiscoveredCluster, answers: Answers, hasAlertman
     alertmanager,
     hasWebhook: slackChannel === undefined || (alertmanager ?? helm) !== undefined || hasAlertmanagerConfig,
     slackChannel,
+    hasDirectMessages: answers.directMessages !== false,
+    isWatchOnly: answers.watchOnly === true,
+    logShipper: answers.logShipper,
+    newAuditDevice: planAuditDevice(found, answers),
     helm: helm === undefined ? undefined : { namespace: helm, image },
   };
 }

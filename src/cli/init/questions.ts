@@ -24,12 +24,15 @@ type Single =
   | "podNamespace";
 type Repeated = "approver" | "node";
 
-/** The flags that answer a question. */
-export type Answers = { readonly [Key in Single]?: string } & { readonly [Key in Repeated]?: readonly string[] };
+/** Flags for which there is no question. */
+type Options = { readonly logShipper?: ShipperName; readonly watchOnly?: boolean; readonly directMessages?: boolean };
+
+export type Answers = Options & { readonly [Key in Single]?: string } & {
+  readonly [Key in Repeated]?: readonly string[];
+};
 
 export type InitFlags = Answers & {
   readonly out: string;
-  readonly logShipper?: ShipperName;
   readonly prometheusConfig?: string;
   readonly alertmanagerConfig?: string;
 };
@@ -165,7 +168,14 @@ export async function ask(
     if (values.length === 0 && needed === "required") mistakes.push(`${flag} is missing. ${text}`);
     answers = { ...answers, [key]: isRepeated(key) && values.length > 0 ? values : values[0] };
   }
-  return { answers, mistakes };
+  return { answers, mistakes: [...mistakes, ...strayOptions(answers)] };
+}
+
+/** The channel may be typed at a question, so this is known only afterwards. */
+function strayOptions({ directMessages, slackChannel }: Answers): readonly string[] {
+  return directMessages === false && slackChannel === undefined
+    ? ["--no-direct-messages needs --slack-channel; without Slack, sealwatch sends no message"]
+    : [];
 }
 
 /** Asks until the answer fits. Undefined if the input has ended. */

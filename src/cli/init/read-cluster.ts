@@ -3,12 +3,13 @@ import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { refusal, toFailure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
 import type { Env } from "../settings.ts";
-import { findLogFiles, readAuditPath, type LogFiles } from "./log-files.ts";
+import { readAuditDevices, type AuditDevices } from "./audit-device.ts";
+import { findLocalServers, type LocalServer } from "./local-servers.ts";
 import { readRaftStanza, type RaftStanza } from "./raft-path.ts";
+import { readTelemetry, type Telemetry } from "./read-telemetry.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
 
@@ -26,13 +27,12 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly pods: Pods | undefined;
   /** The names in the certificate at the given address. */
   readonly certificateNames?: readonly string[] | undefined;
-  /** Vault's standbys do not report it, nor does a node to a token that may not read `sys/metrics`. */
-  readonly telemetry: "on" | "off" | "unknown";
+  readonly telemetry: Telemetry;
   readonly raft?: RaftStanza | undefined;
-  /** Of the nodes that run on this host, by name. */
-  readonly logFiles?: ReadonlyMap<string, LogFiles>;
-  /** Where an audit device writes: a file, or `stdout`. */
-  readonly auditPath?: string | undefined;
+  /** The nodes that run on this host, by name. */
+  readonly localServers?: ReadonlyMap<string, LocalServer>;
+  /** Undefined if the token may not list them. */
+  readonly audit?: AuditDevices | undefined;
 };
 
 type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
@@ -65,8 +65,8 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
   const product = health.hasVaultOnlyKeys ? "vault" : "openbao";
   const members = await readMembers(cluster, entry);
   const raft = await readRaftStanza(entry, members.nodes, PACKAGED_CONFIG[product]);
-  const auditPath = await readAuditPath(entry);
-  const logFiles = await findLogFiles(members.nodes, auditPath);
+  const audit = await readAuditDevices(entry);
+  const localServers = await findLocalServers(members.nodes, audit?.path);
   return {
     product,
     version,
@@ -75,9 +75,9 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
     ...members,
     certificateNames: members.pods && (await entry.probeListener(CALL)).certificate?.names,
     raft,
-    logFiles,
-    auditPath,
-    telemetry: await readTelemetry(entry),
+    localServers,
+    audit,
+    telemetry: await readTelemetry(entry, clusterName, [...localServers.values()][0]),
   };
 }
 
@@ -127,15 +127,4 @@ export function podsOf(peers: readonly ListedPeer[]): Pods | undefined {
   if (statefulSet === undefined || others.some((each) => each?.["set"] !== statefulSet)) return undefined;
   const isPlainHttp = peers.every(({ addresses }) => addresses[0]?.startsWith("http:") === true);
   return { statefulSet, namespace: first?.["namespace"], isPlainHttp };
-}
-
-async function readTelemetry(entry: VaultNode): Promise<DiscoveredCluster["telemetry"]> {
-  try {
-    const chunks = (await entry.stream(sysMetrics, CALL)).body[Symbol.asyncIterator]();
-    await chunks.next();
-    await chunks.return?.();
-    return "on";
-  } catch (error) {
-    return toFailure(error).reason === "disabled" ? "off" : "unknown";
-  }
 }

@@ -1,9 +1,10 @@
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
-import { RELEASE, SECRETS, TELEMETRY_STANZA, withLogFile } from "./configuration.ts";
-import type { LogFiles } from "./log-files.ts";
-import { shippedAuditFile } from "./log-shippers.ts";
-import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
+import { shippedAuditFile } from "./audit-device.ts";
+import { RELEASE, SECRETS, withLogFile } from "./configuration.ts";
+import { ADDITIONS_FILE, MANIFEST_FILE, REVIEW_FILE, SCRIPT_FILE } from "./file-names.ts";
+import { mainFile } from "./files.ts";
+import type { LogFiles } from "./local-servers.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
 import type { DiscoveredCluster } from "./read-cluster.ts";
@@ -21,17 +22,23 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
   const rows = files.flatMap(({ path, purpose }) => (purpose === undefined ? [] : [[`  ${path}`, purpose]]));
   const notes = [
     nodesNote(plan),
-    telemetryNote(plan.found),
     teamNote(plan),
     listenNote(plan),
     logNote(plan),
-    BACKUP_NOTE,
+    plan.isWatchOnly ? WATCHED_BACKUP_NOTE : BACKUP_NOTE,
     ...files.map(({ warning }) => warning),
   ];
   const names = plan.people.map(({ name }) => `"${name}"`).join(", ");
+  const additions = files.find(({ path }) => path === ADDITIONS_FILE)?.text.trimEnd();
   const steps = [
     ...(flags.out === "." ? [] : [`Go there: \`cd ${shellWord(flags.out)}\``]),
-    `Read ${SCRIPT_FILE}, then run it as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
+    `Have ${REVIEW_FILE} approved.`,
+    `Run the script as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
+    ...(additions === undefined
+      ? []
+      : [
+          `Follow ${ADDITIONS_FILE}, printed above.${plan.newAuditDevice === undefined ? "" : " Do that before you start sealwatch, because enabling an audit device pages."}`,
+        ]),
     ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
     ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
     "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
@@ -41,6 +48,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
     "Nothing was changed in Vault, and your token was not saved. Written:",
     ...table([...rows, ["  secrets/", `keys, and a personal token for each approver: ${names}`]]),
     ...notes.flatMap((note) => (note === undefined ? [] : ["", note])),
+    ...(additions === undefined ? [] : ["", ...additions.split("\n")]),
     "",
     "Next:",
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
@@ -49,6 +57,8 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
 
 const BACKUP_NOTE =
   "Backups are not watched, and runbooks cannot save snapshots, until you add a directory or a bucket to clusters[].backups.";
+
+const WATCHED_BACKUP_NOTE = "Backups are not watched until you add a directory or a bucket to clusters[].backups.";
 
 const SLACK_STEP = `Create a Slack app from ${MANIFEST_FILE}, and invite it to the channel. Paste its tokens into secrets/${SECRETS.slackApp} and secrets/${SECRETS.slackBot}.`;
 
@@ -93,30 +103,26 @@ function nodesNote({ nodes, pods, helm, found: { size } }: Plan): string | undef
   return `The cluster has ${size} nodes, and the configuration only ${nodes.length}. The others are down, or cannot be reached from here at the addresses that they advertise. Add them under \`nodes\`.`;
 }
 
-function telemetryNote({ telemetry }: DiscoveredCluster): string | undefined {
-  if (telemetry === "on") return undefined;
-  const fix = `add this to each node's configuration and restart one node at a time: \`${TELEMETRY_STANZA}\``;
-  return telemetry === "off"
-    ? `Telemetry is off, so Vault's own metrics are missing, and the alerts on leases and latency cannot fire. Seals, quorum and leader are watched anyway. To turn it on, ${fix}`
-    : `This node did not report whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
-}
-
 function logNote(plan: Plan): string {
-  const { logShipper, pods, nodes, externalUrl } = plan;
+  const { logShipper, pods, nodes, externalUrl, found, newAuditDevice } = plan;
   if (logShipper !== undefined)
-    return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}. Let it read the audit log at ${shippedAuditFile(plan.found)}, or correct that path.`;
+    return `Add each file in logs/ to ${logShipper} on its node. It holds a token, and must reach sealwatch at ${externalUrl}. It reads the audit log at ${shippedAuditFile(plan)}.`;
   const lacks = (key: keyof LogFiles): boolean =>
     pods === undefined && nodes.some((node) => withLogFile(node, plan)[key] === undefined);
   if (lacks("log"))
     return "Failures are shown without Vault's own error until you connect each node's logs: set nodes[].log and nodes[].auditLog, or use --log-shipper.";
   if (lacks("auditLog"))
     return "The server logs are connected. To have failing callers named, enable a file audit device and set nodes[].auditLog.";
-  if (pods !== undefined && plan.found.auditPath !== "stdout")
-    return "The pods' logs are connected. Failing callers are named only with an audit device that has file_path=stdout, or with --log-shipper.";
-  return "The server logs and audit logs are connected; `sealwatch doctor` checks that they can be read.";
+  if (pods !== undefined && found.audit === undefined)
+    return "The pods' logs are connected. Failing callers are named only with an audit device that has file_path=stdout.";
+  return newAuditDevice === undefined
+    ? "The server logs and audit logs are connected; `sealwatch doctor` checks that they can be read."
+    : `The server logs are connected, and so are the audit logs once you have applied ${ADDITIONS_FILE}.`;
 }
 
-function teamNote({ people }: Plan): string | undefined {
+function teamNote({ people, isWatchOnly }: Plan): string | undefined {
+  if (isWatchOnly)
+    return "sealwatch only watches. When a runbook reaches a change, it shows the command after the approval, and a person runs it.";
   if (people.length === 1)
     return "With one approver, no one checks your changes: break-glass is on. Add a second soon.";
   return people.length === 2 ? "With two approvers, a destructive call such as a seal needs both of you." : undefined;

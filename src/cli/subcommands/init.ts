@@ -4,7 +4,8 @@ import { allFindings, loadImplicitConfig } from "../../config/load.ts";
 import { Config } from "../../config/schema.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
 import { configurationOf } from "../init/configuration.ts";
-import { filesOf, mainFile, SCRIPT_FILE } from "../init/files.ts";
+import { SCRIPT_FILE } from "../init/file-names.ts";
+import { filesOf, mainFile } from "../init/files.ts";
 import { makePlan, type Plan } from "../init/plan.ts";
 import { ask, type InitFlags } from "../init/questions.ts";
 import { readCluster } from "../init/read-cluster.ts";
@@ -41,7 +42,7 @@ async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   if (signal.aborted) throw refusal("stopped; nothing was written");
   for (const mistake of mistakes) io.err(`sealwatch init: ${mistake}`);
   if (mistakes.length > 0) return EXIT.badInput;
-  const plan = { ...makePlan(found, answers, flags.alertmanagerConfig !== undefined), logShipper: flags.logShipper };
+  const plan = makePlan(found, answers, flags.alertmanagerConfig !== undefined);
   const files = await filesOf(plan, await addRunbooks(io, { file: mainFile(flags), config: checked(plan) }), flags);
   await writeNewFiles(flags.out, files);
   for (const line of summary(plan, files, flags)) io.out(line);

@@ -4,8 +4,11 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
 import { parse, parseAllDocuments } from "yaml";
-import { helmValuesText } from "../../../src/cli/init/configuration.ts";
+import { loadRunbooks } from "../../../src/app/load-settings.ts";
+import { configurationOf, helmValuesText } from "../../../src/cli/init/configuration.ts";
+import { filesOf } from "../../../src/cli/init/files.ts";
 import { makePlan } from "../../../src/cli/init/plan.ts";
+import { Config } from "../../../src/config/schema.ts";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { render } from "../../system/helm/render.ts";
 import { helm } from "../../system/helm/helm.ts";
@@ -159,7 +162,7 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
 
   it("discovers the pods of the official chart, with a Role in their namespace", async () => {
     const pods = { statefulSet: "vault", namespace: undefined, isPlainHttp: false };
-    const cluster = { product: "vault", version: "", clusterId: "", clusterName: "prod", telemetry: "on" } as const;
+    const cluster = { product: "vault", version: "", clusterId: "", clusterName: "prod" } as const;
     const answers = { helm: "watch", image: "sealwatch", podNamespace: "ops", approver: ["alice", "bob"] };
     const plan = makePlan({ ...cluster, tls: {}, nodes: [], size: 3, pods }, answers, false);
 
@@ -172,4 +175,36 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
     const roles = (await render(values)).of("Role");
     expect(new Set(roles.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["ops"]));
   });
+
+  it.each([false, true])(
+    "reviews the alerts and Roles that the chart renders, with watchOnly: %s",
+    async (watchOnly) => {
+      const pods = { statefulSet: "vault", namespace: "ops", isPlainHttp: false };
+      const telemetry = { state: "on", hasClusterName: true };
+      const found = { product: "vault", version: "", clusterId: "", clusterName: "prod", tls: {}, nodes: [], size: 3 };
+      const flags = { helm: "watch", image: "sealwatch", approver: ["alice", "bob"], out: ".", watchOnly };
+      const plan = makePlan({ ...found, pods, telemetry }, flags, false);
+      const config = Config.parse(configurationOf(plan));
+
+      const [review, values] = await filesOf(plan, { config, ...(await loadRunbooks({ config })) }, flags);
+
+      const chart = await render(parse(values.text));
+      const rules = chart.of("PrometheusRule").flatMap(({ spec }) => spec.groups.flatMap((group) => group.rules));
+      expect(review.text.match(/(?<=^\| `)(?:Vault|Sealwatch)\w+/gmu)).toEqual(
+        rules
+          .flatMap(({ alert, labels }): string[] => (labels.severity === "critical" ? [alert] : []))
+          .sort((left, right) => (left < right ? -1 : 1)),
+      );
+      const granted = [...chart.of("Role"), ...chart.of("ClusterRole")]
+        .flatMap((role) => role.rules)
+        .flatMap(({ verbs, resources: [resource] }) =>
+          verbs.map((verb) => (["get", "list", "watch"].includes(verb) ? resource : `${verb} ${resource}`)),
+        );
+      const listed = /^## Its rights in Kubernetes.*?(^- .*?)^## /msu
+        .exec(review.text)?.[1]
+        .match(/(?<=`)\w[^`]*(?=`)/gu);
+      expect(new Set(listed)).toEqual(new Set(granted));
+      expect(granted.some((grant) => grant.includes(" "))).toBe(!watchOnly);
+    },
+  );
 });

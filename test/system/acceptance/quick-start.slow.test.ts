@@ -1,32 +1,20 @@
-import {
-  appendFile,
-  chmod,
-  chown,
-  copyFile,
-  mkdir,
-  readdir,
-  readFile,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from "node:fs/promises";
+import { chmod, chown, copyFile, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, it, jest } from "@jest/globals";
 import { terminalUser } from "../../../src/app/system.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
-import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { cacheFirstSuccess } from "../../../src/lib/cache.ts";
-import { blocks, shellLines } from "../repository/markdown-commands.ts";
+import { shellLines } from "../repository/markdown-commands.ts";
 import { QUICK_START } from "../repository/who-runs.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { applyAdditions } from "./apply-additions.ts";
 import { runLine, startLine, type Account } from "./quick-start-shell.ts";
 import { copyCheckout } from "./reader-shell.ts";
 
@@ -104,7 +92,6 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const audit = product === "vault" ? AUDIT_DEVICES.slice(0, 1) : [];
     const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, audit }));
     const { you, bob } = await openShells(await publicDirectory(stack), cluster, prefix);
-    const active = await cluster.activeNode();
     const vault = async (path: string) => (await cluster.call(await cluster.activeNode(), "GET", path)).body;
     const listed = async (path: string) =>
       ((await vault(`${path}?list=true`)) as { data: { keys: string[] } }).data.keys;
@@ -115,8 +102,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
       line
         .replaceAll("127.0.0.1:9410", `${own}`)
         .replaceAll("127.0.0.1:9090", `${prometheus}`)
-        .replaceAll("127.0.0.1:9093", `${alertmanager}`)
-        .replace("node=vault-0", `node=${active.name}`),
+        .replaceAll("127.0.0.1:9093", `${alertmanager}`),
     );
     const next = (start: string): string => {
       expect(lines[0]?.slice(0, start.length)).toBe(start);
@@ -135,14 +121,14 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const status = await runLine(next("sealwatch status"), you);
     expect(status.match(/^ {2}\S+ +(?:active|standby) /gmu)).toHaveLength(3);
 
-    const changing = `sealwatch run move-leader node=${active.name}`;
+    const changing = `sealwatch run move-leader node=${(await cluster.activeNode()).name}`;
     await expect(runLine(changing, you)).rejects.toThrow("needs a configuration");
     expect(await runLine("sealwatch doctor", you)).toContain("no runbook can change anything");
 
     const before = [await listed("sys/policies/acl"), await listed("auth/token/accessors")];
     const result = await runLine(next("sealwatch init"), you);
     expect(result).toContain("telemetry {");
-    expect(result.includes("nodes[].auditLog")).toBe(audit.length === 0);
+    expect(result.includes("sealwatch-audit.log")).toBe(audit.length === 0);
     expect([await listed("sys/policies/acl"), await listed("auth/token/accessors")]).toEqual(before);
 
     const setup = next("sh vault-setup.sh");
@@ -162,6 +148,9 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
       expect(result + printed).not.toContain(text.trim());
     }
 
+    await applyAdditions(result, cluster, you);
+    const active = await cluster.activeNode();
+
     await startServer("sealwatch serve", own);
     await startServer("prometheus", prometheus);
     await startServer("alertmanager", alertmanager);
@@ -176,12 +165,11 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const doctor = await runLine(next("sealwatch doctor"), you);
     expect(doctor).toContain("a token was minted and revoked for each");
     expect(doctor).toContain("it went through Alertmanager to sealwatch, and resolved");
-    expect(doctor).toMatch(/WARNING +telemetry/u);
     expect(doctor).toContain("read from its file");
-    expect(doctor).toContain(audit.length > 0 ? "the last record from its file" : "no record arrives");
-    expect(doctor).not.toMatch(/WARNING +(?:logs|audit-log)\b/u);
+    expect(doctor).toContain("the last record from its file");
+    expect(doctor).not.toMatch(/WARNING +(?:telemetry|logs|audit-log)\b/u);
 
-    const run = stack.use(startLine(next("sealwatch run move-leader"), you));
+    const run = stack.use(startLine(next("sealwatch run move-leader").replace("vault-0", active.name), you));
     const runId = await waitFor(
       "the gate",
       async () => /(?<=sealwatch approve )run-\w+/u.exec(run.said())?.[0],
@@ -204,15 +192,6 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     expect(record).toContain("the token of this call was revoked");
     expect(lines).toEqual([]);
 
-    // The page's advice on telemetry is all that Vault's own metrics need.
-    const stanza = blocks.find(({ file, language }) => file === QUICK_START && language === "hcl")?.block ?? "";
-    expect(await query("vault_runtime_num_goroutines")).toEqual([]);
-    for (const node of cluster.nodes) {
-      await appendFile(configFile(node.directory), stanza);
-      await node.kill("SIGTERM");
-      await node.start();
-      await node.unseal();
-    }
     const native = 'vault_runtime_num_goroutines{vault_cluster="prod"}';
     await waitFor("Vault's own metrics", async () => (await query(native)).length > 0 || undefined, SLOWLY);
     const tokens = await listed("auth/token/accessors");

@@ -55,8 +55,8 @@ for (const product of ["vault", "openbao"] as const) {
         token: { env: "TOKEN" },
         tls: { caFile: fixture.cluster.caFile },
       });
-      const { logFiles } = await readCluster(entry, { TOKEN: fixture.cluster.rootToken });
-      expect(logFiles?.get(name)?.auditLog).toEqual({ file });
+      const { localServers } = await readCluster(entry, { TOKEN: fixture.cluster.rootToken });
+      expect(localServers?.get(name)?.files.auditLog).toEqual({ file });
 
       await expectSource(fixture, "its file");
       await rename(file, `${file}.1`);

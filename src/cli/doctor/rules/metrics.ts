@@ -1,6 +1,7 @@
 import type { NativeSample } from "../../../diagnosis/reads.ts";
 import { formatDuration } from "../../../lib/duration.ts";
 import { isTimeout, type FailureReason } from "../../../lib/failure.ts";
+import { RETENTION_SETTING, TELEMETRY_STANZA, USAGE_PERIOD_MS, whyRetentionMisleads } from "../../telemetry-advice.ts";
 import { notChecked, ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, USAGE_GAUGES, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { reportProblems, type Rule } from "../rule.ts";
@@ -61,13 +62,6 @@ function evaluateStandby({ probe: { node, state }, tokenMetrics, openMetrics }: 
   return [warning("standbys of this product do not serve their own metrics to a token", fix, node.name)];
 }
 
-/** Our recommendation. The 30 s in both products' documentation drops metrics that are rarely written. */
-const STANZA = 'telemetry { prometheus_retention_time = "24h" disable_hostname = true }';
-
-/** With a longer retention, a former leader keeps showing its old values for days. */
-const LONGEST_RETENTION_MS = 48 * 3_600_000;
-const USAGE_PERIOD_MS = 600_000;
-
 /** Usage gauges appear shortly after the first period ends; two periods leave a margin. */
 const USAGE_AFTER_MS = 2 * USAGE_PERIOD_MS;
 
@@ -102,31 +96,13 @@ function metricsOf({ tokenMetrics, openMetrics }: NodeExam): readonly NativeSamp
 
 function evaluateStanza({ probe, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
   if (![tokenMetrics, openMetrics].some((outcome) => failureOf(outcome)?.reason === "disabled")) return [];
-  const fix = `add to its configuration: ${STANZA}`;
+  const fix = `add to its configuration: ${TELEMETRY_STANZA}`;
   return [warning("it has no metrics of its own: Prometheus is off", fix, probe.node.name)];
 }
 
 function evaluateRetention({ token }: ClusterExam): readonly Verdict[] {
-  const settings = valueOf(token?.settings);
-  const retention = settings?.prometheusRetentionMs;
-  const period = settings?.usageGaugePeriodMs ?? USAGE_PERIOD_MS;
-  if (retention === undefined || retention === 0) return [];
-  const said = `prometheus_retention_time is ${formatDuration(retention)}`;
-  if (retention < 2 * period)
-    return [
-      warning(
-        `${said}: gauges that are written every ${formatDuration(period)} come and go`,
-        `prometheus_retention_time = "24h"`,
-      ),
-    ];
-  if (retention > LONGEST_RETENTION_MS)
-    return [
-      warning(
-        `${said}: a former leader keeps showing its old values for that long`,
-        `prometheus_retention_time = "24h"`,
-      ),
-    ];
-  return [];
+  const why = whyRetentionMisleads(valueOf(token?.settings));
+  return why === undefined ? [] : [warning(why, RETENTION_SETTING)];
 }
 
 /**

@@ -1,7 +1,8 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
-import { findLogFiles, readAuditPath } from "../../../src/cli/init/log-files.ts";
+import { readAuditDevices } from "../../../src/cli/init/audit-device.ts";
+import { findLocalServers } from "../../../src/cli/init/local-servers.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 const NODES = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
@@ -40,11 +41,11 @@ it.each([
   await symlink(directory.path, at("proc/7/cwd"));
   await symlink(at(stderr), at("proc/7/fd/2"));
 
-  const found = (await findLogFiles(NODES, "audit.log", at("proc"))).get("vault-0");
+  const found = (await findLocalServers(NODES, "audit.log", at("proc"))).get("vault-0")?.files;
   expect(found?.log?.file).toBe(expected && at(expected));
   expect(found?.auditLog.file).toBe(found && at("audit.log"));
   const auditFileOf = async (path: string) =>
-    (await findLogFiles(NODES, path, at("proc"))).get("vault-0")?.auditLog?.file;
+    (await findLocalServers(NODES, path, at("proc"))).get("vault-0")?.files.auditLog?.file;
   expect(await auditFileOf("not-yet.log")).toBe(found && at("not-yet.log"));
   expect([await auditFileOf("no-folder/audit.log"), await auditFileOf("etc")]).toEqual([undefined, undefined]);
 });
@@ -59,5 +60,5 @@ it.each([
 ])("chooses among the audit devices %j", async (devices, expected) => {
   const data = Object.fromEntries(devices.map((options, index) => [index, { type: "file", options }]));
 
-  expect(await readAuditPath({ read: async ({ response }) => response.parse({ data }) })).toBe(expected);
+  expect((await readAuditDevices({ read: async ({ response }) => response.parse({ data }) }))?.path).toBe(expected);
 });

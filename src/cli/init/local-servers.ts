@@ -1,54 +1,41 @@
-import { readdir, readFile, readlink, stat } from "node:fs/promises";
+import { constants, readdir, readFile, readlink, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { z } from "zod";
 import { hclTokens, unquote } from "../../lib/hcl.ts";
-import { sysAudit } from "../../vault/endpoints/audit.ts";
-import type { VaultNode } from "../../vault/node.ts";
 
 type Node = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
 
 /** The keys of a node's entry in the configuration. */
 export type LogFiles = Partial<Record<"log" | "auditLog", { readonly file: string }>>;
 
-type LocalServer = { readonly setting: (key: string) => string | undefined; readonly files: LogFiles };
+/** A node that runs on this host. */
+export type LocalServer = {
+  /** Its working directory. */
+  readonly folder: string;
+  readonly uid: number;
+  readonly files: LogFiles;
+  /** Other users may not read its server log. */
+  readonly isLogPrivate: boolean;
+  /** The first value of this key in its configuration. */
+  readonly setting: (key: string) => string | undefined;
+  readonly mentions: (word: string) => boolean;
+};
 
-const Devices = z.object({
-  data: z.record(z.string(), z.object({ type: z.string(), options: z.record(z.string(), z.string()).nullish() })),
-});
-
-/** The `file_path` of a device that writes every request as JSON, with hashed secrets. A file is preferred to stdout. */
-export async function readAuditPath(entry: Pick<VaultNode, "read">): Promise<string | undefined> {
-  const { path: devicesPath, token } = sysAudit;
-  const devices = await entry
-    .read({ path: devicesPath, token, response: Devices }, { timeoutMs: 5000 })
-    .catch(() => undefined);
-  const paths = Object.values(devices?.data ?? {})
-    .flatMap(({ type, options }) => (type === "file" && options ? [options] : []))
-    .filter(
-      ({ format, filter, fallback, log_raw }) =>
-        format !== "jsonx" && !filter && ![fallback, log_raw].some((flag = "") => /^[1t]/iu.test(flag)),
-    )
-    .map(({ path = "", file_path = path }) => file_path.replace(/^(?:\/dev\/)?stdout$/iu, "stdout"))
-    .filter((path) => !/^(?:discard$|\/dev\/|$)/iu.test(path));
-  return paths.find((path) => path !== "stdout") ?? paths[0];
-}
-
-/**
- * The log files of the nodes that run on this host, by node. It looks at the processes that this user may inspect, so it
- * finds nothing off Linux.
- */
-export async function findLogFiles(
+/** By node. It looks at the processes that this user may inspect, so it finds nothing off Linux. */
+export async function findLocalServers(
   nodes: readonly Node[],
   auditPath: string | undefined,
   proc = "/proc",
-): Promise<ReadonlyMap<string, LogFiles>> {
+): Promise<ReadonlyMap<string, LocalServer>> {
   const pids = (await readdir(proc).catch(() => [])).filter((name) => /^\d+$/u.test(name));
-  const found = new Map<string, LogFiles>();
+  const found = new Map<string, LocalServer>();
   for (const pid of pids) {
-    const { setting, files } = (await readServer(join(proc, pid), auditPath).catch(() => undefined)) ?? {};
+    const server = await readServer(join(proc, pid), auditPath).catch(() => undefined);
+    if (server === undefined) continue;
     // A raft id is no proof: another cluster on this host may use the same.
-    const node = nodes.find(({ address }) => URL.parse(setting?.("api_addr") ?? "")?.host === new URL(address).host);
-    if (node !== undefined && files !== undefined) found.set(node.name, files);
+    const node = nodes.find(
+      ({ address }) => URL.parse(server.setting("api_addr") ?? "")?.host === new URL(address).host,
+    );
+    if (node !== undefined) found.set(node.name, server);
   }
   return found;
 }
@@ -70,7 +57,14 @@ async function readServer(process: string, auditPath: string | undefined): Promi
     auditPath === "stdout"
       ? await firstFile(folder, [await readlink(join(process, "fd/1"))])
       : await auditFile(folder, auditPath);
-  return { setting, files: { ...(log && { log }), ...(auditLog && { auditLog }) } };
+  return {
+    folder,
+    uid: (await stat(process)).uid,
+    files: { ...(log && { log }), ...(auditLog && { auditLog }) },
+    isLogPrivate: log !== undefined && ((await stat(log.file)).mode & constants.S_IROTH) === 0,
+    setting,
+    mentions: (word) => tokens.includes(word),
+  };
 }
 
 /** A Vault node creates the file only when it first becomes active. */

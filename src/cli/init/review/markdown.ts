@@ -1,0 +1,16 @@
+/** Any text as a code span, in which it cannot become markup or end a table's cell. */
+export function code(text: string): string {
+  return `\`${text.replaceAll(/[`|\p{Cc}]/gu, "?")}\``;
+}
+
+export function codes(texts: Iterable<string>): string {
+  return [...texts].map((text) => code(text)).join(", ");
+}
+
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+export function bullets(items: readonly string[]): string {
+  return items.map((item) => `- ${item}`).join("\n");
+}
