@@ -37,9 +37,16 @@ export function causeOf({ cause, to }: RecordedProblem): LogText | undefined {
   return cause === undefined || to === undefined ? cause : pastQuote(cause);
 }
 
-/** The one that lasts, or else the longest. An election is no outage. */
-function worstOutage({ conditions }: ClusterRecord, hasPassed: HasPassed): Period | undefined {
-  const outages = conditions.filter((each) => each.condition === "Down" && isLasting(each, hasPassed));
+/** Every election passes through these. */
+const ELECTION_PROBLEMS: ReadonlySet<string> = new Set(["no-leader", "hanging-takeover"]);
+
+/** The one that lasts, or else the longest. A brief one counts only if it was more than an election. */
+function worstOutage({ conditions, problems }: ClusterRecord, hasPassed: HasPassed): Period | undefined {
+  const faults = problems.filter(({ name }) => isOutageProblem(name) && !ELECTION_PROBLEMS.has(name));
+  const outages = conditions.filter(
+    (each) =>
+      each.condition === "Down" && (isLasting(each, hasPassed) || faults.some((fault) => overlaps(fault, each))),
+  );
   return best(outages, (each) => [endOf(each) - each.from]);
 }
 

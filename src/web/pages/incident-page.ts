@@ -87,9 +87,11 @@ function statusSection(incident: IncidentDetails, { now }: Reader): Html {
 
 /** Each has its own cause: an incident can have several faults. */
 function problemSection({ problems, startedAt, cause }: IncidentDetails): Html | false {
+  const isNewCause = (problem: ProblemPeriod): boolean =>
+    problem.cause !== cause && problems.find((each) => each.cause === problem.cause) === problem;
   const row = (problem: ProblemPeriod): Html =>
     html`<li><div class="row"><span class="grow">${logText(describeWithReason(problem))}</span>${signChip(problem, problem.isUnchecked === true ? "may have ended" : "now")}</div>
-      <div class="soft">${periodText(problem, startedAt)}</div>${problem.cause !== undefined && problem.cause !== cause && html`<p class="quote">${logText(problem.cause)}</p>`}</li>`;
+      <div class="soft">${periodText(problem, startedAt)}</div>${problem.cause !== undefined && isNewCause(problem) && html`<p class="quote">${logText(problem.cause)}</p>`}</li>`;
   return problems.length > 0 && signSection("Problems", problems, row);
 }
 

@@ -31,6 +31,18 @@ describe("an incident's title", () => {
     expect(await prod.list()).toMatchObject([{ cause: expect.stringContaining("lock memory") }]);
   });
 
+  it.each([
+    ["a lost quorum", DOWN, /^prod was Down: /u],
+    ["an election", { nodes: { "vault-0": { state: "standby" } }, leader: "" }, /^vault-2 of prod was sealed/u],
+  ])("tells what a brief outage was: %s", async (_case, sketch, title) => {
+    using prod = watchCluster();
+    await prod.stay(SEALED, MINUTE);
+    await prod.stay(sketch, POLL);
+    await prod.stay(HEALTHY, MINUTE);
+
+    expect(await prod.list()).toMatchObject([{ worst: "Down", title: expect.stringMatching(title) }]);
+  });
+
   it("keeps the cause while the repaired node is still sealed", async () => {
     using prod = watchCluster();
     await prod.stay({ ...STOPPED, logs: exited(prod) }, MINUTE);
