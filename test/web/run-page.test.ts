@@ -151,8 +151,8 @@ describe("the charts", () => {
 
   it("show the failure tolerance and the lag only if they were not as usual during the run", () => {
     expect(titles(manual)).toEqual([[], []]);
-    expect(titles(manual, [vital("margin", 1, 1, 0, 0), vital("lag", 0, 0, 0, 900)])).toEqual([["margin", "lag"], []]);
-    expect(titles(manual, [vital("margin", 1, 0, 1, 1), vital("lag", 0, 900, 0, 0)])).toEqual([[], []]);
+    expect(titles(manual, [vital("margin", 1, 1, 0, 0), vital("lag", 0, 0, 0, 9000)])).toEqual([["margin", "lag"], []]);
+    expect(titles(manual, [vital("margin", 1, 0, 1, 1), vital("lag", 0, 9000, 0, 400)])).toEqual([[], []]);
   });
 
   it("show each subject once, and the leases only if they are the cause", () => {

@@ -41,7 +41,7 @@ export function selectCharts(run: AnyRun, vitals: readonly Vital[], now: Timesta
     SUBJECT_OF_UNIT.get(unit) === "leases" && subjects.has("latency") && !subjects.has("leases");
   const charted = new Set(ofSteps.map(({ unit }) => SUBJECT_OF_UNIT.get(unit)));
   const ofCluster = vitals
-    .filter(({ name }) => subjects.has(name) && !charted.has(name))
+    .filter(({ name, points }) => subjects.has(name) && !charted.has(name) && points.length > 1)
     .map((vital) => vitalChart(vital, frameOf(run, now)));
   return { relevant: [...ofSteps.filter((chart) => !isAside(chart)), ...ofCluster], others: ofSteps.filter(isAside) };
 }
@@ -60,7 +60,8 @@ function subjectsOf(run: AnyRun, vitals: readonly Vital[]): ReadonlySet<Subject>
   const measurements = resultsOfChecks(run, ["vault.latency"]);
   const bears: Readonly<Partial<Record<Subject, boolean>>> = {
     margin: Math.min(...valuesOf("margin", 0)) < Math.max(...valuesOf("margin", AROUND_MS)),
-    lag: Math.max(...valuesOf("lag", 0)) > FOLLOWER_LAG.runbook,
+    // This is autopilot's figure, which is a few seconds old. Under load, a healthy standby has hundreds.
+    lag: Math.max(...valuesOf("lag", 0)) > FOLLOWER_LAG.alert,
     latency: measurements.length > 0,
     leases: resultsOfChecks(run, LEASE_CHECKS).length > 0 || measurements.some(({ cause }) => cause === "leases"),
   };

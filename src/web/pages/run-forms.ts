@@ -111,7 +111,7 @@ export function exitForms(run: OpenRun, formContext: FormContext): Html | undefi
     (choices.includes("confirm-manual") || mayReportDone(run)) &&
     form(id, { type: "confirm-manual", step, prompt }, button);
   const leave = leaveForm(run, formContext);
-  return html`${isDecision ? [leave, finish] : [finish, leave]}${optionsForm(run, formContext)}`;
+  return html`<div class="actions">${isDecision ? [leave, finish] : [finish, leave]}${optionsForm(run, formContext)}</div>`;
 }
 
 /** The skip, if it has a label. */
