@@ -70,10 +70,10 @@ describeOnBoth(
       expect(requests?.["last"]).toBeGreaterThan(CALM_MS);
       expect(commits?.["last"]).toBeGreaterThan(SLOW_MS / 2);
       const charts = await waitFor("three charts in the run's thread", async () => {
-        const blocks = slack.messages().map((message) => JSON.stringify(message.blocks));
-        const shown = slack
-          .files()
-          .filter(({ id }) => blocks.some((each) => each.includes(`"slack_file":{"id":"${id}"}`)));
+        const ids = slack
+          .messages()
+          .flatMap(({ blocks = [] }) => blocks.flatMap((block) => block.slack_file?.id ?? []));
+        const shown = ids.flatMap((wanted) => slack.files().filter(({ id }) => id === wanted));
         return shown.length === 3 ? shown : undefined;
       });
       expect(charts.map(({ title }) => title)).toEqual([
