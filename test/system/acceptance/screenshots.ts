@@ -6,22 +6,30 @@ import { PHONE } from "../../web/browser.ts";
 
 const DIRECTORY = process.env["SEALWATCH_SCREENSHOTS"];
 
-const SIZES = { desktop: { width: 1440, height: 900 }, phone: PHONE.viewport };
+const DESKTOP = { width: 1440, height: 900 };
+
+const VARIANTS = [
+  ["desktop-light", DESKTOP, "light"],
+  ["desktop-dark", DESKTOP, "dark"],
+  ["phone-light", PHONE.viewport, "light"],
+  ["phone-dark", PHONE.viewport, "dark"],
+] as const;
 
 /** Saves numbered screens and texts, but only if `SEALWATCH_SCREENSHOTS` names a directory. */
 export function createScreenshots(prefix: string) {
   let count = 0;
   return {
-    /** Leaves the page as wide as a phone. */
+    /** Leaves the page as on a phone at night. */
     take: async (name: string, page: Page, subject?: Locator): Promise<void> => {
       if (DIRECTORY === undefined) return;
       const base = join(DIRECTORY, `${prefix}-${String(++count).padStart(2, "0")}-${name}`);
-      for (const [device, size] of Object.entries(SIZES)) {
+      for (const [variant, size, colorScheme] of VARIANTS) {
         await page.setViewportSize(size);
+        await page.emulateMedia({ colorScheme });
         // The chat replaces its messages at every change, which aborts the scrolling.
         await waitFor(`a screenshot of ${name}`, async () => {
           await subject?.scrollIntoViewIfNeeded();
-          return await page.screenshot({ path: `${base}-${device}.png`, fullPage: true });
+          return await page.screenshot({ path: `${base}-${variant}.png`, fullPage: true });
         });
       }
     },

@@ -15,6 +15,15 @@ const SCRIPTS = {
   systemctl: 'echo "$@"',
 };
 
+/** A new home directory, whose PATH has `sealwatch` and these programs under their names. */
+export async function createAccount(home: string, programs: Readonly<Record<string, string>> = {}): Promise<Account> {
+  await mkdir(home);
+  for (const [name, path] of Object.entries(programs)) await symlink(path, join(home, name));
+  for (const [name, line] of Object.entries(SCRIPTS))
+    await writeFile(join(home, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
+  return { cwd: home, env: { PATH: `${home}:/usr/sbin:/usr/bin:/bin`, HOME: home } };
+}
+
 /**
  * Restarts the drill's sealwatch with the configuration and logins from `init`, but the drill's Slack and people.
  * Returns an administrator's shell, which is logged in and has no `VAULT_ADDR`.
@@ -24,12 +33,11 @@ export async function reconfigureFromInit(
   adjust = (config: { readonly clusters: readonly object[] }): object => config,
 ): Promise<Account> {
   const home = join(directory, "admin");
-  await mkdir(home);
-  await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));
-  for (const [name, line] of Object.entries(SCRIPTS))
-    await writeFile(join(home, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
+  const admin = await createAccount(home, {
+    [cluster.product === "vault" ? "vault" : "bao"]: requireBinary(cluster.product),
+  });
   await writeFile(join(home, ".vault-token"), cluster.rootToken, { mode: 0o600 });
-  const shell = { ...env, PATH: `${home}:/usr/sbin:/usr/bin:/bin`, HOME: home, VAULT_CACERT: cluster.caFile };
+  const shell = { ...env, ...admin.env, VAULT_CACERT: cluster.caFile };
   const startAgain = await stopApp();
   const { listen, slack, access, runbooks } = parse(await readFile(configFile, "utf8"));
   await rm(configFile);
