@@ -4,7 +4,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { INTERVAL_MS } from "../../exporter/cached-watch.ts";
 import type { Side } from "./cost-sides.ts";
 import { processorMs, timed } from "./processes.ts";
-import { median } from "./report.ts";
+import { percentile } from "./report.ts";
 
 const WARM_UP = 2;
 
@@ -47,10 +47,14 @@ export async function takeTurns(
   return rounds.slice(WARM_UP);
 }
 
-/** The median, but the mean of `ownMs`: a full garbage collection doubles every second or third interval. */
+/**
+ * The median, with two exceptions. sealwatch's CPU is the mean, because its garbage collections are its own. Vault's
+ * is the lower quartile: a collection of Vault's costs more than a scrape, and falls into whichever slot comes next.
+ */
 export function figureOf(rounds: readonly Round[], side: Side | undefined, figure: keyof Slot): number {
   const values = rounds.map((round) => round.get(side)?.[figure] ?? Number.NaN);
-  return figure === "ownMs" ? sum(values) / values.length : median(values);
+  if (figure === "ownMs") return sum(values) / values.length;
+  return percentile(values, figure === "vaultMs" ? 0.25 : 0.5);
 }
 
 async function totalsOf(side: Side | undefined): Promise<Pick<Slot, "ownMs" | "connections">> {

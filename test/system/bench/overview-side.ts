@@ -39,7 +39,7 @@ for (let round = 0; round < REFRESHES; round++) {
   const before = process.cpuUsage();
   const page = await (await fetch(server.address)).text();
   const { user, system } = process.cpuUsage(before);
-  if (!page.includes("vault-2 is sealed")) throw new Error(`the overview lists no incident: ${page}`);
+  if (!/vault-2 (?:is|was) sealed/u.test(page)) throw new Error("the overview lists no incident");
   rounds.push((user + system) / 1000);
 }
 process.stdout.write(String(median(rounds)));

@@ -49,7 +49,7 @@ try {
   const [file, release] = [join(directory, "store.db"), join(directory, "release")];
   const store = openSqliteStore({ path: file });
   for (const name of names)
-    for (const [key, value] of toRecords(name, history(), { events: [], nodes: [] }))
+    for (const [key, value] of toRecords(name, history(), { events: [], nodes: [], states: [] }))
       await store.records.put(key, value);
   store.close();
   await extractRelease(RELEASE, release);
