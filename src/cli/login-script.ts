@@ -136,7 +136,7 @@ function roleCommands(
         `${program} policy write ${POLICY_NAMES[each]} - <<'EOF'\n${renderPolicy(policyRules(settings, each))}EOF\n`,
     ),
     ...(part === "operator" ? mintings(settings).map((each) => mintingCommands(each, program)) : []),
-    `${program} write ${path} \\\n  ${fields.join(" \\\n  ")}\n`,
+    `${account === undefined ? "once_loaded " : ""}${program} write ${path} \\\n  ${fields.join(" \\\n  ")}\n`,
     ...secretFilesOf(logins).map((file) => `prepare_login ${path} ${shellWord(role)} ${shellWord(file)}\n`),
   ];
 }
@@ -183,9 +183,18 @@ prepare_auth() {
   echo '{ "user_lockout_config": { "lockout_disable": true } }' | ${program} write "sys/auth/$1/tune" -
 }
 
+# An OpenBao standby answers 404 for a moment while it loads a method that was just enabled or tuned.
+once_loaded() {
+  for _ in 1 2 3 4 5; do
+    "$@" 2>/dev/null && return 0
+    sleep 1
+  done
+  "$@"
+}
+
 # Keeps a secret id that still works. A new one goes straight into a file that only you can read.
 prepare_login() {
-  ${program} write "$1/role-id" role_id="$2"
+  once_loaded ${program} write "$1/role-id" role_id="$2"
   file=${isMovable ? '$(dirname -- "$0")/$3' : "$3"}
   if [ -s "$file" ]; then
     known=$(tr -d '[:space:]' <"$file" | ${program} write -format=json "$1/secret-id/lookup" secret_id=- 2>/dev/null) || true
@@ -194,7 +203,7 @@ prepare_login() {
   umask 077
   mkdir -p -- "$(dirname -- "$file")"
   rm -f -- "$file.new"
-  ${program} write -force -field=secret_id "$1/secret-id" >"$file.new"
+  once_loaded ${program} write -force -field=secret_id "$1/secret-id" >"$file.new"
   mv -- "$file.new" "$file"
 }
 `;

@@ -203,6 +203,27 @@ describe("sealwatch init", () => {
     expect((await fixture.files())["prometheus/prometheus.yml"]).toContain(`${hostname()}:9410`);
   });
 
+  it("writes a script that waits for a standby to load the new auth method", async () => {
+    await using fixture = await startInitFixture();
+    await fixture.init([...TWO, "--watch-only"]);
+    const fake = `#!/bin/sh
+case "$*" in
+  status*) echo '"${fixture.cluster.clusterId}"' ;;
+  *auth/sealwatch/role/*) [ -e "$0.loaded" ] || { touch "$0.loaded"; exit 2; }; rm "$0.loaded"; echo made ;;
+  *) cat >/dev/null ;;
+esac
+`;
+    await writeFile(join(fixture.home, "bao"), fake, { mode: 0o755 });
+    await writeFile(join(fixture.home, "sleep"), "#!/bin/sh\n", { mode: 0o755 });
+
+    await promisify(execFile)("sh", ["-c", "sh vault-setup.sh </dev/null"], {
+      cwd: fixture.out,
+      env: { PATH: `${fixture.home}:/usr/bin:/bin` },
+    });
+
+    expect((await fixture.files())["secrets/sealwatch.secret-id"]).toBe("made\n");
+  });
+
   it("keeps foreign names as text, in YAML 1.1 and 1.2 and in the script", async () => {
     const names = ["no", "010", "a: b # c\n- d"];
     const people = ["$(touch pwned)", "O'Brien", "../../x", "null", "李"];
