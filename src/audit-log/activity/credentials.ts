@@ -171,12 +171,19 @@ export class Credentials {
   }
 
   #addGranted(
-    { response }: AuditEntry,
+    { request: logged, response }: AuditEntry,
     request: AuditedRequest,
     fields: FieldDigests,
     token: Credential | undefined,
   ): Credential | undefined {
-    if (response?.auth) return this.#addToken(response.auth, request, fields.has("no_parent") ? undefined : token);
+    if (response?.auth) {
+      const granted = this.#addToken(response.auth, request, fields.has("no_parent") ? undefined : token);
+      const form = response.auth.client_token;
+      // A token that is refused from its first request on is known only by this form. But if a login was sent with a
+      // token, OpenBao logs that one here.
+      if (form !== undefined && form !== logged?.client_token) this.#known.set(digestOf(form), granted);
+      return granted;
+    }
     if (response?.secret?.lease_id) return this.#addLease(response.secret.lease_id, request, fields, token);
     const isSecretId = request.mountType === "approle" && request.path.endsWith("secret-id");
     return isSecretId ? this.#addSecretId(response?.data, request) : undefined;
@@ -200,8 +207,6 @@ export class Credentials {
 
   #addToken(auth: EntryAuth, { at, path }: AuditedRequest, by: Credential | undefined): Credential {
     const token = this.#token(auth, at);
-    // A token that is refused from its first request on is known only by this form.
-    if (auth.client_token !== undefined) this.#known.set(digestOf(auth.client_token), token);
     if (token.policies.length === 0) token.policies = policiesOf(auth);
     token.expiresAt = Math.max(token.expiresAt, after(at, auth.token_ttl));
     if (!path.startsWith("auth/token/renew")) token.origin = path;
