@@ -42,7 +42,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
     ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
     ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
     "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
-    `They sign in with it at ${plan.externalUrl}, or in a terminal: \`sealwatch runs --server ${shellWord(plan.externalUrl)} --id-token-file NAME.token\``,
+    `They sign in with it at ${plan.externalUrl}, or in a terminal: \`sealwatch status --server ${shellWord(plan.externalUrl)} --id-token-file NAME.token\``,
   ];
   return [
     "Nothing was changed in Vault, and your token was not saved. Written:",
