@@ -1,5 +1,5 @@
 import type * as Prometheus from "prom-client";
-import type { ExposedFamily, Sample } from "../lib/metrics/family.ts";
+import type { ExposedFamily } from "../lib/metrics/family.ts";
 
 /** Prometheus' text format 0.0.4, or OpenMetrics 1.0. */
 export type PageFormat = "text" | "openmetrics";
@@ -13,53 +13,22 @@ export const CONTENT_TYPES: Readonly<Record<PageFormat, string>> = {
 export const PAGE_END: Readonly<Record<PageFormat, string>> = { text: "", openmetrics: "# EOF\n" };
 
 /**
- * Writes families, without the page's end marker. Only these are written, so no series outlives the scrape that found
- * it. Families without samples are left out instead of showing 0. Throws for an invalid name.
+ * Writes families, without the page's end marker. Each page has a registry of its own, so no series outlives the scrape
+ * that found it. Families without samples are left out instead of showing 0. Throws for an invalid name.
  */
-export type Expose = (families: readonly ExposedFamily[], format?: PageFormat) => Promise<string>;
-
-export const expose: Expose = async (families, format) => await createExpose()(families, format);
-
-type WrittenFamily = { readonly family: ExposedFamily; readonly format: PageFormat; readonly text: string };
-
-/** For a page that is written again and again. Most families do not change, and keep their text of the last page. */
-export function createExpose(): Expose {
-  let last = new Map<string, WrittenFamily>();
-  return async (families, format = "text") => {
-    const prometheus = await import("prom-client");
-    const page = new Map<string, WrittenFamily>();
-    for (const family of families.filter(({ samples }) => samples.length > 0)) {
-      if (page.has(family.name)) throw new Error(`cannot write the family ${family.name} twice on one page`);
-      const known = last.get(family.name);
-      const isSame = known?.format === format && isSameFamily(known.family, family);
-      page.set(family.name, isSame ? known : { family, format, text: await writeFamily(prometheus, family, format) });
-    }
-    last = page;
-    return Array.from(page.values(), ({ text }) => text).join(format === "text" ? "\n" : "");
-  };
-}
-
-function isSameFamily(before: ExposedFamily, { help, type, samples }: ExposedFamily): boolean {
-  if (before.help !== help || before.type !== type || before.samples.length !== samples.length) return false;
-  return samples.every(({ name, value, labels }, index) => {
-    const known = before.samples[index];
-    return known?.value === value && known.name === name && isSameLabels(known.labels, labels);
-  });
-}
-
-function isSameLabels(before: Sample["labels"] = {}, now: Sample["labels"] = {}): boolean {
-  const names = Object.keys(now);
-  return names.length === Object.keys(before).length && names.every((name) => before[name] === now[name]);
-}
-
-async function writeFamily(prometheus: typeof Prometheus, family: ExposedFamily, format: PageFormat): Promise<string> {
+export async function expose(families: readonly ExposedFamily[], format: PageFormat = "text"): Promise<string> {
+  const shown = families.filter(({ samples }) => samples.length > 0);
+  if (shown.length === 0) return "";
+  const prometheus = await import("prom-client");
   const registry = new prometheus.Registry<Prometheus.RegistryContentType>();
   if (format === "openmetrics") registry.setContentType(prometheus.Registry.OPENMETRICS_CONTENT_TYPE);
-  // OpenMetrics wants a quote in a help text escaped, and prom-client does not do that.
-  const help = format === "openmetrics" ? family.help.replaceAll('"', "'") : family.help;
-  registry.registerMetric(metricOf(prometheus, { ...family, help }));
-  const text = await registry.metrics();
-  return text.slice(0, text.length - PAGE_END[format].length);
+  for (const family of shown) {
+    // OpenMetrics wants a quote in a help text escaped, and prom-client does not do that.
+    const help = format === "openmetrics" ? family.help.replaceAll('"', "'") : family.help;
+    registry.registerMetric(metricOf(prometheus, { ...family, help }));
+  }
+  const page = await registry.metrics();
+  return page.slice(0, page.length - PAGE_END[format].length);
 }
 
 /** If a bug produces a series twice, the last one counts: Prometheus would drop either of the two. */

@@ -7,7 +7,7 @@ import { toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { debugText } from "./debug-page.ts";
-import { chooseFormat, CONTENT_TYPES, createExpose, expose, PAGE_END, type Expose, type PageFormat } from "./expose.ts";
+import { chooseFormat, CONTENT_TYPES, expose, PAGE_END, type PageFormat } from "./expose.ts";
 import { DEFAULT_MODULE, type ExporterSetup, type ScrapeTimeouts } from "./modules.ts";
 import { createRulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory } from "./probe-history.ts";
@@ -29,12 +29,7 @@ export type MetricsRouterOptions = {
   readonly deadline?: (milliseconds: number, ended: AbortSignal) => AbortSignal;
 };
 
-type Scraper = Required<MetricsRouterOptions> &
-  ScrapeState & {
-    readonly limiter: Limiter;
-    /** For the two parts of `/metrics`. */
-    readonly writers: Readonly<Record<"clusters" | "self", Expose>>;
-  };
+type Scraper = Required<MetricsRouterOptions> & ScrapeState & { readonly limiter: Limiter };
 
 type Exchange = { readonly request: Request; readonly response: Response };
 
@@ -66,7 +61,6 @@ export function createMetricsRouter(options: MetricsRouterOptions): Router {
     rules: createRulesCache(),
     logFailures: createFailureLog(logger),
     limiter: createLimiter(),
-    writers: { clusters: createExpose(), self: createExpose() },
   };
   const router = Router();
   router.get("/metrics", (request, response) => {
@@ -133,11 +127,9 @@ async function sendMetrics(
 
   const { native, nativeFamilies, scraped } = scrape(probeRequest, deadlineOf(scraper, response, timeoutMs), scraper);
   const ours = scraped.then(async (found) => {
-    const families = found?.families ?? [];
     // The process' own metrics belong on `/metrics`, not on the page of every target.
-    if (probeRequest.target.name !== ALL) return await expose(families, format);
-    const { writers, self } = scraper;
-    return (await writers.clusters(families, format)) + (await writers.self(await self.families(), format));
+    const self = probeRequest.target.name === ALL ? await scraper.self.families() : [];
+    return (await expose(found?.families ?? [], format)) + (await expose(self, format));
   });
   if (native === undefined) {
     const page = await ours;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { createExpose, expose } from "../../src/exporter/expose.ts";
+import { expose } from "../../src/exporter/expose.ts";
 import type { Family } from "../../src/exporter/collector.ts";
 
 const family = (facts: Partial<Family>): Family => ({
@@ -54,34 +54,5 @@ sealwatch_something{a="b"} 100000003
     await expose([family({ samples: [{ labels: { vault_node: "gone" }, value: 1 }] })]);
 
     expect(await expose([family({ samples: [{ labels: { vault_node: "here" }, value: 1 }] })])).not.toContain("gone");
-  });
-});
-
-describe("a page that is written again", () => {
-  const sample = { labels: { a: "1" }, value: 1 };
-  const first = family({ samples: [sample] });
-
-  it.each<[string, Partial<Family>]>([
-    ["nothing", {}],
-    ["a value", { samples: [{ ...sample, value: 2 }] }],
-    ["a label's value", { samples: [{ ...sample, labels: { a: "2" } }] }],
-    ["a label's name", { samples: [{ ...sample, labels: { b: "1" } }] }],
-    ["the labels, to none", { samples: [{ value: 1 }] }],
-    ["the series, to more", { samples: [sample, { value: 1 }] }],
-    ["the series, to none", { samples: [] }],
-    ["the name", { name: "sealwatch_other" }],
-    ["the help", { help: "Other." }],
-    ["the type", { type: "counter" }],
-  ])("is the same as a new page after a change of %s", async (_what, change) => {
-    const write = createExpose();
-    for (const families of [[first], [{ ...first, ...change }], [first]])
-      expect(await write(families)).toBe(await expose(families));
-  });
-
-  it("follows the format of each scraper", async () => {
-    const write = createExpose();
-    const families = [first, family({ name: "sealwatch_events_total", type: "counter" })];
-    for (const format of ["text", "openmetrics", "text"] as const)
-      expect(await write(families, format)).toBe(await expose(families, format));
   });
 });
