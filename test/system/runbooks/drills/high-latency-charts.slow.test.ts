@@ -70,9 +70,7 @@ describeOnBoth(
       expect(requests?.["last"]).toBeGreaterThan(CALM_MS);
       expect(commits?.["last"]).toBeGreaterThan(SLOW_MS / 2);
       const charts = await waitFor("three charts in the run's thread", async () => {
-        const ids = slack
-          .messages()
-          .flatMap(({ blocks = [] }) => blocks.flatMap((block) => block.slack_file?.id ?? []));
+        const ids = slack.messages().flatMap(({ blocks }) => blocks.flatMap((block) => block.slack_file?.id ?? []));
         const shown = ids.flatMap((wanted) => slack.files().filter(({ id }) => id === wanted));
         return shown.length === 3 ? shown : undefined;
       });
