@@ -99,6 +99,7 @@ describeWith(["vault", "openssl", "prometheus", "alertmanager", "chromium"], "a 
       "init.txt",
       await runLine(`sealwatch init --name prod --approver alice --approver bob ${flags}`, shells.alice),
     );
+    await saveText("REVIEW.md", await readFile(join(shells.alice.cwd, "REVIEW.md"), "utf8"));
     await runLine("sh vault-setup.sh", shells.alice);
     const servers = {
       [own]: "sealwatch serve",
