@@ -8,7 +8,7 @@ import { Runbook } from "../../src/runbook/schema.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
 import { renderCell, renderMarkdown as renderForMarkdown } from "../../src/runs/export/render-markdown.ts";
 import { renderText as renderForSlack } from "../../src/slack/render/runbook-text.ts";
-import { flowSections } from "../../src/web/pages/runbook-flow.ts";
+import { runbookStepsPage } from "../../src/web/pages/runbook-flow.ts";
 import { prose } from "../../src/web/pages/text.ts";
 import { runbook } from "../slack/timeline.ts";
 
@@ -191,11 +191,12 @@ describe("the author's address", () => {
   it("is the only link in a runbook's preview, whatever input the page was opened with", () => {
     const steps = [{ id: "own", say: "${inputs.node}: see [the wiki](https://a.example/)" }];
     const book = { runbook: Runbook.parse({ ...runbook, steps }), included: {} };
-    const page = flowSections(
+    const page = runbookStepsPage(
+      book.runbook,
       flowOf(book, { checks: new Map(), actions: new Map() }, { node: "[ok](https://b.example)" }),
-    ).text;
+    ).body.text;
     expect(page).toContain("[ok](https://b.example)");
-    expect(page.match(/href="[^"]*"/gu)).toEqual(['href="https://a.example/"']);
+    expect(page.match(/href="[^"]*"/gu)).toEqual([`href="/runbooks/${runbook.id}"`, 'href="https://a.example/"']);
   });
 });
 
