@@ -814,6 +814,20 @@ tests:
       failures: [{ step: "rolling[0].steady", reason: timeout }]
       says: [Do not stop another node]
 
+  - name: a scheduled run finishes an upgrade without a last recovery
+    attended: false
+    cluster: { faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }, { unseal: [vault-1, vault-2] }] }
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
+      - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+      - { when: "rolling[0].unseal", after: 4s, do: [{ unseal: vault-0 }] }
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, by: approver, approve: true }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      neverReaches: [pass_health, last_recovery]
+      outcome: resolved
+
   - name: a scheduled run recovers nothing
     attended: false
     cluster: { faults: [{ stop: vault-2 }] }
