@@ -55,20 +55,21 @@ const WAYS = [
 describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalUrl", (path) => {
   const externalUrl = `https://tools.example.org${path}/`;
   const stack = new AsyncDisposableStack();
-  let program: string;
   let pagesOfRuns: string;
 
-  beforeAll(async () => {
+  // Two crawls of one program would pass its rate limit.
+  async function startApp(): Promise<string> {
     const directory = stack.use(await temporaryDirectory());
     const files = await writeSettings(directory.path, { externalUrl, exporter: { collectors: ["node"] } }, RUNBOOKS);
     const app = await startReadyApp({ settings: await files.load(), env: {}, logger: silentLogger });
     stack.defer(app.stop);
-    program = app.address;
-    await (await fetch(`${program}/metrics`)).text();
-  });
+    await (await fetch(`${app.address}/metrics`)).text();
+    return app.address;
+  }
   afterAll(async () => await stack.disposeAsync());
 
   it.each(WAYS)("lead to runbooks, scrapes and metrics by $name", async ({ strips, isDirect }) => {
+    const program = await startApp();
     await using proxy = await startProxy(program, path, strips);
 
     const statuses = await crawl([isDirect ? program : proxy.address + path], path);
