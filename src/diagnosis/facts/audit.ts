@@ -79,9 +79,12 @@ async function classifyWithSlowRead(
   return lastAnswer === "answered" ? "waits" : lastAnswer;
 }
 
-/** `sys/health` is not audited. If it takes half as long as the audited read, the delay is not the audit log's. */
+/** A request on a new connection takes up to this many, where `sys/health` may have taken one on an open connection. */
+const MAX_ROUND_TRIPS = 4;
+
+/** `sys/health` is not audited, so it shows how much of the delay the network or the node can explain. */
 function ruleOutSlowNode(leader: string, auditedMs: number, healthMs: number): void {
-  if (2 * healthMs < auditedMs) return;
+  if ((MAX_ROUND_TRIPS + 1) * healthMs < auditedMs) return;
   const message = `cannot time the audit log of ${leader}: even sys/health takes ${healthMs} ms on ${leader}; check its load and the network to it`;
   throw new FailureError({ reason: "timeout", retryable: true, message });
 }

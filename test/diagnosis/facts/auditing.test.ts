@@ -45,6 +45,10 @@ it("does not blame auditing for a delay that an unaudited request has too", asyn
   await expect(resultAfter(1200, undefined, 1100)).rejects.toMatchObject({ reason: "timeout" });
 });
 
+it.each([2, 3, 4])("does not blame auditing for the %d round trips of a new connection", async (trips) => {
+  await expect(resultAfter(trips * 600 + 30, undefined, 600)).rejects.toMatchObject({ reason: "timeout" });
+});
+
 it("goes on calling reads slow until the one that outlasts this poll has ended", async () => {
   expect(await resultAfter(5000, { answer: "slow" })).toBe("slow");
   expect(await resultAfter(5000, { answer: "answered" })).toBe("waits");
