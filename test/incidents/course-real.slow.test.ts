@@ -156,7 +156,7 @@ describeOnBoth(
       const list = page.locator("article", { hasText: "prod was Down" }).last();
       await list.waitFor();
       await take("slack-list", page, list);
-      await list.getByRole("button", { name: "Add a note" }).click();
+      await list.getByRole("button", { name: "Add note" }).click();
       await page.getByRole("dialog").getByRole("textbox").fill("The ticket is OPS-12.");
       await take("slack-form", page);
       await page.getByRole("dialog").getByRole("button", { name: "Add" }).click();

@@ -46,7 +46,7 @@ export function incidentBlocks(
 
 /** For a run or an incident. */
 export function noteButton({ id }: { readonly id: string }): Button {
-  return { action: ACTIONS.addNote, text: "Add a note…", value: writeValue(id, "") };
+  return { action: ACTIONS.addNote, text: "Add note…", value: writeValue(id, "") };
 }
 
 export function incidentLink(id: string, label: string, links: Links): string {
