@@ -12,7 +12,7 @@ import type { Cli } from "../src/cli/options.ts";
 import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "../src/cli/subcommands/policy.ts";
 import { configJsonSchema } from "../src/config/schema.ts";
 import { DEFAULT_COLLECTORS } from "../src/config/sections/exporter.ts";
-import type { Problem } from "../src/diagnosis/problem.ts";
+import type { Problem } from "../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";

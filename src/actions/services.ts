@@ -3,7 +3,7 @@ import type { DrillResult } from "../backup/drill/result.ts";
 import type { LastGood, LastGoodSearch } from "../backup/last-good.ts";
 import type { SnapshotTarget } from "../backup/snapshot-target.ts";
 import type { Diagnosis, LastProgress } from "../diagnosis/diagnosis.ts";
-import type { Evaluation } from "../diagnosis/evaluate.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import type { KeyReport } from "../kms/report.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { Timestamp } from "../lib/clock.ts";

@@ -1,4 +1,4 @@
-import type { FiringAlertSummary, FiringAlerts } from "../diagnosis/firing.ts";
+import type { FiringAlertSummary, FiringAlerts } from "../diagnosis/evaluation/firing.ts";
 import { toFailure } from "../lib/failure.ts";
 import { cleaned } from "./firing-alerts.ts";
 import { alertText } from "./records/read-alerts.ts";

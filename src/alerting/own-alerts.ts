@@ -2,8 +2,8 @@
  * The alerts that sealwatch raises itself. They are stored as groups like Alertmanager's, one for each alert name and
  * cluster, so they get the same cards. Only the diagnosis resolves them.
  */
-import type { FoundProblem, Evaluation } from "../diagnosis/evaluate.ts";
-import { alertOf, deservesCard, isOver } from "../diagnosis/urgency.ts";
+import type { FoundProblem, Evaluation } from "../diagnosis/evaluation/evaluate.ts";
+import { alertOf, deservesCard, isOver } from "../diagnosis/evaluation/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { redact } from "../lib/secret.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";

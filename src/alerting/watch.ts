@@ -1,5 +1,11 @@
-import type { Evaluation } from "../diagnosis/evaluate.ts";
-import { updateOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
+import {
+  updateOnsets,
+  needsFreshPoll,
+  urgentProblems,
+  WATCH_EVERY_MS,
+  type Onsets,
+} from "../diagnosis/evaluation/urgency.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";

@@ -2,7 +2,7 @@ import { fromLabels, mergeAlerts, type ClusterAlert } from "../alerting/cluster-
 import { cleaned, readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { alertText } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
-import type { FiringAlerts } from "../diagnosis/firing.ts";
+import type { FiringAlerts } from "../diagnosis/evaluation/firing.ts";
 import { abortable } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";

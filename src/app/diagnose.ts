@@ -2,7 +2,7 @@ import type { ActionServices, PollCluster } from "../actions/services.ts";
 import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
-import type { Evaluation } from "../diagnosis/evaluate.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import { pollUntilDecided, SECOND_POLL_AFTER_MS } from "../diagnosis/poll-until-decided.ts";
 import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import { createReads } from "../exporter/cluster-reads.ts";

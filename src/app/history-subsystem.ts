@@ -1,4 +1,4 @@
-import type { Evaluation } from "../diagnosis/evaluation.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluation.ts";
 import { wait } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";

@@ -1,5 +1,5 @@
 import { pollUntilDecided } from "../diagnosis/poll-until-decided.ts";
-import { withOfferedRunbook } from "../diagnosis/offered-runbook.ts";
+import { withOfferedRunbook } from "../diagnosis/advice/offered-runbook.ts";
 import { createReporter, type Reporter } from "../diagnosis/reports/reporter.ts";
 import { limitDutyCycle } from "../lib/cache.ts";
 import { resolveSecretPrefix } from "../lib/secret-prefix.ts";

@@ -3,7 +3,7 @@ import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { withoutLogs } from "../diagnosis/logs/without-logs.ts";
-import { buildStatusView } from "../diagnosis/status-view.ts";
+import { buildStatusView } from "../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";

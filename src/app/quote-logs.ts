@@ -1,8 +1,8 @@
 import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { Config } from "../config/schema.ts";
-import type { Evaluation } from "../diagnosis/evaluation.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluation.ts";
 import { formatQuote } from "../diagnosis/logs/log-quote.ts";
-import { buildStatusView } from "../diagnosis/status-view.ts";
+import { buildStatusView } from "../diagnosis/views/status-view.ts";
 import { logTopicsOf, quotesFor } from "../runs/screen/own-quotes.ts";
 import { systemClock } from "./system.ts";
 

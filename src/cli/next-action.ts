@@ -1,5 +1,5 @@
 import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
-import { runCommand, type NextAction } from "../diagnosis/next-action.ts";
+import { runCommand, type NextAction } from "../diagnosis/advice/next-action.ts";
 import { quotesAbove } from "../lib/select-quotes.ts";
 import { completeCommands, type Advising } from "./io.ts";
 

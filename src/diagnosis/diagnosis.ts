@@ -8,19 +8,19 @@ import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
 import type { EvidenceReader } from "./audit/read-evidence.ts";
-import { callBudget } from "./call-budget.ts";
-import { updateCertificates, type SeenCertificates } from "./certificate-changes.ts";
-import type { Dated, Fact, FactReads, SlowRead, Reading } from "./fact.ts";
+import { callBudget } from "./observation/call-budget.ts";
+import { updateCertificates, type SeenCertificates } from "./observation/certificate-changes.ts";
+import type { Dated, Fact, FactReads, SlowRead, Reading } from "./facts/fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
 import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
-import { withLeaderStatus } from "./heartbeats.ts";
-import { evaluateCluster, type Evaluation, type ClusterMemory } from "./evaluate.ts";
-import { leaderOf } from "./leader-status.ts";
-import { buildObservation, type Observation } from "./observation.ts";
-import type { Problem, ClusterState } from "./problem.ts";
+import { withLeaderStatus } from "./observation/heartbeats.ts";
+import { evaluateCluster, type Evaluation, type ClusterMemory } from "./evaluation/evaluate.ts";
+import { leaderOf } from "./observation/leader-status.ts";
+import { buildObservation, type Observation } from "./observation/observation.ts";
+import type { Problem, ClusterState } from "./evaluation/problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
-import type { Reads } from "./reads.ts";
+import type { Reads } from "./observation/reads.ts";
 
 /** Keeps the state between two polls, by cluster name. It is loaded while the nodes are being probed. */
 export type DiagnosisMemory = {

@@ -1,6 +1,6 @@
 import { wait, type Clock, type Timers } from "../lib/clock.ts";
 import { DEVICE_MS } from "./facts/audit.ts";
-import type { Evaluation } from "./evaluation.ts";
+import type { Evaluation } from "./evaluation/evaluation.ts";
 import { auditDeviceBlocks } from "./problems/audit-device-blocks.ts";
 import { hangingLeader } from "./problems/hanging-leader.ts";
 import { nodeWithoutStorage } from "./problems/node-without-storage.ts";

@@ -4,8 +4,8 @@ import type { Logger } from "../lib/logger.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
 import { Operations } from "./facts/operations.ts";
-import type { ClusterMemory } from "./evaluate.ts";
-import { RaftHistory } from "./raft-history.ts";
+import type { ClusterMemory } from "./evaluation/evaluate.ts";
+import { RaftHistory } from "./observation/raft-history.ts";
 
 /** Stores one text per cluster. */
 export type DiagnosisStore = {

@@ -1,14 +1,14 @@
-import { callBudget, type Deadline } from "../diagnosis/call-budget.ts";
+import { callBudget, type Deadline } from "../diagnosis/observation/call-budget.ts";
 import { readAudited } from "../diagnosis/facts/audit.ts";
-import { maskForeignNodes } from "../diagnosis/observation.ts";
+import { maskForeignNodes } from "../diagnosis/observation/observation.ts";
 import {
   probeBalancers,
   createSharedReads,
   probeNodes,
   type NodeProbe,
   type SharedReads,
-} from "../diagnosis/probe-nodes.ts";
-import type { Reads } from "../diagnosis/reads.ts";
+} from "../diagnosis/observation/probe-nodes.ts";
+import type { Reads } from "../diagnosis/observation/reads.ts";
 import type { Clock } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";

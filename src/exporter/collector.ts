@@ -1,5 +1,5 @@
-import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
-import type { Reads } from "../diagnosis/reads.ts";
+import type { NodeProbe } from "../diagnosis/observation/probe-nodes.ts";
+import type { Reads } from "../diagnosis/observation/reads.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { Sample } from "../lib/metrics/family.ts";

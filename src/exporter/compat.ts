@@ -1,4 +1,4 @@
-import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
+import type { NodeProbe } from "../diagnosis/observation/probe-nodes.ts";
 import {
   addressProbes,
   withSamples,

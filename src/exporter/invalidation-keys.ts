@@ -1,6 +1,6 @@
-import { callBudget } from "../diagnosis/call-budget.ts";
-import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
-import type { NativeSample, Reads } from "../diagnosis/reads.ts";
+import { callBudget } from "../diagnosis/observation/call-budget.ts";
+import type { NodeProbe } from "../diagnosis/observation/probe-nodes.ts";
+import type { NativeSample, Reads } from "../diagnosis/observation/reads.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";

@@ -1,4 +1,4 @@
-import type { Evaluation } from "../diagnosis/evaluate.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import { gauge, withSamples, type Family } from "./collector.ts";
 
 const MAX_SERIES = 200;

@@ -1,4 +1,4 @@
-import { NODE_STATES, type NodeProbe } from "../diagnosis/probe-nodes.ts";
+import { NODE_STATES, type NodeProbe } from "../diagnosis/observation/probe-nodes.ts";
 import type { ListenerCertificate } from "../vault/call.ts";
 import { gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "./collector.ts";
 

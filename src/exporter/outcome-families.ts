@@ -1,5 +1,5 @@
 import { pathOf } from "../diagnosis/facts/outcomes.ts";
-import type { Evaluation } from "../diagnosis/evaluate.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import type { MountOutcomes } from "../diagnosis/outcomes/client-outcomes.ts";
 import { counter, withSamples, withValue, type Family, type FamilyDeclaration } from "./collector.ts";
 

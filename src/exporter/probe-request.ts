@@ -1,4 +1,4 @@
-import { balancersOf } from "../diagnosis/probe-nodes.ts";
+import { balancersOf } from "../diagnosis/observation/probe-nodes.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { redact } from "../lib/secret.ts";

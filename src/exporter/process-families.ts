@@ -1,5 +1,5 @@
 import type { Process } from "../diagnosis/facts/processes.ts";
-import type { Evaluation } from "../diagnosis/evaluate.ts";
+import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import { gauge, withSamples, type Family, type FamilyDeclaration } from "./collector.ts";
 
 const NODE = ["vault_node"];

@@ -1,4 +1,4 @@
-import type { Deadline } from "../diagnosis/call-budget.ts";
+import type { Deadline } from "../diagnosis/observation/call-budget.ts";
 import { stopwatch, type Clock, type Timestamp } from "../lib/clock.ts";
 import { finishesInTime, untilAborted } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";

@@ -1,6 +1,6 @@
 import { fromLabels } from "../alerting/cluster-alerts.ts";
 import { INFO_SEVERITIES } from "../alerting/records/read-alerts.ts";
-import { isAcuteAlert } from "../diagnosis/acute.ts";
+import { isAcuteAlert } from "../diagnosis/evaluation/acute.ts";
 import type { AlertGroup } from "../runs/runner/ports.ts";
 import { endOf, type RecordedAlert } from "./history.ts";
 

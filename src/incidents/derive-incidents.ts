@@ -1,4 +1,4 @@
-import { isAvailabilityProblem } from "../diagnosis/acute.ts";
+import { isAvailabilityProblem } from "../diagnosis/evaluation/acute.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatIsoTime, parseIsoTime } from "../lib/iso-time.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";

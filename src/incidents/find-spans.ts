@@ -1,5 +1,5 @@
-import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/acute.ts";
-import { CONFIRMED_MS } from "../diagnosis/urgency.ts";
+import { isAcuteRunbook, isDiagnosedAlert } from "../diagnosis/evaluation/acute.ts";
+import { CONFIRMED_MS } from "../diagnosis/evaluation/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { REOPEN_RUNBOOK } from "../runs/engine/sealed-outcome.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";

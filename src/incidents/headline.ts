@@ -1,5 +1,5 @@
-import { affectsClients, isOutageProblem } from "../diagnosis/acute.ts";
-import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
+import { affectsClients, isOutageProblem } from "../diagnosis/evaluation/acute.ts";
+import { SEALED_ON_PURPOSE } from "../diagnosis/evaluation/intentional-seal.ts";
 import { isLasting, type ClusterRecord, type HasPassed } from "./find-spans.ts";
 import { endOf, type RecordedAlert, type RecordedProblem } from "./history.ts";
 import type { Incident, LogText, Period } from "./incident.ts";

@@ -1,5 +1,5 @@
-import type { Condition } from "../diagnosis/condition.ts";
-import type { NodeState } from "../diagnosis/node-state.ts";
+import type { Condition } from "../diagnosis/evaluation/condition.ts";
+import type { NodeState } from "../diagnosis/observation/node-state.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 

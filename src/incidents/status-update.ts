@@ -1,5 +1,5 @@
-import { affectsClients } from "../diagnosis/acute.ts";
-import { SEALED_ON_PURPOSE } from "../diagnosis/intentional-seal.ts";
+import { affectsClients } from "../diagnosis/evaluation/acute.ts";
+import { SEALED_ON_PURPOSE } from "../diagnosis/evaluation/intentional-seal.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import { shortList } from "../lib/short-list.ts";

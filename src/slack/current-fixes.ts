@@ -1,4 +1,4 @@
-import type { ClusterStatusView, ProblemView } from "../diagnosis/status-view.ts";
+import type { ClusterStatusView, ProblemView } from "../diagnosis/views/status-view.ts";
 import { within } from "./timing.ts";
 import { inputsFor } from "../runbook/request/targets.ts";
 import type { Bot } from "./bot.ts";

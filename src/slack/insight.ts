@@ -1,6 +1,6 @@
-import type { alertActionSelector } from "../diagnosis/alert-action.ts";
-import type { BackupFacts } from "../diagnosis/backup-view.ts";
-import type { ClusterStatusView } from "../diagnosis/status-view.ts";
+import type { alertActionSelector } from "../diagnosis/advice/alert-action.ts";
+import type { BackupFacts } from "../diagnosis/views/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../lib/clock.ts";
 
 /** The backup may still be fresh, but the job that makes it no longer works. */

@@ -6,7 +6,7 @@ import express, {
   type Router,
 } from "express";
 import { z } from "zod";
-import type { ClusterStatusView } from "../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import { explainDenial, type Actor } from "../people/access/person.ts";

@@ -1,5 +1,5 @@
-import type { ClusterStatusView } from "../diagnosis/status-view.ts";
-import { unreadView } from "../diagnosis/unread-view.ts";
+import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
+import { unreadView } from "../diagnosis/views/unread-view.ts";
 import { cachedRead } from "../lib/cache.ts";
 import { cacheAge, type Clock, type Timers } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";

@@ -1,6 +1,6 @@
 import type { BackupWatch } from "../backup/watch.ts";
-import { backupFacts } from "../diagnosis/backup-view.ts";
-import type { ClusterStatusView } from "../diagnosis/status-view.ts";
+import { backupFacts } from "../diagnosis/views/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { VITAL_COLLECTORS, type Vitals } from "../exporter/vitals.ts";

@@ -1,6 +1,6 @@
 import type { FiringAlert } from "../alerting/firing-alerts.ts";
-import type { BackupFacts } from "../diagnosis/backup-view.ts";
-import type { ClusterStatusView } from "../diagnosis/status-view.ts";
+import type { BackupFacts } from "../diagnosis/views/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import type { Vital } from "../exporter/vitals.ts";
 import type { Audience, Incidents } from "../incidents/incident.ts";
 import type { Clock } from "../lib/clock.ts";

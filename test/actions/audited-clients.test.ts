@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { clusterClientProblems } from "../../src/actions/checks/cluster-client-problems.ts";
 import { clusterClientRecovery } from "../../src/actions/checks/cluster-client-recovery.ts";
 import { fixTarget } from "../../src/actions/shared/clients/fix-target.ts";
-import { buildAuditView } from "../../src/diagnosis/audit-view.ts";
+import { buildAuditView } from "../../src/diagnosis/views/audit-view.ts";
 import { readFixes } from "../../src/lib/client-fixes.ts";
 import { quotesFor } from "../../src/runs/screen/own-quotes.ts";
 import { createTraffic, denied, failed, jwtLogin, read as readSecret } from "../diagnosis/audit/audit-traffic.ts";

@@ -1,5 +1,5 @@
 import { Watch, type WatchOptions } from "../../src/alerting/watch.ts";
-import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createMatcherPredicate, type Silence } from "../../src/alerting/silence.ts";
 import { Watch } from "../../src/alerting/watch.ts";
-import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { wait } from "../../src/lib/clock.ts";
 import { silentLogger } from "../../src/lib/logger.ts";

@@ -6,7 +6,7 @@ import { openVerifier } from "../../src/app/backup-proofs.ts";
 import { openDestinationClient } from "../../src/app/backups.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
-import { describeVerification } from "../../src/diagnosis/describe-backup.ts";
+import { describeVerification } from "../../src/diagnosis/views/describe-backup.ts";
 
 const { signal } = new AbortController();
 

@@ -1,4 +1,4 @@
-import type { Dated, Reading } from "../../src/diagnosis/fact.ts";
+import type { Dated, Reading } from "../../src/diagnosis/facts/fact.ts";
 import { NO_DELIVERY } from "../../src/diagnosis/facts/delivery.ts";
 import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/index.ts";
 import type { Member } from "../../src/diagnosis/facts/members.ts";
@@ -9,11 +9,11 @@ import {
   type FoundProblem,
   type Evaluation,
   type ClusterMemory,
-} from "../../src/diagnosis/evaluate.ts";
-import { findLeaderStatus, type LeaderStatus } from "../../src/diagnosis/leader-status.ts";
-import type { NodeView, ConnectionFailure, NodeStatus } from "../../src/diagnosis/observation.ts";
-import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
-import { defineProblem, type Problem, type ClusterState } from "../../src/diagnosis/problem.ts";
+} from "../../src/diagnosis/evaluation/evaluate.ts";
+import { findLeaderStatus, type LeaderStatus } from "../../src/diagnosis/observation/leader-status.ts";
+import type { NodeView, ConnectionFailure, NodeStatus } from "../../src/diagnosis/observation/observation.ts";
+import type { ProblemTraits } from "../../src/diagnosis/evaluation/problem-traits.ts";
+import { defineProblem, type Problem, type ClusterState } from "../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import type { ListenerCertificate } from "../../src/vault/call.ts";
 import type { SysHealth, SysLeader } from "../../src/vault/endpoints/health.ts";

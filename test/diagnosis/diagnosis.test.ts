@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
-import type { ClusterMemory } from "../../src/diagnosis/evaluate.ts";
-import { defineProblem } from "../../src/diagnosis/problem.ts";
+import type { ClusterMemory } from "../../src/diagnosis/evaluation/evaluate.ts";
+import { defineProblem } from "../../src/diagnosis/evaluation/problem.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";
 

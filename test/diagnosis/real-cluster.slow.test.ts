@@ -3,7 +3,7 @@ import { createPollCluster } from "../../src/app/diagnose.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
-import type { Evaluation } from "../../src/diagnosis/evaluate.ts";
+import type { Evaluation } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";

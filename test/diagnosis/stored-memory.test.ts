@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ClusterMemory } from "../../src/diagnosis/evaluate.ts";
+import type { ClusterMemory } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";

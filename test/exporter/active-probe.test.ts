@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { probeNodes } from "../../src/diagnosis/probe-nodes.ts";
+import { probeNodes } from "../../src/diagnosis/observation/probe-nodes.ts";
 import { activeProbe } from "../../src/exporter/collector.ts";
 import { fakeCluster, type FakeNode } from "./cluster-fixture.ts";
 import { clock } from "./scrape.ts";

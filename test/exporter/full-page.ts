@@ -1,6 +1,6 @@
 import { withSources } from "../../src/app/open-diagnosis.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
-import type { RecordedRun } from "../../src/diagnosis/recorded-run.ts";
+import type { RecordedRun } from "../../src/diagnosis/advice/recorded-run.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { silentLogger } from "../../src/lib/logger.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { probeNodes, type NodeProbe } from "../../src/diagnosis/probe-nodes.ts";
+import { probeNodes, type NodeProbe } from "../../src/diagnosis/observation/probe-nodes.ts";
 import { createLeaderHistory } from "../../src/exporter/collectors/leadership.ts";
 import { fakeCluster, NOW, type FakeNode } from "./cluster-fixture.ts";
 

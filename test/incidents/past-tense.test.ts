@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { SEALED_ON_PURPOSE } from "../../src/diagnosis/intentional-seal.ts";
+import { SEALED_ON_PURPOSE } from "../../src/diagnosis/evaluation/intentional-seal.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { describeProblem, pastQuote } from "../../src/incidents/past-tense.ts";
 

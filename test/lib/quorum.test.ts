@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { tallyAfterRemoval, tally } from "../../src/diagnosis/topology.ts";
+import { tallyAfterRemoval, tally } from "../../src/diagnosis/observation/topology.ts";
 import { quorum } from "../../src/lib/raft.ts";
 
 describe("quorum", () => {

@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import { checkMessage, checkView } from "../../src/demo/slack/check/payload.ts";
-import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { createKeyedMutex } from "../../src/lib/keyed-mutex.ts";
 import type { Actor, Role } from "../../src/people/access/person.ts";
 import { Runbook } from "../../src/runbook/schema.ts";

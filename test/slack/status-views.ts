@@ -1,4 +1,4 @@
-import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../src/diagnosis/views/status-view.ts";
 import { T0 } from "./timeline.ts";
 
 export function nodeView(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../src/app/system.ts";
-import { probeNode } from "../../src/diagnosis/probe-nodes.ts";
+import { probeNode } from "../../src/diagnosis/observation/probe-nodes.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { withKeepAlive } from "../../src/vault/keep-alive.ts";
 import { createVaultNode } from "../../src/vault/node.ts";

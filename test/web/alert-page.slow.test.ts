@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Page } from "playwright-core";
 import { declarations } from "../../src/app/core.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { buildStatusView } from "../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";

@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/views/status-view.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createFakeCluster } from "../actions/fake-cluster.ts";
 import { SEALED, WELL } from "../slack/status-views.ts";

@@ -1,7 +1,7 @@
 import express from "express";
 import { actions, checks } from "../../src/actions/registry.ts";
-import type { Condition } from "../../src/diagnosis/condition.ts";
-import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
+import type { Condition } from "../../src/diagnosis/evaluation/condition.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { createVitals, VITAL_STEP_MS } from "../../src/exporter/vitals.ts";
 import type { ConditionPeriod, IncidentDetails, Incidents } from "../../src/incidents/incident.ts";
 import { createWebRouter } from "../../src/web/router.ts";

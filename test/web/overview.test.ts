@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/views/status-view.ts";
 import type { Timers } from "../../src/lib/clock.ts";
 import { createPollAll } from "../../src/web/cluster-reader.ts";
 import { historyBar } from "../../src/web/pages/history-bar.ts";

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { buildStatusView } from "../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { buildStatusView } from "../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { VITAL_STEP_MS } from "../../src/exporter/vitals.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { CONFIRMED } from "../../src/runs/engine/guard.ts";

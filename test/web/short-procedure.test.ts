@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
 import { declarations } from "../../src/app/core.ts";
-import { adviceAction } from "../../src/diagnosis/next-action.ts";
+import { adviceAction } from "../../src/diagnosis/advice/next-action.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { buildStatusView } from "../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../../src/lib/remedy.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";

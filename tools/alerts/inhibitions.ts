@@ -1,4 +1,4 @@
-import type { Problem } from "../../src/diagnosis/problem.ts";
+import type { Problem } from "../../src/diagnosis/evaluation/problem.ts";
 import { HANDWRITTEN_ALERTS } from "./problem-alerts.ts";
 
 /** Prettier checks the example too, and breaks a longer line. */

@@ -1,6 +1,6 @@
-import { isAlertOfProblem } from "../../src/diagnosis/firing.ts";
-import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/intentional-seal.ts";
-import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/problem.ts";
+import { isAlertOfProblem } from "../../src/diagnosis/evaluation/firing.ts";
+import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/evaluation/intentional-seal.ts";
+import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/evaluation/problem.ts";
 import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "../docs/markdown.ts";

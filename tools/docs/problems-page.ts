@@ -1,4 +1,4 @@
-import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/problem.ts";
+import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/evaluation/problem.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 

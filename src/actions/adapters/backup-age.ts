@@ -1,7 +1,7 @@
 import type { BackupDestination, BackupListing } from "../../backup/listing.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil, type Verifier } from "../../backup/verifier.ts";
-import { describeFlaw } from "../../diagnosis/describe-backup.ts";
+import { describeFlaw } from "../../diagnosis/views/describe-backup.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";

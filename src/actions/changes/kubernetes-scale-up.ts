@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { tally, type Topology } from "../../diagnosis/topology.ts";
+import { tally, type Topology } from "../../diagnosis/observation/topology.ts";
 import type { StatefulSet } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { type ActionContext, defineAction, type Precondition } from "../action.ts";

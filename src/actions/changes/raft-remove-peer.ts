@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { tallyAfterRemoval } from "../../diagnosis/topology.ts";
+import { tallyAfterRemoval } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
-import { canElect, describeVoters } from "../../diagnosis/topology.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
+import { canElect, describeVoters } from "../../diagnosis/observation/topology.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Topology } from "../../diagnosis/topology.ts";
-import { describeVoters, tallyWithNodeDown } from "../../diagnosis/topology.ts";
+import type { Topology } from "../../diagnosis/observation/topology.ts";
+import { describeVoters, tallyWithNodeDown } from "../../diagnosis/observation/topology.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
-import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
-import { describeVoters } from "../../diagnosis/topology.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
+import { describeVoters } from "../../diagnosis/observation/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { leaderStepDown } from "../../vault/endpoints/health.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
+import { SLOW_REQUEST_MS } from "../../diagnosis/evaluation/limits.ts";
 import { defineCheck } from "../action.ts";
 import { RESPONSE_TIME_POLICY, measureResponseTimes, type ReadOutcome, type TimedNode } from "../shared/audit.ts";
 

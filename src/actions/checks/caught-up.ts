@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
 import { matchRaftMembers } from "../../lib/raft.ts";
 import type { AutopilotServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";

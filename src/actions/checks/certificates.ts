@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { formatNotAfter, flawOf } from "../../diagnosis/certificates.ts";
+import { formatNotAfter, flawOf } from "../../diagnosis/observation/certificates.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { ListenerCertificate } from "../../vault/call.ts";

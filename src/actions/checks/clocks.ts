@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/limits.ts";
+import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/evaluation/limits.ts";
 import { defineCheck } from "../action.ts";
 import { labeledList } from "../sentence.ts";
 import { compareClocks, HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";

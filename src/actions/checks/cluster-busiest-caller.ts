@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { loadTopic } from "../../diagnosis/audit-view.ts";
+import { loadTopic } from "../../diagnosis/views/audit-view.ts";
 import { busiestCallers } from "../../diagnosis/audit/busiest-callers.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { formatRate } from "../../diagnosis/outcomes/describe.ts";

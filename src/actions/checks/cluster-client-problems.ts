@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { ClientFailure } from "../../diagnosis/audit/audit-evidence.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
-import { isAlertOfProblem } from "../../diagnosis/firing.ts";
+import type { FoundProblem, Evaluation } from "../../diagnosis/evaluation/evaluate.ts";
+import { isAlertOfProblem } from "../../diagnosis/evaluation/firing.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { problemSentence } from "../../diagnosis/status-view.ts";
+import { problemSentence } from "../../diagnosis/views/status-view.ts";
 import type { WhyEntry, WhyAnswer } from "../../diagnosis/why/answer.ts";
 import { writeFixes } from "../../lib/client-fixes.ts";
 import { defineCheck } from "../action.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import type { Evaluation } from "../../diagnosis/evaluation.ts";
-import { viewOf } from "../../diagnosis/leader-status.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
+import { viewOf } from "../../diagnosis/observation/leader-status.ts";
 import { isLogQuoted } from "../../diagnosis/logs/log-quote.ts";
 import { advanceRecovery, OUTCOMES } from "../../diagnosis/recovery/advance.ts";
 import { buildContext, unhealthyNodes, type RecoveryContext } from "../../diagnosis/recovery/context.ts";
@@ -15,7 +15,7 @@ import { PROGRESS, progressOf } from "../../diagnosis/recovery/progress.ts";
 import { isDown, namesOf, raftMemberOf, recoveryStateOf, runsWithData } from "../../diagnosis/recovery/state.ts";
 import { isFinal, isQuestion, STEP_KINDS, SUBJECTS, type RecoveryStep } from "../../diagnosis/recovery/step.ts";
 import { titleOf } from "../../diagnosis/recovery/wording.ts";
-import { asSeenBy, followSentences, spareNode, replacesStep } from "../../diagnosis/run-in-charge.ts";
+import { asSeenBy, followSentences, spareNode, replacesStep } from "../../diagnosis/advice/run-in-charge.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
 import { defineCheck } from "../action.ts";

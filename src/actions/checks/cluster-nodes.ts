@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { WITHOUT_DATA } from "../../diagnosis/node-state.ts";
-import type { Topology } from "../../diagnosis/topology.ts";
-import { RECOVERIES, votersInState } from "../../diagnosis/topology.ts";
+import { WITHOUT_DATA } from "../../diagnosis/observation/node-state.ts";
+import type { Topology } from "../../diagnosis/observation/topology.ts";
+import { RECOVERIES, votersInState } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Product } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";

@@ -1,19 +1,19 @@
 import { z } from "zod";
-import { alertActionSelector } from "../../diagnosis/alert-action.ts";
+import { alertActionSelector } from "../../diagnosis/advice/alert-action.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { isAlertOfProblem } from "../../diagnosis/firing.ts";
-import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
-import { objectionsTo } from "../../diagnosis/objections.ts";
-import { SEALED_ON_PURPOSE, upgradeSentence } from "../../diagnosis/intentional-seal.ts";
-import { FORBIDDABLE_REMEDIES } from "../../diagnosis/problem.ts";
+import { isAlertOfProblem } from "../../diagnosis/evaluation/firing.ts";
+import type { FoundProblem, Evaluation } from "../../diagnosis/evaluation/evaluate.ts";
+import { objectionsTo } from "../../diagnosis/guards/objections.ts";
+import { SEALED_ON_PURPOSE, upgradeSentence } from "../../diagnosis/evaluation/intentional-seal.ts";
+import { FORBIDDABLE_REMEDIES } from "../../diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { asSeenBy, deferToRunInCharge, followSentences } from "../../diagnosis/run-in-charge.ts";
+import { asSeenBy, deferToRunInCharge, followSentences } from "../../diagnosis/advice/run-in-charge.ts";
 import {
   buildStatusView,
   describeForbiddenRemedies,
   onThisStorage,
   problemSentence,
-} from "../../diagnosis/status-view.ts";
+} from "../../diagnosis/views/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { inSentences } from "../shared/preconditions.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/instructions.ts";
-import { asSeenBy, objectAsRunInCharge } from "../../diagnosis/run-in-charge.ts";
+import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/guards/instructions.ts";
+import { asSeenBy, objectAsRunInCharge } from "../../diagnosis/advice/run-in-charge.ts";
 import { MANUAL_REMEDIES, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { HostReading } from "../../diagnosis/hosts.ts";
+import type { HostReading } from "../../diagnosis/observation/hosts.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { sysHostInfo } from "../../vault/endpoints/server.ts";
 import { defineCheck } from "../action.ts";

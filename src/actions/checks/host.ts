@@ -5,7 +5,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
 import { labeledList } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
-import type { Host } from "../../diagnosis/hosts.ts";
+import type { Host } from "../../diagnosis/observation/hosts.ts";
 import { hostBetween, openHosts } from "../shared/host.ts";
 
 const Names = z.array(z.string());

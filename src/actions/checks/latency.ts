@@ -1,10 +1,10 @@
 import { z } from "zod";
-import type { Host } from "../../diagnosis/hosts.ts";
+import type { Host } from "../../diagnosis/observation/hosts.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { wordCause } from "../../diagnosis/latency/advice.ts";
-import { fill } from "../../diagnosis/problem.ts";
+import { fill } from "../../diagnosis/evaluation/problem.ts";
 import { SLOW, formatNumber } from "../../diagnosis/latency/causes.ts";
 import { describeStorage, evaluateLatency, type LatencyVerdict } from "../../diagnosis/latency/verdict.ts";
 import {

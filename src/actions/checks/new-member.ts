@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
 import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
 import { defineCheck, readTextList } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";

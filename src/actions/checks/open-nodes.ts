@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { NodeState } from "../../diagnosis/node-state.ts";
+import type { NodeState } from "../../diagnosis/observation/node-state.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";

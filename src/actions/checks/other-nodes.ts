@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { reportedClusterId } from "../../diagnosis/observation.ts";
+import { reportedClusterId } from "../../diagnosis/observation/observation.ts";
 import { defineCheck } from "../action.ts";
 import { observeNode } from "../shared/nodes.ts";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { TopologyMember } from "../../diagnosis/topology.ts";
-import { tallyAfterRemoval } from "../../diagnosis/topology.ts";
+import type { TopologyMember } from "../../diagnosis/observation/topology.ts";
+import { tallyAfterRemoval } from "../../diagnosis/observation/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { formatCount, labeledList } from "../sentence.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { NodeState } from "../../diagnosis/node-state.ts";
-import { reportedClusterId, type NodeStatus } from "../../diagnosis/observation.ts";
+import type { NodeState } from "../../diagnosis/observation/node-state.ts";
+import { reportedClusterId, type NodeStatus } from "../../diagnosis/observation/observation.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";

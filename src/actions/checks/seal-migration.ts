@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
 import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";

@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
-import { reachesLeader } from "../../diagnosis/heartbeats.ts";
-import type { Evaluation } from "../../diagnosis/evaluate.ts";
-import { hearsLeader } from "../../diagnosis/leader-status.ts";
-import { objectionsTo } from "../../diagnosis/objections.ts";
+import { reachesLeader } from "../../diagnosis/observation/heartbeats.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluate.ts";
+import { hearsLeader } from "../../diagnosis/observation/leader-status.ts";
+import { objectionsTo } from "../../diagnosis/guards/objections.ts";
 import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
-import { objectToPeersJson } from "../../diagnosis/topology.ts";
+import { objectToPeersJson } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { ActionContext } from "../action.ts";

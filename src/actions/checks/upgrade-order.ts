@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
-import type { Topology } from "../../diagnosis/topology.ts";
-import { describeVoters } from "../../diagnosis/topology.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import type { Topology } from "../../diagnosis/observation/topology.ts";
+import { describeVoters } from "../../diagnosis/observation/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";

@@ -1,5 +1,5 @@
 import { classifyAuditError, updateDeviceCounters, idleDevices } from "../../diagnosis/facts/audit.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";

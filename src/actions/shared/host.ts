@@ -1,5 +1,5 @@
-import { readHosts, type Host, type HostReading } from "../../diagnosis/hosts.ts";
-import { maskForeignNodes } from "../../diagnosis/observation.ts";
+import { readHosts, type Host, type HostReading } from "../../diagnosis/observation/hosts.ts";
+import { maskForeignNodes } from "../../diagnosis/observation/observation.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
 import type { ActionContext } from "../action.ts";

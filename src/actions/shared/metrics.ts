@@ -1,5 +1,5 @@
 import type { Totals } from "../../diagnosis/latency/measurements.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";

@@ -1,6 +1,11 @@
-import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
-import { createMembershipResolver, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
-import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/probe-nodes.ts";
+import { withoutRole, type NodeState } from "../../diagnosis/observation/node-state.ts";
+import {
+  createMembershipResolver,
+  viewNode,
+  maskForeignNodes,
+  type NodeView,
+} from "../../diagnosis/observation/observation.ts";
+import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/observation/probe-nodes.ts";
 import { repeatIfStalled } from "../../lib/clock.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { findLeaderNamedBy, routesToLeader } from "../../lib/leadership.ts";

@@ -1,6 +1,6 @@
 import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "../../diagnosis/facts/ceremonies.ts";
-import { objectionsTo, type Objection } from "../../diagnosis/objections.ts";
-import type { ForbiddableRemedy } from "../../diagnosis/problem.ts";
+import { objectionsTo, type Objection } from "../../diagnosis/guards/objections.ts";
+import type { ForbiddableRemedy } from "../../diagnosis/evaluation/problem.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";

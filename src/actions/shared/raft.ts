@@ -1,5 +1,5 @@
 import { toMembers, LAST_CONTACT_MS } from "../../diagnosis/facts/members.ts";
-import type { Topology } from "../../diagnosis/topology.ts";
+import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import { matchRaftMembers, type ListedMember } from "../../lib/raft.ts";

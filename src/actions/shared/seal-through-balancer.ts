@@ -1,4 +1,4 @@
-import { canElect, votersInState } from "../../diagnosis/topology.ts";
+import { canElect, votersInState } from "../../diagnosis/observation/topology.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";

@@ -1,6 +1,6 @@
-import type { NodeState } from "../../diagnosis/node-state.ts";
-import type { TopologyMember, Topology } from "../../diagnosis/topology.ts";
-import { canElect, votersInState } from "../../diagnosis/topology.ts";
+import type { NodeState } from "../../diagnosis/observation/node-state.ts";
+import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
+import { canElect, votersInState } from "../../diagnosis/observation/topology.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";

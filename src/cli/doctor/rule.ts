@@ -1,11 +1,11 @@
-import type { FoundProblem } from "../../diagnosis/evaluate.ts";
-import { SEALED_ON_PURPOSE } from "../../diagnosis/intentional-seal.ts";
-import { withoutStepBan } from "../../diagnosis/next-action.ts";
-import type { DoctorRule } from "../../diagnosis/problem-traits.ts";
+import type { FoundProblem } from "../../diagnosis/evaluation/evaluate.ts";
+import { SEALED_ON_PURPOSE } from "../../diagnosis/evaluation/intentional-seal.ts";
+import { withoutStepBan } from "../../diagnosis/advice/next-action.ts";
+import type { DoctorRule } from "../../diagnosis/evaluation/problem-traits.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { prohibitions } from "../../diagnosis/prohibitions.ts";
-import { deferToRunInCharge } from "../../diagnosis/run-in-charge.ts";
-import { buildStatusView, problemAdvice, problemSentence } from "../../diagnosis/status-view.ts";
+import { prohibitions } from "../../diagnosis/guards/prohibitions.ts";
+import { deferToRunInCharge } from "../../diagnosis/advice/run-in-charge.ts";
+import { buildStatusView, problemAdvice, problemSentence } from "../../diagnosis/views/status-view.ts";
 import { problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 import { failureOf, type ClusterExam } from "./examine.ts";
 

@@ -1,6 +1,6 @@
 import { systemTimers } from "../../app/system.ts";
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import type { Incident, IncidentDetails } from "../../incidents/incident.ts";
 import { wait } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";

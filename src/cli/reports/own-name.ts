@@ -6,7 +6,7 @@ import { openClusters } from "../../app/clusters.ts";
 import { IMPLICIT_CLUSTER } from "../../config/environment.ts";
 import { ownName } from "../../config/own-name.ts";
 import type { Config } from "../../config/schema.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { Env } from "../settings.ts";
 

@@ -1,4 +1,4 @@
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { isRecord } from "../../lib/json.ts";
 import { shellWord } from "../../lib/shell-word.ts";

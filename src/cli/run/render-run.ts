@@ -1,4 +1,4 @@
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";

@@ -1,5 +1,5 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import type { Incident, IncidentDetails } from "../../incidents/incident.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
 import type { AvailableRunbooks } from "../../runbook/request/read-request.ts";

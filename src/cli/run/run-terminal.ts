@@ -8,7 +8,7 @@ import { systemClock, systemTimers, terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
-import { buildStatusView, type ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { buildStatusView, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { createIncidents } from "../../incidents/read-incidents.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";

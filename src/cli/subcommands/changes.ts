@@ -1,6 +1,6 @@
 import { systemClock } from "../../app/system.ts";
 import { barePath } from "../../audit-log/record-filter.ts";
-import type { ListedChange } from "../../diagnosis/recent-changes.ts";
+import type { ListedChange } from "../../diagnosis/reports/recent-changes.ts";
 import type { Reports } from "../../diagnosis/reports/reporter.ts";
 import { AUDIT_EVENT_KINDS } from "../../lib/audit-events.ts";
 import type { Timestamp } from "../../lib/clock.ts";

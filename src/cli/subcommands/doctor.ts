@@ -8,7 +8,7 @@ import { createWorkloads } from "../../app/workloads.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
 import { moreQuotes } from "../../diagnosis/logs/log-quote.ts";
-import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import type { KeyReport } from "../../kms/report.ts";

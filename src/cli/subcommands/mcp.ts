@@ -8,7 +8,7 @@ import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";
 import type { AssistantContext } from "../../assistant/tool.ts";
 import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
-import { buildStatusView } from "../../diagnosis/status-view.ts";
+import { buildStatusView } from "../../diagnosis/views/status-view.ts";
 import { cacheFirstSuccess } from "../../lib/cache.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";

@@ -2,7 +2,12 @@ import { styleText } from "node:util";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import { unknownStatus, type ClusterStatus, type StatusReport } from "../../diagnosis/reports/status-report.ts";
-import { problemSentence, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
+import {
+  problemSentence,
+  leadProblem,
+  type ClusterStatusView,
+  type ProblemView,
+} from "../../diagnosis/views/status-view.ts";
 import { wait } from "../../lib/clock.ts";
 import { noticeOf } from "../../lib/cluster-notice.ts";
 import { FailureError } from "../../lib/failure.ts";

@@ -2,7 +2,7 @@ import { idOf, isClientPath, type Flow } from "../../audit-log/activity/flows.ts
 import { countSince, startOf, total } from "../../audit-log/activity/series.ts";
 import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { gapsOf } from "../recent-changes.ts";
+import { gapsOf } from "../reports/recent-changes.ts";
 import type { WhyContext } from "../why/context.ts";
 import { callersOf, type FailureGroup } from "../why/describe-failure.ts";
 import { explainFailure } from "../why/explain-failure.ts";

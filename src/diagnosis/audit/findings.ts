@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { limitFindings } from "../outcomes/describe.ts";
-import type { Finding } from "../problem.ts";
+import type { Finding } from "../evaluation/problem.ts";
 import type { AuditEvidence, ClientFailure } from "./audit-evidence.ts";
 
 /** They reach alerts, so they name no caller. */

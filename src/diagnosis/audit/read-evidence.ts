@@ -1,7 +1,7 @@
 import type { ClusterAudit } from "../../audit-log/cluster-audit.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
-import { callBudget } from "../call-budget.ts";
-import type { Reads } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import type { Reads } from "../observation/reads.ts";
 import { Lookups, type ReadEndpoint } from "../why/lookups.ts";
 import type { AuditEvidence } from "./audit-evidence.ts";
 import { findAuditEvidence, type EvidenceContext } from "./find-evidence.ts";

@@ -1,6 +1,6 @@
 import type { CanaryResult } from "../facts/canaries.ts";
 import type { Dependency } from "../facts/dependencies.ts";
-import { thresholdsOf, type Finding, type ClusterState } from "../problem.ts";
+import { thresholdsOf, type Finding, type ClusterState } from "../evaluation/problem.ts";
 import type { PrefixSummary } from "../rotation/summary.ts";
 import { expiryHelp, describeExpiry, urgencyOf, type Expiry, type ExpiryUrgency } from "./expiry.ts";
 

@@ -1,6 +1,6 @@
-import type { UnknownProblem } from "../evaluation.ts";
+import type { UnknownProblem } from "../evaluation/evaluation.ts";
 import { MAX_FAULTS, type Delivery } from "../facts/delivery.ts";
-import type { Doubt, Finding, Problem } from "../problem.ts";
+import type { Doubt, Finding, Problem } from "../evaluation/problem.ts";
 import { DELIVERY_PROBLEMS, faultId, type DeliveryFault, type DeliveryGap, type DeliveryProblem } from "./fault.ts";
 
 /** Without faults, a gap makes it unknown. */

@@ -4,10 +4,10 @@ import type { CallOptions } from "../../vault/call.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { anonymousLookupSelf, tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, updateSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
-import { SLOW_REQUEST_MS } from "../limits.ts";
-import type { AuditedRead, NativeSample } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, updateSurge, type Dated, type FactReads, type Surge } from "./fact.ts";
+import { SLOW_REQUEST_MS } from "../evaluation/limits.ts";
+import type { AuditedRead, NativeSample } from "../observation/reads.ts";
 
 /** How the leader responds to a small read that it must audit first. */
 export type AuditingStatus = {

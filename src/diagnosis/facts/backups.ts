@@ -2,7 +2,7 @@ import type { BackupListing, BackupReport, BrokenBackup } from "../../backup/lis
 import type { BackupWatch } from "../../backup/watch.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { defineFact } from "../fact.ts";
+import { defineFact } from "./fact.ts";
 
 /** A backup destination as it was last listed. */
 export type ListedDestination = {

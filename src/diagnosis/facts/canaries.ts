@@ -2,8 +2,8 @@ import { cacheAge, stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { refusal, toFailure } from "../../lib/failure.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { ClientCanary } from "../../vault/cluster.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
 
 /** The last try of a canary. `failures` counts those in a row. */
 export type CanaryResult = {

@@ -13,9 +13,9 @@ import {
   type CeremonyStatus,
 } from "../../vault/endpoints/keys.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
 import { hasRecoveryKeys } from "./seal.ts";
 
 /** Generating a root token, new key shares, or new recovery keys (auto-unseal only). */

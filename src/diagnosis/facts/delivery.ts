@@ -5,9 +5,9 @@ import { DELIVERY_PROBLEMS, faultId, type DeliveryFault, type DeliveryFindings }
 import { evaluateInjector } from "../delivery/injector.ts";
 import type { DeliverySource } from "../delivery/source.ts";
 import { evaluateSync } from "../delivery/sync.ts";
-import { defineFact, updateSurge, type FactReads, type Surge } from "../fact.ts";
-import { hasConfirmedLeader } from "../leader-status.ts";
-import type { Observation } from "../observation.ts";
+import { defineFact, updateSurge, type FactReads, type Surge } from "./fact.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import type { Observation } from "../observation/observation.ts";
 
 /** `faults` has the newest of each problem first. They are the last known ones while `unknown` is set. */
 export type Delivery = DeliveryFindings & {

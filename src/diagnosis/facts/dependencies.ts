@@ -4,7 +4,7 @@ import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { cachedMountTables } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../observation/call-budget.ts";
 import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
 import { urgencyOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
@@ -16,8 +16,8 @@ import {
   type ScheduledRead,
 } from "../clients/read-schedule.ts";
 import { readTokenExpiry } from "../clients/tokens.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
 
 /** The result of one read. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
 type DependencyResult = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };

@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { healthLicense, licenseStatus, replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { sealBackendStatus } from "../../vault/endpoints/seal.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import type { NativeSample } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import type { NativeSample } from "../observation/reads.ts";
 import { hasRecoveryKeys } from "./seal.ts";
 
 const DEADLINE_SHARE = 0.4;

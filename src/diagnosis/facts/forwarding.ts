@@ -1,9 +1,9 @@
 import { isTimeout, toFailure } from "../../lib/failure.ts";
 import { forwardedCall } from "../../vault/endpoints/health.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { isResponsive } from "../heartbeats.ts";
-import type { NodeView } from "../observation.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { isResponsive } from "../observation/heartbeats.ts";
+import type { NodeView } from "../observation/observation.ts";
 import { LAST_CONTACT_MS, members } from "./members.ts";
 
 const DEADLINE_SHARE = 0.15;

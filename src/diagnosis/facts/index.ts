@@ -1,4 +1,4 @@
-import type { Fact } from "../fact.ts";
+import type { Fact } from "./fact.ts";
 import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { canaries } from "./canaries.ts";

@@ -1,7 +1,7 @@
 import type { KeyReport } from "../../kms/report.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { KeyCondition } from "../../lib/key-condition.ts";
-import { defineFact, type Dated } from "../fact.ts";
+import { defineFact, type Dated } from "./fact.ts";
 
 type KmsKeys = {
   /** A key that cannot be read keeps its last known state: that it is unreadable has not repaired it. */

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { defineFact } from "../fact.ts";
+import { defineFact } from "./fact.ts";
 import type { Cause } from "../latency/causes.ts";
 import {
   averageMs,
@@ -12,8 +12,8 @@ import {
 import { KNOWN_INTERVALS, updateTiming, type Interval, type Timing } from "../latency/slowdown.ts";
 import { estimateWindow, LATENCY_METRICS, totalsOf } from "../latency/totals.ts";
 import { likeliestCause } from "../latency/verdict.ts";
-import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../limits.ts";
-import type { NativeSample } from "../reads.ts";
+import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../evaluation/limits.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 /** What requests to all mounts wait for: the storage, and the audit devices. */
 export type Wait = "write" | "read" | "audit";

@@ -1,10 +1,10 @@
 import type { CallOptions } from "../../vault/call.ts";
 import type { Survey } from "../../vault/one-address/survey.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
-import type { FactReads } from "../fact.ts";
-import { storageOf, viewNode } from "../observation.ts";
-import type { NodeView } from "../observation.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
+import type { FactReads } from "./fact.ts";
+import { storageOf, viewNode } from "../observation/observation.ts";
+import type { NodeView } from "../observation/observation.ts";
 import { toMembers } from "./members.ts";
 import type { Member } from "./members.ts";
 

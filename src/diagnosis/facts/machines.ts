@@ -1,11 +1,11 @@
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
-import { readHosts } from "../hosts.ts";
-import { maskForeignNodes } from "../observation.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
-import type { Reads } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
+import { readHosts } from "../observation/hosts.ts";
+import { maskForeignNodes } from "../observation/observation.ts";
+import type { NodeProbe } from "../observation/probe-nodes.ts";
+import type { Reads } from "../observation/reads.ts";
 
 const DEADLINE_SHARE = 0.4;
 

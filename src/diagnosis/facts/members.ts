@@ -4,11 +4,11 @@ import { hostAndPort, matchRaftMembers } from "../../lib/raft.ts";
 import { sysHaStatus, type HaNode } from "../../vault/endpoints/health.ts";
 import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import { FOLLOWER_LAG } from "../limits.ts";
-import type { NodeView } from "../observation.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import { FOLLOWER_LAG } from "../evaluation/limits.ts";
+import type { NodeView } from "../observation/observation.ts";
 import type { NodeProgress } from "./progress.ts";
 
 /** A server in raft's configuration, alive or dead, as the leader lists it. */

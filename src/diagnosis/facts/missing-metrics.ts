@@ -2,9 +2,9 @@
  * A server writes a counter only once it has counted, so one that `telemetry.prefix_filter` hides looks like an idle
  * cluster. No endpoint shows the filter. A metric counts as missing if others show that its event has happened.
  */
-import { defineFact, type UnknownReason } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import type { NativeSample } from "../reads.ts";
+import { defineFact, type UnknownReason } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 /** Sums the samples whose names match; undefined if there is none. */
 type Sum = (name: RegExp) => number | undefined;

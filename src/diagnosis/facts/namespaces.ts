@@ -6,9 +6,9 @@ import {
   namespacePath,
   NAMESPACES_POLICY,
 } from "../../vault/endpoints/namespaces.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { leaderOf, viewOf } from "../leader-status.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { leaderOf, viewOf } from "../observation/leader-status.ts";
 import { product } from "./server.ts";
 
 /** `path` starts at the root namespace. `askedAt` is absent until the present leader was queried. */

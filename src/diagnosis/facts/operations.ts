@@ -2,10 +2,10 @@ import { z } from "zod";
 import { toFailure } from "../../lib/failure.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { byReach, type Procedure } from "../../lib/procedure.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import type { NodeView } from "../observation.ts";
-import { RunInCharge, type RecordedRun } from "../recorded-run.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import type { NodeView } from "../observation/observation.ts";
+import { RunInCharge, type RecordedRun } from "../advice/recorded-run.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
 

@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import { sysInFlightReq } from "../../vault/endpoints/server.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
 import { keyOf, OUTCOME_METRICS, readGrowth, type Totals } from "../outcomes/counters.ts";
 import { updateClientOutcomes, type ClientOutcomes } from "../outcomes/client-outcomes.ts";
 import type { Period } from "../outcomes/period.ts";
@@ -17,7 +17,7 @@ import {
   type HangingRequests,
   type MountTime,
 } from "../outcomes/waits.ts";
-import type { NativeSample } from "../reads.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 /** The successes and failures of client requests on the leader. Mounts are named by `keyOf`. */
 export type Outcomes = ClientOutcomes & {

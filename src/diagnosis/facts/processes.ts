@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { defineFact } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import type { NativeSample } from "../reads.ts";
+import { defineFact } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 /** A node's process when it last led. Standbys are not queried, because Vault's would only redirect. */
 export type Process = {

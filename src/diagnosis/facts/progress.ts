@@ -1,8 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { defineFact, type Dated } from "../fact.ts";
-import { viewOf, type LeaderStatus } from "../leader-status.ts";
-import { FOLLOWER_LAG } from "../limits.ts";
-import type { Observation } from "../observation.ts";
+import { defineFact, type Dated } from "./fact.ts";
+import { viewOf, type LeaderStatus } from "../observation/leader-status.ts";
+import { FOLLOWER_LAG } from "../evaluation/limits.ts";
+import type { Observation } from "../observation/observation.ts";
 
 export type Progress = {
   /** The leader's committed index; undefined if no leader reports it. */

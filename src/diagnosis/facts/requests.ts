@@ -1,9 +1,9 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { rateLimitQuotas } from "../../vault/endpoints/quotas.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, updateSurge, type Dated, type Surge } from "../fact.ts";
-import type { NativeSample } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, updateSurge, type Dated, type Surge } from "./fact.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 /** The leader's totals of responses and of server errors at one moment. */
 type ResponseCount = { readonly at: Timestamp; readonly all: number; readonly failed: number };

@@ -3,11 +3,11 @@ import { FailureError } from "../../lib/failure.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { sealBackendStatus, type SealBackendStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact, type Dated, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import type { Observation, NodeView, NodeStatus } from "../observation.ts";
-import type { NativeSample } from "../reads.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact, type Dated, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import type { Observation, NodeView, NodeStatus } from "../observation/observation.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 type Shares = Readonly<
   Record<

@@ -1,7 +1,7 @@
 import { cacheAge } from "../../lib/clock.ts";
 import type { ClusterClients } from "../../vault/cluster.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
 import { createRotationSchedule } from "../rotation/schedule.ts";
 import { createSecretTrees, readEntry, type SecretTree } from "../rotation/secret-tree.ts";
 import { createTreeSync } from "../rotation/stored-trees.ts";

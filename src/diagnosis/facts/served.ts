@@ -1,6 +1,6 @@
 import { FailureError } from "../../lib/failure.ts";
-import { defineFact } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
+import { defineFact } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
 
 /**
  * The leader's committed raft index. It is unknown without a leader, so that its last value and time outlive the

@@ -1,5 +1,5 @@
 import type { Product } from "../../vault/cluster.ts";
-import { defineFact } from "../fact.ts";
+import { defineFact } from "./fact.ts";
 
 /** Vault or OpenBao. It is remembered, because the commands for starting a cluster are needed when no node responds. */
 export const product = defineFact<Product>({

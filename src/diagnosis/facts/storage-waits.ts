@@ -1,9 +1,9 @@
 import { storageFreeCall } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
-import { storageOf } from "../observation.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
+import { storageOf } from "../observation/observation.ts";
+import type { NodeProbe } from "../observation/probe-nodes.ts";
 
 const DEADLINE_SHARE = 0.2;
 

@@ -1,8 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { sysKeyStatus } from "../../vault/endpoints/keys.ts";
-import { callBudget } from "../call-budget.ts";
-import { defineFact } from "../fact.ts";
+import { callBudget } from "../observation/call-budget.ts";
+import { defineFact } from "./fact.ts";
 
 const DEADLINE_SHARE = 0.4;
 const LEASES = "expire_num_leases";

@@ -1,8 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import { defineFact, type Dated, type FactReads } from "../fact.ts";
-import { viewOf } from "../leader-status.ts";
-import { storageOf } from "../observation.ts";
+import { defineFact, type Dated, type FactReads } from "./fact.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import { storageOf } from "../observation/observation.ts";
 
 /** The progress of the leader's writes. */
 export type Writes = {

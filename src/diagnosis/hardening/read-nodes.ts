@@ -4,8 +4,8 @@ import type { Endpoint } from "../../vault/endpoint.ts";
 import { securitySettings, type SecuritySettings } from "../../vault/endpoints/hardening.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
-import { isUnsealed } from "../node-state.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import { isUnsealed } from "../observation/node-state.ts";
+import type { NodeProbe } from "../observation/probe-nodes.ts";
 import type { ReadResult } from "./attempt.ts";
 
 export type NodeReading = {

@@ -9,7 +9,7 @@ import { policyNames } from "../../vault/endpoints/inventory.ts";
 import { childNamespaces } from "../../vault/endpoints/namespaces.ts";
 import { tokenAccessors, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import type { NodeProbe } from "../observation/probe-nodes.ts";
 import { attempt, type ReadResult } from "./attempt.ts";
 import { grantsOf, type Grant } from "./policy-grants.ts";
 import { readNodes, type NodeReading } from "./read-nodes.ts";

@@ -1,6 +1,6 @@
 import { isTimeout } from "../../lib/failure.ts";
 import type { Latency, Wait } from "../facts/latency.ts";
-import type { ClusterState, Finding } from "../problem.ts";
+import type { ClusterState, Finding } from "../evaluation/problem.ts";
 import type { Cause } from "./causes.ts";
 import { isSlow } from "./slowdown.ts";
 

@@ -1,4 +1,4 @@
-import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../limits.ts";
+import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../evaluation/limits.ts";
 import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type TimeSpent } from "./measurements.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { InFlightRequest } from "../../vault/endpoints/server.ts";
-import type { Host } from "../hosts.ts";
+import type { Host } from "../observation/hosts.ts";
 
 /** A page of metrics by default name, summed over all labels. */
 export type Totals = ReadonlyMap<string, number>;

@@ -1,5 +1,5 @@
 /* The counters from which a poll learns where the active node spends its time. */
-import type { NativeSample } from "../reads.ts";
+import type { NativeSample } from "../observation/reads.ts";
 import type { MetricsWindow, Totals } from "./measurements.ts";
 
 const REQUESTS = "core_handle_request";

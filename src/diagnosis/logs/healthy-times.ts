@@ -1,10 +1,10 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { LogGroup, LogSummary } from "../../server-log/summary.ts";
-import type { Dated } from "../fact.ts";
+import type { Dated } from "../facts/fact.ts";
 import type { MemberHealth } from "../facts/members.ts";
-import { hasConfirmedLeader, type LeaderStatus } from "../leader-status.ts";
-import { isUnsealed } from "../node-state.ts";
-import type { NodeView, Observation } from "../observation.ts";
+import { hasConfirmedLeader, type LeaderStatus } from "../observation/leader-status.ts";
+import { isUnsealed } from "../observation/node-state.ts";
+import type { NodeView, Observation } from "../observation/observation.ts";
 
 type NodeTimes = {
   /** The last poll at which it had been healthy for a while. */

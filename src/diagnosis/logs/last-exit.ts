@@ -1,6 +1,6 @@
 import { countSince, type LogGroup, type LogSummary } from "../../server-log/summary.ts";
-import type { NodeView } from "../observation.ts";
-import type { ClusterState } from "../problem.ts";
+import type { NodeView } from "../observation/observation.ts";
+import type { ClusterState } from "../evaluation/problem.ts";
 import { isRepeating, MIN_REPEATS_MS } from "./repetition.ts";
 import { isSecondary } from "./secondary.ts";
 

@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../status-view.ts";
+import type { ClusterStatusView } from "../views/status-view.ts";
 import { isClearError } from "./log-quote.ts";
 
 /** For readers who may not see the nodes' logs (P18). */

@@ -2,7 +2,7 @@
  * Neither product counts a mount's failures. They follow from the requests that were routed to it, less the tokens or
  * leases that it gave out. Only PKI has a counter of its own.
  */
-import type { NativeSample } from "../reads.ts";
+import type { NativeSample } from "../observation/reads.ts";
 
 export const OUTCOME_METRICS: readonly string[] = [
   ...["create", "delete", "list", "patch", "read", "update"].flatMap((verb) => [

@@ -1,5 +1,5 @@
 import type { Outcomes } from "../facts/outcomes.ts";
-import type { Finding } from "../problem.ts";
+import type { Finding } from "../evaluation/problem.ts";
 import { failedShare, perSecond, type Baseline, type Streak } from "./baseline.ts";
 
 /** Limits alerts and series. A fault that hits more mounts than this is not theirs. */

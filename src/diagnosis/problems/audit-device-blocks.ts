@@ -1,7 +1,7 @@
 import { idleDevices, isBlocked } from "../facts/audit.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
-import { hangsAtHealth } from "../unresponsive-leader.ts";
-import { findStorageErrors } from "../storage-errors.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
+import { hangsAtHealth } from "../observation/unresponsive-leader.ts";
+import { findStorageErrors } from "../observation/storage-errors.ts";
 import { measuredDelay } from "./slow-requests.ts";
 
 /** While one device blocks, the others write little too. */

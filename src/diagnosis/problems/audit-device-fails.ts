@@ -1,5 +1,5 @@
 import { whyUncounted } from "../facts/audit.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** HashiCorp's Vault counts failed writes, for all devices together. OpenBao does not count them. */
 export const auditDeviceFails = defineProblem({

@@ -1,5 +1,5 @@
 import { idleDevices, whyUncounted } from "../facts/audit.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** A node that cannot open a device when it takes over skips it silently, as long as there is another one. */
 export const auditDeviceLeftOut = defineProblem({

@@ -1,6 +1,6 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
-import { reportedClusterId } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import { reportedClusterId } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const balancerDown = defineProblem({
   name: "balancer-down",

@@ -1,8 +1,8 @@
 import { mayBeUnfinished } from "../../lib/backups.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { describeFlaw } from "../describe-backup.ts";
+import { describeFlaw } from "../views/describe-backup.ts";
 import type { ListedDestination } from "../facts/backups.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** A server can return 200 and send half a snapshot or none, and many backup jobs save whatever they get. */
 export const brokenBackup = defineProblem({

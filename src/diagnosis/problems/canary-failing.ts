@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const canaryFailing = defineProblem({
   name: "canary-failing",

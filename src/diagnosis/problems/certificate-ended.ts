@@ -1,5 +1,5 @@
-import { formatNotAfter, findCertificatesWithFlaw } from "../certificates.ts";
-import { defineProblem } from "../problem.ts";
+import { formatNotAfter, findCertificatesWithFlaw } from "../observation/certificates.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Clients that verify the certificate fail, including sealwatch, while the cluster itself is healthy. */
 export const certificateEnded = defineProblem({

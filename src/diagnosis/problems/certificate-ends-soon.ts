@@ -1,6 +1,6 @@
 import { formatDuration } from "../../lib/duration.ts";
-import { formatNotAfter, findCertificatesWithFlaw } from "../certificates.ts";
-import { defineProblem } from "../problem.ts";
+import { formatNotAfter, findCertificatesWithFlaw } from "../observation/certificates.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Often the file has been renewed, but the process still serves the old certificate. */
 export const certificateEndsSoon = defineProblem({

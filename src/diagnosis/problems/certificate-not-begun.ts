@@ -1,5 +1,5 @@
-import { formatNotBefore, findCertificatesWithFlaw } from "../certificates.ts";
-import { defineProblem } from "../problem.ts";
+import { formatNotBefore, findCertificatesWithFlaw } from "../observation/certificates.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Either the clock of sealwatch is behind, or that of the CA was ahead; sealwatch cannot tell which. */
 export const certificateNotBegun = defineProblem({

@@ -1,5 +1,5 @@
-import { findCertificatesWithFlaw } from "../certificates.ts";
-import { defineProblem } from "../problem.ts";
+import { findCertificatesWithFlaw } from "../observation/certificates.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The certificate may be right for all other clients, which use another name for the node. */
 export const certificateOtherName = defineProblem({

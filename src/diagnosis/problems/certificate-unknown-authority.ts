@@ -1,5 +1,5 @@
-import { findCertificatesWithFlaw } from "../certificates.ts";
-import { defineProblem } from "../problem.ts";
+import { findCertificatesWithFlaw } from "../observation/certificates.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Usually the servers got certificates from a new CA, and sealwatch still trusts only the old one. */
 export const certificateUnknownAuthority = defineProblem({

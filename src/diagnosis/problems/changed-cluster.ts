@@ -1,5 +1,5 @@
-import { reportedClusterId } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { reportedClusterId } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const changedCluster = defineProblem({
   name: "changed-cluster",

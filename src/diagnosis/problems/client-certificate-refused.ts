@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The node completes the TLS handshake, and closes the connection after checking the client certificate. */
 export const clientCertificateRefused = defineProblem({

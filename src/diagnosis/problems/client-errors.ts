@@ -4,7 +4,7 @@ import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed, perSecond } from "../outcomes/baseline.ts";
 import { confirmedLoss } from "../outcomes/flow.ts";
 import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Such as a deleted secret, a KV store that was upgraded under its clients, or a transit key whose version was retired. */
 export const clientErrors = defineProblem({

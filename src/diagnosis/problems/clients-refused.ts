@@ -6,7 +6,7 @@ import { isSlow } from "../latency/slowdown.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
 import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 
 const BY_QUOTA = {
   says: "A rate limit quota of {cluster} rejects far more requests than usual.",

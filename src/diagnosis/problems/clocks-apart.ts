@@ -1,5 +1,5 @@
-import { MAX_CLOCK_SKEW_SECONDS } from "../limits.ts";
-import { defineProblem } from "../problem.ts";
+import { MAX_CLOCK_SKEW_SECONDS } from "../evaluation/limits.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Each node validates tokens, leases and certificates by its own clock. */
 export const clocksApart = defineProblem({

@@ -1,6 +1,6 @@
 import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { EXPIRY_HELP } from "../clients/expiry.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const crlExpires = defineProblem({
   name: "crl-expires",

@@ -1,6 +1,6 @@
-import { hasConfirmedLeader, knowsNoLeader } from "../leader-status.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
-import { topologyOf } from "../topology.ts";
+import { hasConfirmedLeader, knowsNoLeader } from "../observation/leader-status.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
+import { topologyOf } from "../observation/topology.ts";
 
 const RECENT_MS = 30_000;
 

@@ -1,6 +1,6 @@
 import { isNodeUnsealed } from "../facts/operations.ts";
-import { timeOf } from "../intentional-seal.ts";
-import { defineProblem } from "../problem.ts";
+import { timeOf } from "../evaluation/intentional-seal.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const KEEP = { remove: "that gives up the lost writes, which only the cluster's owner may decide" };
 

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const MAX_USED = 0.8;
 

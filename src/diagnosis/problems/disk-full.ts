@@ -1,5 +1,5 @@
 import { fullDisks } from "../facts/machines.ts";
-import { defineProblem, thresholdsOf } from "../problem.ts";
+import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 
 export const diskFull = defineProblem({
   name: "disk-full",

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Raft elects a leader about once a second, and each one gives up during its setup. */
 export const failingTakeovers = defineProblem({

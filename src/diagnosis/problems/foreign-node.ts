@@ -1,5 +1,5 @@
-import { reportedClusterId } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { reportedClusterId } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Clients that a load balancer sends to this node get another cluster's responses. */
 export const foreignNode = defineProblem({

@@ -1,6 +1,6 @@
 import { isOurStandby } from "../facts/forwarding.ts";
-import { leaderOf } from "../leader-status.ts";
-import { defineProblem } from "../problem.ts";
+import { leaderOf } from "../observation/leader-status.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Raft goes on, because the leader opens its connections itself. One standby alone may be at fault itself. */
 export const forwardingFails = defineProblem({

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** sealwatch reads such gauges anyway, but other rules and dashboards silently find nothing. */
 export const gaugesWithHost = defineProblem({

@@ -1,7 +1,7 @@
 import { isBlocked } from "../facts/audit.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
-import { findUnresponsiveLeader, hangsAtHealth } from "../unresponsive-leader.ts";
-import { waitingForSlowStorage } from "../storage-errors.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
+import { findUnresponsiveLeader, hangsAtHealth } from "../observation/unresponsive-leader.ts";
+import { waitingForSlowStorage } from "../observation/storage-errors.ts";
 
 /** The leader hangs but its heartbeats continue, so no other node starts an election. */
 export const hangingLeader = defineProblem({

@@ -1,5 +1,5 @@
-import { defineProblem } from "../problem.ts";
-import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 
 /** From outside, a leader that hangs looks the same. Only an earlier poll tells them apart. */
 const DOUBT =

@@ -4,7 +4,7 @@ import { pathOf } from "../facts/outcomes.ts";
 import { namedCause, recentLatency } from "../latency/advice.ts";
 import { formatNumber } from "../latency/causes.ts";
 import { isSlow, type Timing } from "../latency/slowdown.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 
 const WAIT_NAMES: Readonly<Record<Wait, string>> = {
   write: "a storage write",

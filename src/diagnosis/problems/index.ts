@@ -1,4 +1,4 @@
-import type { Problem } from "../problem.ts";
+import type { Problem } from "../evaluation/problem.ts";
 import { auditDeviceBlocks } from "./audit-device-blocks.ts";
 import { auditDeviceFails } from "./audit-device-fails.ts";
 import { auditDeviceLeftOut } from "./audit-device-left-out.ts";

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../lib/duration.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Unsealed nodes keep their key in memory, so everything looks fine until one restarts. */
 export const keyServiceAway = defineProblem({

@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../lib/alert-thresholds.ts";
-import { defineProblem, thresholdsOf } from "../problem.ts";
+import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 
 export const keyringOld = defineProblem({
   name: "keyring-old",

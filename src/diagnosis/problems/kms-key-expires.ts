@@ -1,7 +1,7 @@
 import { DAY_MS } from "../../lib/alert-thresholds.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { explainUnreadKeys } from "../facts/kms-keys.ts";
-import { defineProblem, thresholdsOf } from "../problem.ts";
+import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 
 export const kmsKeyExpires = defineProblem({
   name: "kms-key-expires",

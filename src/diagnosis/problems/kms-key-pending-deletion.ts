@@ -1,5 +1,5 @@
 import { explainUnreadKeys, keyFindings } from "../facts/kms-keys.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const kmsKeyPendingDeletion = defineProblem({
   name: "kms-key-pending-deletion",

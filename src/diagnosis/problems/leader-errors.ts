@@ -1,6 +1,6 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import { sharedErrors } from "../logs/shared-errors.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Its sentences reach alerts and metrics, so they have no text of the log. Without a log source it is never found. */
 export const leaderErrors = defineProblem({

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Restarting every node in turn, each while it leads, shows two at most. */
 const MIN_RESTARTS = 3;

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { SLOWEST_WRITE_MS } from "../facts/writes.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The leader responds to reads and health checks, but no write finishes. Usually its disk hangs. */
 export const leaderWritesNothing = defineProblem({

@@ -1,6 +1,6 @@
 import { DAY_MS } from "../../lib/alert-thresholds.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { defineProblem, thresholdsOf } from "../problem.ts";
+import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 
 export const licenseTerminates = defineProblem({
   name: "license-terminates",

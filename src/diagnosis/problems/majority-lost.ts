@@ -1,7 +1,7 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
-import { WITHOUT_DATA } from "../node-state.ts";
-import { defineProblem } from "../problem.ts";
-import { topologyOf, votersInState, canElect } from "../topology.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import { WITHOUT_DATA } from "../observation/node-state.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf, votersInState, canElect } from "../observation/topology.ts";
 
 /** A node only counts as lost if its port is closed or it reports having no data. An unresponsive one may just be busy. */
 export const majorityLost = defineProblem({

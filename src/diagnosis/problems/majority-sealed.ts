@@ -1,6 +1,6 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
-import { defineProblem } from "../problem.ts";
-import { topologyOf, votersInState, canElect } from "../topology.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf, votersInState, canElect } from "../observation/topology.ts";
 
 export const majoritySealed = defineProblem({
   name: "majority-sealed",

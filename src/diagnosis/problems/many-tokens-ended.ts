@@ -1,5 +1,5 @@
 import { MANY_TOKENS } from "../facts/requests.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Vault revokes some tens of tokens a second. After a pause this long, it has finished. */
 const PAUSE_MS = 90_000;

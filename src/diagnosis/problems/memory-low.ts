@@ -1,4 +1,4 @@
-import { defineProblem, thresholdsOf } from "../problem.ts";
+import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 
 export const memoryLow = defineProblem({
   name: "memory-low",

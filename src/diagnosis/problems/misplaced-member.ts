@@ -1,7 +1,7 @@
 import { hostAndPort, isSameHost } from "../../lib/raft.ts";
-import { viewOf } from "../leader-status.ts";
-import type { NodeView } from "../observation.ts";
-import { defineProblem, type ClusterState } from "../problem.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import type { NodeView } from "../observation/observation.ts";
+import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 
 /** The node's `cluster_addr` has changed since it joined, or a second process uses the same node id. */
 export const misplacedMember = defineProblem({

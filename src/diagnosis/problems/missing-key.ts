@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The response to `sys/leader` of a standby that cannot decrypt the leader's entry in storage. */
 const NO_KEY = /no decryption key available for term (\d+)/u;

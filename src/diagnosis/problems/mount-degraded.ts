@@ -2,7 +2,7 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { limitFindings, describeFailureShare } from "../outcomes/describe.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** One role of several fails, or clients that rarely send requests keep retrying. */
 export const mountDegraded = defineProblem({

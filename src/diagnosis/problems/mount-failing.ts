@@ -4,7 +4,7 @@ import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import type { MountOutput } from "../outcomes/counters.ts";
 import { limitFindings, explainTooEarly, usualRate } from "../outcomes/describe.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const ATTEMPTS: Readonly<Record<MountOutput, string>> = {
   logins: "logins",

@@ -5,7 +5,7 @@ import { namedCause } from "../latency/advice.ts";
 import { keyOf } from "../outcomes/counters.ts";
 import { MIN_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
 import { limitFindings } from "../outcomes/describe.ts";
-import { defineProblem, type Finding, type ClusterState } from "../problem.ts";
+import { defineProblem, type Finding, type ClusterState } from "../evaluation/problem.ts";
 
 const MIN_MS = 40_000;
 

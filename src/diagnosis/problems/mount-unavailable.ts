@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Limits the alerts if a whole plugin directory is missing. */
 const MAX_FINDINGS = 20;

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Vault refuses any request that it cannot audit, even the one that would disable the device. */
 export const noAuditDeviceWrites = defineProblem({

@@ -1,6 +1,6 @@
 import { NO_LEADER } from "../../lib/raft.ts";
-import { defineProblem } from "../problem.ts";
-import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 
 /** The fallback if no cause is known. Each specific cause hides this problem. */
 export const noLeader = defineProblem({

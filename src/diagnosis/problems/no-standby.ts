@@ -1,6 +1,6 @@
-import { defineProblem } from "../problem.ts";
-import { waitingForSlowStorage } from "../storage-errors.ts";
-import { topologyOf } from "../topology.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { waitingForSlowStorage } from "../observation/storage-errors.ts";
+import { topologyOf } from "../observation/topology.ts";
 
 const BY_STORAGE = { helps: "The standbys wait for the slow storage: fix that first." };
 

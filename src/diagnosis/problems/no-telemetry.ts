@@ -1,5 +1,5 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
-import { defineProblem } from "../problem.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** A default installation has no `telemetry` stanza, which leaves many problems unknown. */
 export const noTelemetry = defineProblem({

@@ -1,5 +1,5 @@
-import { defineProblem } from "../problem.ts";
-import { findStorageErrors } from "../storage-errors.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { findStorageErrors } from "../observation/storage-errors.ts";
 
 /** Also the first seconds of an outage, while the leader responds from its cache. */
 export const nodeWithoutStorage = defineProblem({

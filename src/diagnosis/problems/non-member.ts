@@ -1,8 +1,8 @@
 import { NON_MEMBER } from "../../lib/raft.ts";
-import { timeOf } from "../intentional-seal.ts";
-import type { NodeView } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
-import { topologyOf } from "../topology.ts";
+import { timeOf } from "../evaluation/intentional-seal.ts";
+import type { NodeView } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf } from "../observation/topology.ts";
 
 /** It was left out of a `peers.json`, or removed while it was down, and does not know it. Or it has yet to join. */
 export const nonMember = defineProblem({

@@ -1,5 +1,5 @@
 import type { CeremonyName } from "../facts/ceremonies.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const CEREMONY_LABELS: Readonly<Record<CeremonyName, string>> = {
   "root-token": "a root token",

@@ -1,5 +1,5 @@
 import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const pkiExpiryImminent = defineProblem({
   name: "pki-expiry-imminent",

@@ -1,5 +1,5 @@
-import { defineProblem } from "../problem.ts";
-import { topologyOf } from "../topology.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf } from "../observation/topology.ts";
 
 /** Clusters with one or two voters never have one to spare. They are covered by `too-few-voters`, or meant to be so. */
 export const quorumAtRisk = defineProblem({

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** After the last share Vault tries the key, and resets the count if it is wrong. */
 export const rejectedShares = defineProblem({

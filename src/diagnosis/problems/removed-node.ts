@@ -1,5 +1,5 @@
-import { memberOf } from "../membership.ts";
-import { defineProblem } from "../problem.ts";
+import { memberOf } from "../observation/membership.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** It was removed by hand, or by autopilot's `cleanup_dead_servers`. */
 export const removedNode = defineProblem({

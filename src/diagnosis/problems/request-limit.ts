@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Rate limits apply per address and also block status requests, so a healthy cluster looks lost to sealwatch. */
 export const requestLimit = defineProblem({

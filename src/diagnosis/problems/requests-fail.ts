@@ -1,5 +1,5 @@
 import { MIN_ERRORS } from "../facts/requests.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const MIN_SHARE = 0.02;
 

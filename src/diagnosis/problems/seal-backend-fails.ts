@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const sealBackendFails = defineProblem({
   name: "seal-backend-fails",

@@ -1,5 +1,5 @@
 import { shortList } from "../../lib/short-list.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const MAX_NAMED = 5;
 

@@ -1,6 +1,6 @@
-import { isUnlisted } from "../membership.ts";
-import type { NodeStatus } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { isUnlisted } from "../observation/membership.ts";
+import type { NodeStatus } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The node has its data, but needs key shares or its KMS to use it. */
 export const sealedNode = defineProblem({

@@ -1,6 +1,6 @@
 import { areAllUnsealed, type Seal } from "../facts/operations.ts";
-import { SEALED_ON_PURPOSE, sealSentence, sealsInForce } from "../intentional-seal.ts";
-import { defineProblem, type Finding } from "../problem.ts";
+import { SEALED_ON_PURPOSE, sealSentence, sealsInForce } from "../evaluation/intentional-seal.ts";
+import { defineProblem, type Finding } from "../evaluation/problem.ts";
 
 const NO_START = "<auto-unseal>Do not start or restart a node with auto-unseal. </auto-unseal>";
 const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal.";

@@ -1,5 +1,5 @@
 import { fromDelivery } from "../delivery/verdict.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const secretsNotSynced = defineProblem({
   ...fromDelivery("secrets-not-synced"),

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../lib/duration.ts";
-import { defineProblem, type Finding } from "../problem.ts";
+import { defineProblem, type Finding } from "../evaluation/problem.ts";
 import type { PrefixSummary } from "../rotation/summary.ts";
 
 /** For the prefixes of `clusters[].clients.secrets`. */

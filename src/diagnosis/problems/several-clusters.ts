@@ -1,5 +1,5 @@
-import { reportedClusterId } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { reportedClusterId } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** The nodes report different cluster ids, and neither a majority nor a known id shows which is ours. */
 export const severalClusters = defineProblem({

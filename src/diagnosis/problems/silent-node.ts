@@ -1,5 +1,5 @@
-import { defineProblem } from "../problem.ts";
-import { withWorkingStorage } from "../storage-errors.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { withWorkingStorage } from "../observation/storage-errors.ts";
 
 export const silentNode = defineProblem({
   name: "silent-node",

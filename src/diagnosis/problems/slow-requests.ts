@@ -1,7 +1,7 @@
 import { isBlocked } from "../facts/audit.ts";
 import { namedCause } from "../latency/advice.ts";
-import { defineProblem, type ClusterState, type Finding } from "../problem.ts";
-import { hasSlowReads } from "../storage-errors.ts";
+import { defineProblem, type ClusterState, type Finding } from "../evaluation/problem.ts";
+import { hasSlowReads } from "../observation/storage-errors.ts";
 
 const BY_STORAGE = {
   says: "{node} takes a second or more for even a small request to {cluster}.",

@@ -1,7 +1,7 @@
 import { SLOW_STORAGE } from "../latency/advice.ts";
-import { defineProblem } from "../problem.ts";
-import { slowStorageMs, waitingForSlowStorage } from "../storage-errors.ts";
-import { topologyOf } from "../topology.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { slowStorageMs, waitingForSlowStorage } from "../observation/storage-errors.ts";
+import { topologyOf } from "../observation/topology.ts";
 
 /** Only without raft, which has timers of its own. */
 export const slowStorage = defineProblem({

@@ -1,7 +1,7 @@
 import type { BackupReport } from "../../backup/listing.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { ListedDestination } from "../facts/backups.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Stale after two intervals, as in the alert: the next backup makes up for a single missed one. */
 const MISSED = 2;

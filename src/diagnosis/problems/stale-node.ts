@@ -1,5 +1,5 @@
-import { isUnlisted } from "../membership.ts";
-import { defineProblem } from "../problem.ts";
+import { isUnlisted } from "../observation/membership.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** OpenBao does not seal a node that was removed, and its standbys respond to reads themselves. */
 export const staleNode = defineProblem({

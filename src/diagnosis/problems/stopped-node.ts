@@ -1,5 +1,5 @@
 import { isStillLogging } from "../logs/last-exit.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 const STILL_RUNS = {
   says: "{node} of {cluster} is running, but has not opened its port.",

@@ -1,6 +1,6 @@
 import { hintFor } from "../../server-log/hints.ts";
-import { defineProblem } from "../problem.ts";
-import { findStorageErrors } from "../storage-errors.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { findStorageErrors } from "../observation/storage-errors.ts";
 
 const TIMES_OUT = { says: "Calls that read the storage of {cluster} time out: it is down or very slow." };
 

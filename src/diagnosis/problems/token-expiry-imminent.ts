@@ -1,6 +1,6 @@
 import { explainUnknownDates, findExpiring } from "../clients/expiring.ts";
 import { EXPIRY_HELP } from "../clients/expiry.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const tokenExpiryImminent = defineProblem({
   name: "token-expiry-imminent",

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** With fewer voters, none can be lost. */
 const MIN_VOTERS = 3;

@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** An old leader steps down within seconds. Two leaders that last each have their own raft cluster. */
 export const twoLeaders = defineProblem({

@@ -1,6 +1,6 @@
 import { parseVersion } from "../../lib/version.ts";
-import type { NodeStatus } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import type { NodeStatus } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** When this table was last checked. More release lines may have ended since, and newer ones are missing. */
 const AS_OF = "2026-12-22";

@@ -1,5 +1,5 @@
 import { evaluateMember } from "../facts/members.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Behind one address, a member that sealwatch cannot query says nothing about whether its machine is gone. */
 export const unheardMember = defineProblem({

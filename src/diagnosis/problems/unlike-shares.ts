@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** All nodes of one cluster store the same threshold and number of key shares. */
 export const unlikeShares = defineProblem({

@@ -1,5 +1,5 @@
-import { defineProblem } from "../problem.ts";
-import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 
 /** From outside it looks like `hanging-leader`, whose fix would cost a node that works. */
 export const unreachableLeader = defineProblem({

@@ -1,5 +1,5 @@
-import { isLocalFailure } from "../observation.ts";
-import { defineProblem } from "../problem.ts";
+import { isLocalFailure } from "../observation/observation.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 export const unreachedNode = defineProblem({
   name: "unreached-node",

@@ -1,6 +1,6 @@
-import { viewOf } from "../leader-status.ts";
-import { defineProblem } from "../problem.ts";
-import { topologyOf, canElect } from "../topology.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf, canElect } from "../observation/topology.ts";
 
 /** A standby that got new data within this time has a leader. */
 const RECENT_MS = 30_000;

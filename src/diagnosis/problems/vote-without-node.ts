@@ -1,4 +1,4 @@
-import { defineProblem } from "../problem.ts";
+import { defineProblem } from "../evaluation/problem.ts";
 
 /** Usually a replaced machine: its successor joined, and the old member was never removed. */
 export const voteWithoutNode = defineProblem({

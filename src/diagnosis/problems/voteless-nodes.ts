@@ -1,7 +1,7 @@
-import { hasConfirmedLeader } from "../leader-status.ts";
-import { WITHOUT_DATA } from "../node-state.ts";
-import { defineProblem } from "../problem.ts";
-import { topologyOf, votersInState, canElect } from "../topology.ts";
+import { hasConfirmedLeader } from "../observation/leader-status.ts";
+import { WITHOUT_DATA } from "../observation/node-state.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf, votersInState, canElect } from "../observation/topology.ts";
 
 /** Permanent non-voters, or new nodes in the 10 s before raft gives them their vote. */
 export const votelessNodes = defineProblem({

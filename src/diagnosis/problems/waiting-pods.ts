@@ -1,6 +1,6 @@
-import { defineProblem } from "../problem.ts";
-import { topologyOf } from "../topology.ts";
-import { findWaitingPods } from "../waiting-pods.ts";
+import { defineProblem } from "../evaluation/problem.ts";
+import { topologyOf } from "../observation/topology.ts";
+import { findWaitingPods } from "../observation/waiting-pods.ts";
 
 export const waitingPods = defineProblem({
   name: "waiting-pods",

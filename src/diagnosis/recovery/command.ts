@@ -1,6 +1,6 @@
 import { nodeCommand, type NodeCommand } from "../../lib/node-command.ts";
-import type { Evaluation } from "../evaluation.ts";
-import { viewOf } from "../leader-status.ts";
+import type { Evaluation } from "../evaluation/evaluation.ts";
+import { viewOf } from "../observation/leader-status.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
 import type { DescribedStep } from "./describe.ts";
 import { fixesCause } from "./step.ts";

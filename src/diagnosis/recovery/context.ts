@@ -1,4 +1,4 @@
-import { tally } from "../topology.ts";
+import { tally } from "../observation/topology.ts";
 import { refreshHistory, without, type History, type Intent } from "./history.ts";
 import { isMissing, namesOf, type RecoveryNode, type RecoveryState } from "./state.ts";
 

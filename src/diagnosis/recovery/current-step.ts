@@ -1,5 +1,5 @@
-import type { Evaluation } from "../evaluation.ts";
-import { spareNode } from "../run-in-charge.ts";
+import type { Evaluation } from "../evaluation/evaluation.ts";
+import { spareNode } from "../advice/run-in-charge.ts";
 import { buildContext } from "./context.ts";
 import { describeStep, type DescribedStep } from "./describe.ts";
 import { inheritHistory, NO_HISTORY, parseSession, type History } from "./history.ts";

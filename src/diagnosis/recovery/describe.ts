@@ -1,9 +1,9 @@
 import { clusterPorts } from "../../lib/raft.ts";
-import type { Evaluation, FoundProblem } from "../evaluation.ts";
-import { SEALED_ON_PURPOSE } from "../intentional-seal.ts";
-import { advertisedLeaders } from "../leader-status.ts";
+import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
+import { SEALED_ON_PURPOSE } from "../evaluation/intentional-seal.ts";
+import { advertisedLeaders } from "../observation/leader-status.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
-import { objectToOldData } from "../old-data.ts";
+import { objectToOldData } from "../guards/old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
 import { namesOf, problemOf, raftMemberOf, type RecoveryNode, type RecoveryNodeState } from "./state.ts";
 import { fixesCause, type RecoveryStep } from "./step.ts";

@@ -1,17 +1,17 @@
 import { innermostCause } from "../../server-log/message.ts";
-import type { Evaluation, FoundProblem } from "../evaluation.ts";
+import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { LAST_CONTACT_MS, type Member } from "../facts/members.ts";
-import { objectToInstruction } from "../instructions.ts";
-import { sealsInForce } from "../intentional-seal.ts";
-import { hasConfirmedLeader, knowsNoLeader, viewOf } from "../leader-status.ts";
+import { objectToInstruction } from "../guards/instructions.ts";
+import { sealsInForce } from "../evaluation/intentional-seal.ts";
+import { hasConfirmedLeader, knowsNoLeader, viewOf } from "../observation/leader-status.ts";
 import type { StandingError } from "../logs/log-quote.ts";
-import { withoutRole } from "../node-state.ts";
-import { isLocalFailure, type NodeView } from "../observation.ts";
-import { objectToOldData } from "../old-data.ts";
-import type { ProblemTraits } from "../problem-traits.ts";
+import { withoutRole } from "../observation/node-state.ts";
+import { isLocalFailure, type NodeView } from "../observation/observation.ts";
+import { objectToOldData } from "../guards/old-data.ts";
+import type { ProblemTraits } from "../evaluation/problem-traits.ts";
 import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
-import type { Topology, TopologyMember } from "../topology.ts";
+import type { Topology, TopologyMember } from "../observation/topology.ts";
 
 /**
  * Refines `NodeState`. `migrating` is sealed in a seal migration. `hanging` accepts connections but times out.

@@ -1,5 +1,5 @@
 import type { Expiry } from "../clients/expiry.ts";
-import type { Evaluation } from "../evaluation.ts";
+import type { Evaluation } from "../evaluation/evaluation.ts";
 import type { PrefixListing } from "../rotation/list-secrets.ts";
 
 export type ExpiryList = {

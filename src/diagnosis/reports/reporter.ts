@@ -1,11 +1,11 @@
 import type { Clock } from "../../lib/clock.ts";
 import type { SecretPrefix } from "../../lib/secret-prefix.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import { buildAuditView } from "../audit-view.ts";
-import type { Evaluation } from "../evaluation.ts";
-import { recentChanges, type RecentChanges } from "../recent-changes.ts";
+import { buildAuditView } from "../views/audit-view.ts";
+import type { Evaluation } from "../evaluation/evaluation.ts";
+import { recentChanges, type RecentChanges } from "./recent-changes.ts";
 import { listSecrets } from "../rotation/list-secrets.ts";
-import { buildStatusView, type ClusterStatusView } from "../status-view.ts";
+import { buildStatusView, type ClusterStatusView } from "../views/status-view.ts";
 import type { WhyAnswer } from "../why/answer.ts";
 import { buildExpiryList, type ExpiryList } from "./expiry-list.ts";
 import { buildClusterStatus, type ClusterStatus } from "./status-report.ts";

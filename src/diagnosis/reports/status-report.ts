@@ -1,11 +1,11 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ChargeView } from "../charge-view.ts";
-import type { Evaluation, FoundProblem } from "../evaluate.ts";
-import { runCommand, type NextAction } from "../next-action.ts";
-import type { ConnectionFailure } from "../observation.ts";
-import { deferToRunInCharge } from "../run-in-charge.ts";
-import type { ClusterStatusView, NodeStatusView } from "../status-view.ts";
-import { unreadView } from "../unread-view.ts";
+import type { ChargeView } from "../views/charge-view.ts";
+import type { Evaluation, FoundProblem } from "../evaluation/evaluate.ts";
+import { runCommand, type NextAction } from "../advice/next-action.ts";
+import type { ConnectionFailure } from "../observation/observation.ts";
+import { deferToRunInCharge } from "../advice/run-in-charge.ts";
+import type { ClusterStatusView, NodeStatusView } from "../views/status-view.ts";
+import { unreadView } from "../views/unread-view.ts";
 
 /** `view` is for the text of `sealwatch status`, and `report` for its JSON. */
 export type ClusterStatus = { readonly view: Omit<ClusterStatusView, "audit">; readonly report: StatusReport };

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { cacheAge, type Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
 import { findSecret } from "../../lib/secret.ts";
-import type { Records } from "../reads.ts";
+import type { Records } from "../observation/reads.ts";
 import { kindOf, type SecretTree, type TreeEntry } from "./secret-tree.ts";
 
 /* The first walk takes hours or days, so a restart or a reload goes on from what the server has stored of it. */

@@ -2,7 +2,7 @@ import type { Activity } from "../../audit-log/activity/cluster-activity.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 import type { Product } from "../../vault/cluster.ts";
-import type { SeenCertificates } from "../certificate-changes.ts";
+import type { SeenCertificates } from "../observation/certificate-changes.ts";
 import type { Lookup } from "./lookups.ts";
 
 /** Everything from which a client's trouble is explained. */

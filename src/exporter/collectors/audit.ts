@@ -1,6 +1,6 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
-import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
-import type { AuditedRead } from "../../diagnosis/reads.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
+import { SLOW_REQUEST_MS } from "../../diagnosis/evaluation/limits.ts";
+import type { AuditedRead } from "../../diagnosis/observation/reads.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { gauge, awaitOrNoteFailure, withSamples, withValue, type Collector, type Family } from "../collector.ts";
 

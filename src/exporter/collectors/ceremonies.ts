@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { ceremoniesOf, ceremonyPolicy, readCeremony, type CeremonyName } from "../../diagnosis/facts/ceremonies.ts";
 import type { CeremonyStatus } from "../../vault/endpoints/keys.ts";
 import {

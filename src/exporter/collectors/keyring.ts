@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import { gauge, withValue, type Collector } from "../collector.ts";
 

@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { canUnseal, unreachableMs } from "../../diagnosis/facts/seal.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";

@@ -1,4 +1,4 @@
-import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/observation/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { leadsSince, rankLeaders } from "../../lib/leadership.ts";
 import { wasRequestedBefore, counter, gauge, withSamples, withValue, type Collector } from "../collector.ts";

@@ -1,5 +1,5 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { cacheAge, type Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { IrrevocableLeases } from "../../vault/endpoints/leases.ts";

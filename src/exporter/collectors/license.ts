@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { healthLicense, licenseStatus } from "../../vault/endpoints/enterprise.ts";
 import { activeProbe, gauge, awaitOrNoteFailure, withSamples, withValue, type Collector } from "../collector.ts";
 

@@ -1,5 +1,5 @@
-import { isUnsealed } from "../../diagnosis/node-state.ts";
-import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
+import { isUnsealed } from "../../diagnosis/observation/node-state.ts";
+import type { NodeProbe } from "../../diagnosis/observation/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { findLeaderNamedBy } from "../../lib/leadership.ts";
 import {

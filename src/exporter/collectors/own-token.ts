@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import { gauge, withValue, type Collector } from "../collector.ts";
 

@@ -1,8 +1,8 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
-import { sealsInForce } from "../../diagnosis/intentional-seal.ts";
+import { sealsInForce } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { isExplained } from "../../diagnosis/run-in-charge.ts";
+import { isExplained } from "../../diagnosis/advice/run-in-charge.ts";
 import { AUDIT_LOG_FAMILIES, auditLogFamilies } from "../audit-log-families.ts";
 import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";

@@ -1,6 +1,6 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { LEASE_NATIVE, leaseQuotasIn } from "../../diagnosis/facts/enterprise.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -1,11 +1,11 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import type { LastProgress } from "../../diagnosis/diagnosis.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { toMembers } from "../../diagnosis/facts/members.ts";
 import { progressAt } from "../../diagnosis/facts/progress.ts";
-import { buildObservation } from "../../diagnosis/observation.ts";
-import { findTopology } from "../../diagnosis/topology.ts";
-import type { Topology } from "../../diagnosis/topology.ts";
+import { buildObservation } from "../../diagnosis/observation/observation.ts";
+import { findTopology } from "../../diagnosis/observation/topology.ts";
+import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { AutopilotServer, AutopilotState } from "../../vault/endpoints/raft.ts";

@@ -1,4 +1,4 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
+import { callBudget } from "../../diagnosis/observation/call-budget.ts";
 import { replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { gauge, withSamples, type Collector, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
 

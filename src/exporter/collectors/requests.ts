@@ -1,4 +1,4 @@
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { counter, withSamples, type Collector, type FamilyDeclaration } from "../collector.ts";
 
 const NODE = ["vault_node"];

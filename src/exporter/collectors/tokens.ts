@@ -1,4 +1,4 @@
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { gauge, withSamples, type Collector, type FamilyDeclaration, type Sample } from "../collector.ts";
 
 /**

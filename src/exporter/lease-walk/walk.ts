@@ -1,8 +1,8 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
 import { pathOf } from "../../diagnosis/leases/lease-tree.ts";
 import { searchLeases, type LeaseSearch, type SearchLimit } from "../../diagnosis/leases/search.ts";
-import { maskForeignNodes } from "../../diagnosis/observation.ts";
-import { createSharedReads, probeNodes } from "../../diagnosis/probe-nodes.ts";
+import { maskForeignNodes } from "../../diagnosis/observation/observation.ts";
+import { createSharedReads, probeNodes } from "../../diagnosis/observation/probe-nodes.ts";
 import { cacheAge, stopwatch, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";

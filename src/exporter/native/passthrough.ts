@@ -1,7 +1,7 @@
-import type { Deadline } from "../../diagnosis/call-budget.ts";
-import { isUnsealed } from "../../diagnosis/node-state.ts";
-import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import type { Deadline } from "../../diagnosis/observation/call-budget.ts";
+import { isUnsealed } from "../../diagnosis/observation/node-state.ts";
+import type { NodeProbe } from "../../diagnosis/observation/probe-nodes.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { untilAborted } from "../../lib/deadline.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";

@@ -1,5 +1,5 @@
-import { callBudget, type Deadline } from "../../diagnosis/call-budget.ts";
-import type { NativeSample } from "../../diagnosis/reads.ts";
+import { callBudget, type Deadline } from "../../diagnosis/observation/call-budget.ts";
+import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { setNewest } from "../../lib/cache.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";

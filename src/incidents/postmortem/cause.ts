@@ -1,4 +1,4 @@
-import { SEALED_ON_PURPOSE } from "../../diagnosis/intentional-seal.ts";
+import { SEALED_ON_PURPOSE } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { plainPath } from "../../runbook/steps.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { JUST_BEFORE_MS } from "../course.ts";

@@ -1,4 +1,4 @@
-import { isAcuteRunbook } from "../../diagnosis/acute.ts";
+import { isAcuteRunbook } from "../../diagnosis/evaluation/acute.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";

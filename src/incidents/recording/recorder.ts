@@ -1,6 +1,6 @@
 import { readFiringAlerts } from "../../alerting/firing-alerts.ts";
-import { isAcuteAlert } from "../../diagnosis/acute.ts";
-import type { Evaluation } from "../../diagnosis/evaluation.ts";
+import { isAcuteAlert } from "../../diagnosis/evaluation/acute.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
 import { cacheAge, type Clock, type Timers } from "../../lib/clock.ts";
 import { isSameData } from "../../lib/json.ts";
 import { holdLock, type RenewingLock } from "../../lib/timed-lock.ts";

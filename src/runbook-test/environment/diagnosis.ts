@@ -2,7 +2,7 @@ import type { ActionServices } from "../../actions/services.ts";
 import { diagnosisServices } from "../../app/diagnose.ts";
 import { withSources } from "../../app/open-diagnosis.ts";
 import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
-import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
+import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";

@@ -1,4 +1,4 @@
-import type { RecordedCharge } from "../../diagnosis/recorded-run.ts";
+import type { RecordedCharge } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { byReach } from "../../lib/procedure.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";

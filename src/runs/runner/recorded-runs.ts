@@ -1,4 +1,4 @@
-import type { RecordedCall, RecordedRun } from "../../diagnosis/recorded-run.ts";
+import type { RecordedCall, RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
 import { chargeDeclarationOf, RELEASED_UPGRADE_CHECK } from "../../runbook/in-charge.ts";

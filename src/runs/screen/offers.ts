@@ -1,4 +1,4 @@
-import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Json } from "../../lib/json.ts";
 import { RECOVERY_RUNBOOK } from "../../lib/recovery-runbook.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";

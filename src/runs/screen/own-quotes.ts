@@ -1,5 +1,5 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { AnyRun } from "./remarks.ts";
 
 /** What a run's checks have asked to see of the audit log. Topics name nobody, so a run may record them. */

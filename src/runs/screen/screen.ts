@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { shownText } from "../engine/failure-summary.ts";

@@ -1,6 +1,6 @@
-import type { Condition } from "../../diagnosis/condition.ts";
+import type { Condition } from "../../diagnosis/evaluation/condition.ts";
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
-import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { quotesAbove } from "../../lib/select-quotes.ts";

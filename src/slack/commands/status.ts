@@ -1,4 +1,4 @@
-import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { clientQuotes, quotesAbove } from "../../lib/select-quotes.ts";

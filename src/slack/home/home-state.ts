@@ -1,5 +1,5 @@
-import type { BackupFacts } from "../../diagnosis/backup-view.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";

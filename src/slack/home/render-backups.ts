@@ -1,4 +1,4 @@
-import type { BackupFacts } from "../../diagnosis/backup-view.ts";
+import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { bold, code, line, time } from "../render/mrkdwn.ts";

@@ -1,5 +1,5 @@
 import { valuesOf } from "../../alerting/records/read-alerts.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { isAuditEventAlert } from "../../lib/audit-events.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";

@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Incidents } from "../../incidents/incident.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";

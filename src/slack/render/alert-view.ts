@@ -1,5 +1,5 @@
 import type { GroupSilences } from "../../alerting/records/silences.ts";
-import type { NextAction } from "../../diagnosis/next-action.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import type { AlertOccurrence } from "../../runs/runner/ports.ts";
 import type { AnyRun } from "./run-status.ts";

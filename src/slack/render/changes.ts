@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { limitChanges, searchChanges } from "../../lib/search-changes.ts";
 import { ACTIONS } from "../ids.ts";
 import { buttons, context, section, type Block } from "./content.ts";

@@ -1,5 +1,5 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { section, type Block } from "./content.ts";
 import { code, cut, line } from "./mrkdwn.ts";
 

@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { limitChanges, searchChanges } from "../../lib/search-changes.ts";
 import { clockTag, inline } from "./text.ts";

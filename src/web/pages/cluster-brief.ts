@@ -1,8 +1,8 @@
 import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
 import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
-import { replacesRunbook } from "../../diagnosis/charge-view.ts";
-import type { NextAction } from "../../diagnosis/next-action.ts";
-import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/status-view.ts";
+import { replacesRunbook } from "../../diagnosis/views/charge-view.ts";
+import type { NextAction } from "../../diagnosis/advice/next-action.ts";
+import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/views/status-view.ts";
 import { noticeOf } from "../../lib/cluster-notice.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { FORBIDDABLE_REMEDIES, keepsData, type ForbiddableRemedy } from "../../lib/remedy.ts";

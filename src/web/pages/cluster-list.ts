@@ -4,7 +4,7 @@ import {
   type ClusterStatusView,
   type NodeStatusView,
   type ProblemView,
-} from "../../diagnosis/status-view.ts";
+} from "../../diagnosis/views/status-view.ts";
 import type { ConditionPeriod } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { auditTools } from "./changes-page.ts";

@@ -1,11 +1,11 @@
 import { noticeOf } from "../../lib/cluster-notice.ts";
-import { adviceAction, type NextAction } from "../../diagnosis/next-action.ts";
+import { adviceAction, type NextAction } from "../../diagnosis/advice/next-action.ts";
 import {
   leadProblem,
   type ClusterStatusView,
   type NodeStatusView,
   type ProblemView,
-} from "../../diagnosis/status-view.ts";
+} from "../../diagnosis/views/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { quotesAbove } from "../../lib/select-quotes.ts";
 import type { Measures } from "../sources.ts";

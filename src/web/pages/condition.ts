@@ -1,4 +1,4 @@
-import type { Condition } from "../../diagnosis/condition.ts";
+import type { Condition } from "../../diagnosis/evaluation/condition.ts";
 import { html, type Html } from "../../lib/html.ts";
 
 export const WORST_FIRST: readonly Condition[] = ["Down", "Degraded", "Unknown", "Healthy"];

@@ -1,5 +1,5 @@
 import type { FiringAlert } from "../../alerting/firing-alerts.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { CONDITION_TONES, worstFirst } from "./condition.ts";

@@ -1,4 +1,4 @@
-import type { Condition } from "../../diagnosis/condition.ts";
+import type { Condition } from "../../diagnosis/evaluation/condition.ts";
 import type { ConditionPeriod } from "../../incidents/incident.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";

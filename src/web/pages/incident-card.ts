@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { quotesAbove } from "../../lib/select-quotes.ts";

@@ -1,4 +1,4 @@
-import type { Condition } from "../../diagnosis/condition.ts";
+import type { Condition } from "../../diagnosis/evaluation/condition.ts";
 import { describeDowntime, isServing, NODE_STATE_LABELS } from "../../incidents/course.ts";
 import type { AlertPeriod, Course, IncidentDetails, NodeCourse, NodePeriod, Period } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";

@@ -1,4 +1,4 @@
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { AlertPeriod, IncidentDetails, Period, ProblemPeriod } from "../../incidents/incident.ts";
 import { formatTotal } from "../../incidents/listing.ts";
 import { describeWithReason } from "../../incidents/past-tense.ts";

@@ -1,4 +1,4 @@
-import type { BackupFacts } from "../../diagnosis/backup-view.ts";
+import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
 import { scaleOf, formatScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";

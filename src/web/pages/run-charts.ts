@@ -1,4 +1,4 @@
-import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";

@@ -1,4 +1,4 @@
-import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/status-view.ts";
+import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/views/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { currentNodes } from "../../runs/screen/current-nodes.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";

@@ -1,6 +1,6 @@
 import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
-import { withOfferedRunbook } from "../../diagnosis/offered-runbook.ts";
-import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
+import { withOfferedRunbook } from "../../diagnosis/advice/offered-runbook.ts";
+import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Response } from "express";
 import type { Timers } from "../../lib/clock.ts";
 import { withDeadline } from "../../lib/deadline.ts";

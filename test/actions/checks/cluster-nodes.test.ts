@@ -4,7 +4,7 @@ import { clusterNodes } from "../../../src/actions/checks/cluster-nodes.ts";
 import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "../../../src/diagnosis/diagnosis.ts";
-import type { ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
+import type { ClusterMemory } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { contextOf } from "../../support/contracts/action.contract.ts";

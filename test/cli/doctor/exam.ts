@@ -1,10 +1,10 @@
 import type { ClusterExam, NodeExam, Outcome, TokenExam } from "../../../src/cli/doctor/examine.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { Cluster } from "../../../src/config/sections/cluster.ts";
-import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluate.ts";
-import type { NodeProbe } from "../../../src/diagnosis/probe-nodes.ts";
-import type { Problem } from "../../../src/diagnosis/problem.ts";
-import type { NativeSample } from "../../../src/diagnosis/reads.ts";
+import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
+import type { NodeProbe } from "../../../src/diagnosis/observation/probe-nodes.ts";
+import type { Problem } from "../../../src/diagnosis/evaluation/problem.ts";
+import type { NativeSample } from "../../../src/diagnosis/observation/reads.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import type { ListenerCertificate } from "../../../src/vault/call.ts";
 import { EMPTY } from "../../backup/fake-watch.ts";

@@ -8,7 +8,7 @@ import { rules } from "../../../src/cli/doctor/rules/index.ts";
 import * as logRules from "../../../src/cli/doctor/rules/logs.ts";
 import * as metricsRules from "../../../src/cli/doctor/rules/metrics.ts";
 import * as tokenRules from "../../../src/cli/doctor/rules/tokens.ts";
-import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
+import { defineProblem, type Problem } from "../../../src/diagnosis/evaluation/problem.ts";
 import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderStatus } from "../../../src/cli/subcommands/status.ts";
 import { toReport } from "../../../src/diagnosis/reports/status-report.ts";
-import { defineProblem } from "../../../src/diagnosis/problem.ts";
-import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
+import { defineProblem } from "../../../src/diagnosis/evaluation/problem.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { evaluateSketch, NOW } from "../../diagnosis/cluster-state.ts";
 
 const rusts = defineProblem({

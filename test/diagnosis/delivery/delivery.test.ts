@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { isAcuteAlert } from "../../../src/diagnosis/acute.ts";
+import { isAcuteAlert } from "../../../src/diagnosis/evaluation/acute.ts";
 import { createAddressMatcher } from "../../../src/diagnosis/delivery/addresses.ts";
 import { DELIVERY_PROBLEMS } from "../../../src/diagnosis/delivery/fault.ts";
 import { delivery, MAX_FAULTS } from "../../../src/diagnosis/facts/delivery.ts";

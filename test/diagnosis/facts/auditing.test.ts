@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { auditing, classifyAuditError, readAudited, type AuditingStatus } from "../../../src/diagnosis/facts/audit.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { responseFailure } from "../../../src/vault/response-failure.ts";

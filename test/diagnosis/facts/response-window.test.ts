@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { answers, updateResponseWindow, type ResponseWindow } from "../../../src/diagnosis/facts/requests.ts";
 
 /** Polls a leader every ten seconds. It sends ten responses between two polls. */

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { limits, revocations } from "../../../src/diagnosis/facts/requests.ts";
 
 const GAP_MS = 600_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { readNodes } from "../../../src/diagnosis/hardening/read-nodes.ts";
-import type { NodeProbe } from "../../../src/diagnosis/probe-nodes.ts";
+import type { NodeProbe } from "../../../src/diagnosis/observation/probe-nodes.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
 
 /** A pod's responses: all have the same listener, as in the Helm chart. */

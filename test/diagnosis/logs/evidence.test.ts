@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { withoutLogs } from "../../../src/diagnosis/logs/without-logs.ts";
-import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { quoteLines } from "../../../src/slack/render/log-quotes.ts";
 import { logQuotes } from "../../../src/web/pages/log-quotes.ts";
 import { BANNER, logged, mlockExit, PANIC, started, summarize } from "../../server-log/samples.ts";

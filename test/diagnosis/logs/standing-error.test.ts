@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { withoutLogs } from "../../../src/diagnosis/logs/without-logs.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { hintFor } from "../../../src/server-log/hints.ts";
 import { logged, started, summarize } from "../../server-log/samples.ts";
 import { buildClusterState, member, NOW, type Sketch } from "../cluster-state.ts";

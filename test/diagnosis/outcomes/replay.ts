@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { DIAGNOSIS_NATIVE } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
-import { evaluateCluster, type Evaluation, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type Evaluation, type ClusterMemory } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { createNativeCapture } from "../../../src/exporter/native/samples.ts";

@@ -4,7 +4,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { recoveryStateOf } from "../../../src/diagnosis/recovery/state.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { NOW, buildClusterState } from "../cluster-state.ts";
-import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluation/evaluate.ts";
 
 /** Polls two standbys without a leader every 10 s, with these raft indexes. */
 function evaluateIndexes(indexes: readonly number[]) {

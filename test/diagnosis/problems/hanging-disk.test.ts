@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { writes } from "../../../src/diagnosis/facts/writes.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { updateLatency, type Latency } from "../../../src/diagnosis/facts/latency.ts";
-import { isAcuteProblem } from "../../../src/diagnosis/acute.ts";
-import type { NativeSample } from "../../../src/diagnosis/reads.ts";
-import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
-import { deservesCard } from "../../../src/diagnosis/urgency.ts";
+import { isAcuteProblem } from "../../../src/diagnosis/evaluation/acute.ts";
+import type { NativeSample } from "../../../src/diagnosis/observation/reads.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
+import { deservesCard } from "../../../src/diagnosis/evaluation/urgency.ts";
 import { evaluateSketch, NOW } from "../cluster-state.ts";
 
 /** For each timer: how many operations run in a second, and how many milliseconds each takes. */

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
 import { textWith } from "../../support/text-matchers.ts";

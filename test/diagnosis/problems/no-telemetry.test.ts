@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { noTelemetry } from "../../../src/diagnosis/problems/no-telemetry.ts";
 import { buildClusterState } from "../cluster-state.ts";
 

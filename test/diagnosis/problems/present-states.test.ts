@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
-import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
 import { sealedNamespace } from "../../../src/diagnosis/problems/sealed-namespace.ts";
-import { unknownLines } from "../../../src/diagnosis/status-view.ts";
+import { unknownLines } from "../../../src/diagnosis/views/status-view.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { isRequired } from "../../../src/lib/vault-policy.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";

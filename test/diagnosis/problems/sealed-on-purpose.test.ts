@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderStatus } from "../../../src/cli/subcommands/status.ts";
-import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { operations } from "../../../src/diagnosis/facts/operations.ts";
-import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
-import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
-import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
+import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
+import type { RecordedRun } from "../../../src/diagnosis/advice/recorded-run.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import type { Procedure } from "../../../src/lib/procedure.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
 import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
 import { textWith } from "../../support/text-matchers.ts";
 import { found, NOW, buildClusterState } from "../cluster-state.ts";

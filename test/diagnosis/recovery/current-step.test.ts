@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
+import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
 import { advanceRecovery } from "../../../src/diagnosis/recovery/advance.ts";
 import { currentStep } from "../../../src/diagnosis/recovery/current-step.ts";
 import { hasEffect } from "../../../src/diagnosis/recovery/effects.ts";

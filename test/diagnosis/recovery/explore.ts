@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
-import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
-import { objectToInstruction } from "../../../src/diagnosis/instructions.ts";
+import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
+import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
 import { advanceRecovery, type Outcome } from "../../../src/diagnosis/recovery/advance.ts";
 import { inheritHistory, NO_HISTORY, type History, type Intent } from "../../../src/diagnosis/recovery/history.ts";
 import { progressOf } from "../../../src/diagnosis/recovery/progress.ts";

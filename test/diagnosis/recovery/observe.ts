@@ -1,4 +1,4 @@
-import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import type { RecoveryNode, RecoveryState } from "../../../src/diagnosis/recovery/state.ts";
 import { buildClusterState, member, NOW, type NodeSketch } from "../cluster-state.ts";

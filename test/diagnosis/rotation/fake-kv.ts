@@ -1,7 +1,7 @@
 import { Clients } from "../../../src/config/sections/clients.ts";
-import type { Dated, FactReads } from "../../../src/diagnosis/fact.ts";
+import type { Dated, FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { secretAges } from "../../../src/diagnosis/facts/secret-ages.ts";
-import type { Records } from "../../../src/diagnosis/reads.ts";
+import type { Records } from "../../../src/diagnosis/observation/reads.ts";
 import type { PrefixSummary } from "../../../src/diagnosis/rotation/summary.ts";
 import { resolveSecretPrefix, type SecretPrefix } from "../../../src/lib/secret-prefix.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";

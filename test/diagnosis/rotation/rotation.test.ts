@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { clusterProblems } from "../../../src/actions/checks/cluster-problems.ts";
-import { isAcuteProblem } from "../../../src/diagnosis/acute.ts";
+import { isAcuteProblem } from "../../../src/diagnosis/evaluation/acute.ts";
 import { expiryTitle } from "../../../src/diagnosis/clients/expiry.ts";
 import { listSecrets } from "../../../src/diagnosis/rotation/list-secrets.ts";
 import { clientFamilies } from "../../../src/exporter/client-families.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createEvidenceReader } from "../../../src/diagnosis/audit/read-evidence.ts";
-import { recentChanges } from "../../../src/diagnosis/recent-changes.ts";
+import { recentChanges } from "../../../src/diagnosis/reports/recent-changes.ts";
 import { call, createTraffic, denied, hashed, read, tokenOf, write, type Call } from "../audit/audit-traffic.ts";
 import { ask, createReader, policiesOf, type VaultData } from "./ask.ts";
 

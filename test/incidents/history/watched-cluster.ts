@@ -1,6 +1,6 @@
 import { nextGroup } from "../../../src/alerting/alert-group.ts";
 import { systemTimers } from "../../../src/app/system.ts";
-import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createIncidents } from "../../../src/incidents/read-incidents.ts";
 import { HistoryRecorder } from "../../../src/incidents/recording/recorder.ts";

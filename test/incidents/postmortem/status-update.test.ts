@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Condition } from "../../../src/diagnosis/condition.ts";
+import type { Condition } from "../../../src/diagnosis/evaluation/condition.ts";
 import type { Incident } from "../../../src/incidents/incident.ts";
 import { statusUpdate } from "../../../src/incidents/status-update.ts";
 import type { ListedRun } from "../../../src/runs/runner/ports.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { OpenRun, StepRecord } from "../../../src/runs/engine/run.ts";
 import { catchUpOf } from "../../../src/runs/screen/catch-up.ts";

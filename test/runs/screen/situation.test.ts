@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { ProblemView } from "../../../src/diagnosis/status-view.ts";
+import type { ProblemView } from "../../../src/diagnosis/views/status-view.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { situationOf } from "../../../src/runs/screen/situation.ts";
 import { loaded } from "../../slack/render/render.ts";

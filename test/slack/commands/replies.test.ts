@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { positionOf } from "../../support/position.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { alertGroup, checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";

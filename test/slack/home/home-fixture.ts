@@ -1,6 +1,6 @@
 import { checkView } from "../../../src/demo/slack/check/payload.ts";
-import type { BackupFacts } from "../../../src/diagnosis/backup-view.ts";
-import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import type { BackupFacts } from "../../../src/diagnosis/views/backup-view.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import type { Actor, Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OutboxItem } from "../../../src/runs/runner/ports.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import type { Role } from "../../../src/people/access/person.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import type { Block } from "../../../src/slack/render/content.ts";

@@ -1,4 +1,4 @@
-import { alertActionSelector } from "../../../src/diagnosis/alert-action.ts";
+import { alertActionSelector } from "../../../src/diagnosis/advice/alert-action.ts";
 import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
 import type { Timestamp } from "../../../src/lib/clock.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { alertActionSelector } from "../../../src/diagnosis/alert-action.ts";
-import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import { alertActionSelector } from "../../../src/diagnosis/advice/alert-action.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { textOf as rendered } from "../render/render.ts";
 import { alertGroup, attempted, manualBegun, started, T0 } from "../timeline.ts";
 import { SEALED, WELL } from "../status-views.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { openStore } from "../../../src/app/open-store.ts";
-import { isAlertOfProblem } from "../../../src/diagnosis/firing.ts";
+import { isAlertOfProblem } from "../../../src/diagnosis/evaluation/firing.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { AUDIT_EVENT_ALERTS, isAuditEventAlert } from "../../../src/lib/audit-events.ts";
 import { silentLogger as logger } from "../../../src/lib/logger.ts";

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { SEVERITIES, THRESHOLD } from "../../../src/alerting/rule-files.ts";
 import { metricsSections } from "../../../src/app/metric-sections.ts";
-import { fill } from "../../../src/diagnosis/problem.ts";
+import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";

@@ -5,7 +5,7 @@
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { ALERTS_OF_A_SEAL } from "../../../src/diagnosis/intentional-seal.ts";
+import { ALERTS_OF_A_SEAL } from "../../../src/diagnosis/evaluation/intentional-seal.ts";
 import { startSurroundings } from "../acceptance/night-fixture.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 import { ALERTS } from "../alerts/read-alerts.ts";

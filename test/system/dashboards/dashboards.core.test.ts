@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { declarations } from "../../../src/app/core.ts";
 import { metricsSections } from "../../../src/app/metric-sections.ts";
-import { NODE_STATES } from "../../../src/diagnosis/probe-nodes.ts";
+import { NODE_STATES } from "../../../src/diagnosis/observation/probe-nodes.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";

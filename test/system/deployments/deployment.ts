@@ -1,6 +1,6 @@
 import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { fill } from "../../../src/diagnosis/problem.ts";
+import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { call } from "../../cli/captured-io.ts";
 import type { Balancing } from "../../support/haproxy.ts";

@@ -2,7 +2,7 @@
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { ClientFailure } from "../../../src/diagnosis/audit/audit-evidence.ts";
-import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
+import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { every } from "./application.ts";
 import {

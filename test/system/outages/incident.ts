@@ -1,5 +1,5 @@
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import type { ForbiddableRemedy } from "../../../src/diagnosis/problem.ts";
+import type { ForbiddableRemedy } from "../../../src/diagnosis/evaluation/problem.ts";
 import type { RunningPrometheus } from "../../support/prometheus.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
 

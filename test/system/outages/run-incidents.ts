@@ -1,6 +1,6 @@
 import { expect } from "@jest/globals";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import { fill, type Problem } from "../../../src/diagnosis/problem.ts";
+import { fill, type Problem } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { oneLine } from "../../../src/runbook-test/evaluate.ts";
 import { line } from "../../../src/slack/render/mrkdwn.ts";

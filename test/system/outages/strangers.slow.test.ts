@@ -3,7 +3,7 @@ import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { expect, it } from "@jest/globals";
 import { SignJWT } from "jose";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
+import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { every } from "./application.ts";

@@ -1,6 +1,6 @@
 import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { Problem, ForbiddableRemedy } from "../../../src/diagnosis/problem.ts";
+import type { Problem, ForbiddableRemedy } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { isWithdrawn } from "../../../src/runs/engine/guard.ts";

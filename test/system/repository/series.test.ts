@@ -53,7 +53,7 @@ describe("the series of the exporter", () => {
       // Only with clients: test/diagnosis/outcomes.
       "sealwatch_mount_failures_total",
       "sealwatch_mount_successes_total",
-      // Only with two problems at once: test/diagnosis/safe-advice.core.test.ts.
+      // Only with two problems at once: test/diagnosis/guards/safe-advice.core.test.ts.
       "sealwatch_problem_advice_withheld",
       // Only with clients.secrets: test/diagnosis/rotation.
       "sealwatch_secrets",

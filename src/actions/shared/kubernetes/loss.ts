@@ -1,5 +1,5 @@
-import type { Topology } from "../../../diagnosis/topology.ts";
-import { describeVoters, tallyWithNodeDown } from "../../../diagnosis/topology.ts";
+import type { Topology } from "../../../diagnosis/observation/topology.ts";
+import { describeVoters, tallyWithNodeDown } from "../../../diagnosis/observation/topology.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { refusedCall } from "../calls.ts";
 import { readNodeState, type NodeReading } from "../nodes.ts";

@@ -4,7 +4,7 @@ import {
   describeLastDrill,
   describeUnfinished,
   describeVerification,
-} from "../../../diagnosis/describe-backup.ts";
+} from "../../../diagnosis/views/describe-backup.ts";
 import { summarizeListing } from "../../../diagnosis/facts/backups.ts";
 import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";

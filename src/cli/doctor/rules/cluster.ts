@@ -1,9 +1,9 @@
-import { formatGap, singleAddressGaps } from "../../../diagnosis/gaps.ts";
-import { viewOf } from "../../../diagnosis/leader-status.ts";
-import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
-import { reportedClusterId, type NodeView } from "../../../diagnosis/observation.ts";
+import { formatGap, singleAddressGaps } from "../../../diagnosis/evaluation/gaps.ts";
+import { viewOf } from "../../../diagnosis/observation/leader-status.ts";
+import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/evaluation/limits.ts";
+import { reportedClusterId, type NodeView } from "../../../diagnosis/observation/observation.ts";
 import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
-import { buildStatusView, unknownLines, relevantUnknowns } from "../../../diagnosis/status-view.ts";
+import { buildStatusView, unknownLines, relevantUnknowns } from "../../../diagnosis/views/status-view.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { isTimeout } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";

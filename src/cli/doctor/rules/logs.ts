@@ -1,5 +1,5 @@
 import type { AuditSource } from "../../../audit-log/cluster-audit.ts";
-import { leaderOf } from "../../../diagnosis/leader-status.ts";
+import { leaderOf } from "../../../diagnosis/observation/leader-status.ts";
 import type { LogEvidence } from "../../../diagnosis/logs/log-quote.ts";
 import type { Timestamp } from "../../../lib/clock.ts";
 import { formatDuration } from "../../../lib/duration.ts";

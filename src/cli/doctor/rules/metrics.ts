@@ -1,4 +1,4 @@
-import type { NativeSample } from "../../../diagnosis/reads.ts";
+import type { NativeSample } from "../../../diagnosis/observation/reads.ts";
 import { formatDuration } from "../../../lib/duration.ts";
 import { isTimeout, type FailureReason } from "../../../lib/failure.ts";
 import { RETENTION_SETTING, TELEMETRY_STANZA, USAGE_PERIOD_MS, whyRetentionMisleads } from "../../telemetry-advice.ts";

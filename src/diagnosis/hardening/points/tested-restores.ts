@@ -1,6 +1,6 @@
 import { formatDuration } from "../../../lib/duration.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
-import { isDrillOverdue, describeLastDrill } from "../../describe-backup.ts";
+import { isDrillOverdue, describeLastDrill } from "../../views/describe-backup.ts";
 import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown, type Destination, type HardeningPoint, type FixStep } from "../point.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { changedCluster } from "../../../../src/diagnosis/problems/changed-cluster.ts";
-import { fill } from "../../../../src/diagnosis/problem.ts";
+import { fill } from "../../../../src/diagnosis/evaluation/problem.ts";
 import { restartWith, restoreForeign } from "../../outages/foreign-snapshot.ts";
 import { write } from "../../outages/operator.ts";
 import { describeOnBoth } from "../../../support/real.ts";

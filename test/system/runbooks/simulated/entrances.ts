@@ -1,9 +1,9 @@
 /* Compares what `status` advises with the first thing that each runbook asks of people, on the simulated cluster. */
-import { isAlertOfProblem } from "../../../../src/diagnosis/firing.ts";
-import { alertActionSelector } from "../../../../src/diagnosis/alert-action.ts";
-import type { NextAction } from "../../../../src/diagnosis/next-action.ts";
+import { isAlertOfProblem } from "../../../../src/diagnosis/evaluation/firing.ts";
+import { alertActionSelector } from "../../../../src/diagnosis/advice/alert-action.ts";
+import type { NextAction } from "../../../../src/diagnosis/advice/next-action.ts";
 import { PROBLEMS } from "../../../../src/diagnosis/problems/index.ts";
-import { buildStatusView, type ClusterStatusView } from "../../../../src/diagnosis/status-view.ts";
+import { buildStatusView, type ClusterStatusView } from "../../../../src/diagnosis/views/status-view.ts";
 import type { ClusterSetting } from "../../../../src/runbook-test/cluster-setting.ts";
 import { oneLine, textsOf } from "../../../../src/runbook-test/evaluate.ts";
 import { executeTest } from "../../../../src/runbook-test/execute.ts";

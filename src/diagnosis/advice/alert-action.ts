@@ -1,0 +1,57 @@
+import { canExplain } from "../evaluation/explained-problems.ts";
+import { isAlertOfProblem } from "../evaluation/firing.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { coversProblem, type NextAction } from "./next-action.ts";
+import type { Problem } from "../evaluation/problem.ts";
+import { PROBLEMS } from "../problems/index.ts";
+import { actionFor, type ClusterStatusView } from "../views/status-view.ts";
+
+type Labels = Readonly<Record<string, string>>;
+
+/** `recovery` is the runbook that leads to `next`, if that is a recovery step. */
+type AlertAction = { readonly next: NextAction | undefined; readonly recovery: string | undefined };
+
+/** Selects the action for these alerts from a cluster's status. Undefined if no problem stands for any of them. */
+export function alertActionSelector(
+  alerts: readonly Labels[],
+  runbook = "",
+): ((view: ClusterStatusView) => AlertAction) | undefined {
+  const causes = PROBLEMS.filter((problem) =>
+    alerts.some(({ alertname = "" }) => isAlertOfProblem(alertname, problem)),
+  );
+  if (causes.length === 0) return undefined;
+  return (view) => {
+    const next = findAction(view, alerts, causes);
+    return { next, recovery: next && findRecovery(next, runbook) };
+  };
+}
+
+/** An alert may outlast its problem, or stand for one that is only a consequence. */
+function findAction(
+  view: ClusterStatusView,
+  alerts: readonly Labels[],
+  causes: readonly Problem[],
+): NextAction | undefined {
+  const { problems, next, condition, inCharge } = view;
+  const own = problems.find(
+    ({ name, node, mount }) =>
+      causes.some((cause) => cause.name === name) &&
+      alerts.some((labels) => (labels["vault_node"] || node) === node && (labels["mount"] ?? mount) === mount),
+  );
+  if (own !== undefined) return actionFor(view, own);
+  if (inCharge && next?.isRunInCharge && causes.some(({ name }) => canExplain(inCharge, name))) return next;
+  const isCovered = next !== undefined && causes.some((cause) => coversProblem(next, { ...cause, node: undefined }));
+  return isCovered || condition === "Down" ? next : undefined;
+}
+
+/** These have a subject of their own, and bring nodes back as well. */
+const RECOVERS_TOO: ReadonlySet<string> = new Set(["kms-unavailable", "high-latency"]);
+
+/** Never replaces a team's own runbook, or one that gives the same advice. */
+function findRecovery(next: NextAction, own: string): string | undefined {
+  if (RECOVERY_RUNBOOKS.has(own)) return own;
+  const isStep = next.runbook?.id === RECOVERY_RUNBOOK && next.problem === null;
+  if (isStep && RECOVERS_TOO.has(own)) return own;
+  const isShipped = PROBLEMS.some(({ runbook }) => runbook === own);
+  return isStep && isShipped ? RECOVERY_RUNBOOK : undefined;
+}

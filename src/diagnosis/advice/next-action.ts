@@ -1,0 +1,253 @@
+import { tailor } from "../../lib/cluster-setup.ts";
+import { operatorNotes } from "../../lib/kubernetes-operators.ts";
+import { NODES_DOWN } from "../../lib/procedure.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { clientQuotes } from "../../lib/select-quotes.ts";
+import { shellWord } from "../../lib/shell-word.ts";
+import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
+import { viewOf } from "../observation/leader-status.ts";
+import { firstQuotes, type LogQuote, type StandingError } from "../logs/log-quote.ts";
+import { PROBLEMS } from "../problems/index.ts";
+import type { Prohibition } from "../guards/prohibitions.ts";
+import { commandOf } from "../recovery/command.ts";
+import type { CurrentStep } from "../recovery/current-step.ts";
+import { problemOf } from "../recovery/state.ts";
+import { fixesCause, type StepKind } from "../recovery/step.ts";
+import { errorTitle, followingKind, orderedKind, WORDING } from "../recovery/wording.ts";
+import { chargeSentence, isExplained, nodesOfRun, replacesStep } from "./run-in-charge.ts";
+
+/** The one thing to do now, as every surface shows it. A text that does not apply is empty. */
+export type NextAction = {
+  /** `advice` is that of a problem which needs no recovery step. */
+  readonly step: StepKind | "advice";
+  /** If the step fixes a cause, the step that helps only then. `command` is its command. */
+  readonly following?: StepKind;
+  readonly nodes: readonly string[];
+  /** The problem whose advice this is. */
+  readonly problem: string | null;
+  /** A recovery step, or the fix of a logged error, in one sentence. */
+  readonly title: string;
+  readonly advice: string;
+  /** Introduces `command`. */
+  readonly where: string;
+  /** Only for a step that needs no confirmation. It may have several lines. */
+  readonly command: string;
+  readonly warning: string;
+  /** What the nodes' logs say about it; absent without a log source, and for readers who may not see logs. */
+  readonly logQuotes?: readonly LogQuote[];
+  /** The open run to follow. */
+  readonly run: string | null;
+  /** It only points to `run`, which is in charge of the cluster. */
+  readonly isRunInCharge?: true;
+  /** Null if a run is open, or none helps. */
+  readonly runbook: { readonly id: string; readonly inputs: Readonly<Record<string, string>> } | null;
+};
+
+/** `status` loads no runbooks, so it cannot look their inputs up. */
+const TAKES_NODE: ReadonlySet<string> = new Set(["disk-full", "lost-peer", "sealed-node"]);
+
+type AdvisedProblem = Pick<FoundProblem, "name" | "node" | "mount" | "helps" | "runbook">;
+
+/** Undefined if nothing is wrong, or only an alert that no problem stands for. Such an alert has its own runbook. */
+export function buildNextAction(
+  evaluation: Evaluation,
+  step: CurrentStep,
+  prohibitions: readonly Prohibition[],
+  isAlerting: boolean,
+): NextAction | undefined {
+  const unexplained = evaluation.problems.filter((found) => !isExplained(evaluation, found));
+  // Planned work, such as an upgrade, waits until nothing else is wrong.
+  const faults = unexplained.filter(({ traits }) => traits?.impact !== "advisory");
+  const problems = isAlerting || faults.length > 0 ? faults : unexplained;
+  const advised = findAdvisedProblem({ ...evaluation, problems }, step);
+  return followAction(evaluation, step, unexplained) ?? usualAction(evaluation, step, prohibitions, advised);
+}
+
+function usualAction(
+  evaluation: Evaluation,
+  step: CurrentStep,
+  prohibitions: readonly Prohibition[],
+  advised: FoundProblem | undefined,
+): NextAction | undefined {
+  const { cluster, operations } = evaluation;
+  if (advised === undefined && step.kind === "done") return undefined;
+  const action = warnOnce(
+    advised ? adviceAction({ cluster, prohibitions }, advised) : stepAction(evaluation, step, prohibitions),
+  );
+  const isRecovery = RECOVERY_RUNBOOKS.has(action.runbook?.id);
+  const run = step.run ?? (isRecovery || action.runbook?.id === "upgrade" ? operations?.upgrade?.run : undefined);
+  if (run !== undefined) return { ...action, run, runbook: null };
+  return isRecovery && step.kind !== "done"
+    ? { ...action, runbook: { id: RECOVERY_RUNBOOK, inputs: { cluster } } }
+    : action;
+}
+
+/** SAFETY: only the run in charge knows which nodes may run. While it leads a recovery, that step is its task. */
+function followAction(
+  evaluation: Evaluation,
+  step: CurrentStep,
+  unexplained: readonly FoundProblem[],
+): NextAction | undefined {
+  const { operations, problems, at } = evaluation;
+  if (operations?.inCharge === undefined) return undefined;
+  const isFirst =
+    step.kind === "done"
+      ? unexplained.length < problems.length && unexplained.every(({ severity }) => severity !== "critical")
+      : operations.inCharge.run !== step.run && replacesStep(evaluation, step);
+  if (!isFirst) return undefined;
+  const { run, procedure, nodes } = operations.inCharge;
+  return {
+    step: "wait",
+    nodes: NODES_DOWN[procedure] === "all" ? (nodes ?? []) : nodesOfRun(evaluation),
+    problem: null,
+    title: "Follow the open run.",
+    advice: chargeSentence(operations, at) ?? "",
+    where: "",
+    command: "",
+    warning: NODES_DOWN[procedure] === "none" ? "" : "Do not start, stop or unseal a node unless that run says so.",
+    run,
+    runbook: null,
+    isRunInCharge: true,
+  };
+}
+
+export function withLogQuotes(
+  action: NextAction,
+  quotes: readonly LogQuote[] | undefined,
+  standing?: readonly StandingError[],
+): NextAction {
+  if (quotes === undefined) return action;
+  const ofClients = clientQuotes(quotes, action.problem, action.runbook?.inputs["mount"]);
+  if (ofClients.length > 0) return { ...action, logQuotes: ofClients };
+  const logQuotes = firstQuotes(quotes, action.nodes, standing);
+  const [first] = logQuotes;
+  // A problem's advice was written without the error that the leader keeps logging.
+  if (action.step !== "advice" || first?.relevance !== "shared") return { ...action, logQuotes };
+  const advice = `${first.hint} ${action.advice}`.trim();
+  return { ...action, logQuotes, title: `${errorTitle([first.node])}.`, advice };
+}
+
+/** Advice that also stands alone in runs may begin with the warning. */
+function warnOnce(action: NextAction): NextAction {
+  const [first = "", ...rest] = action.advice.split(". ");
+  return rest.length > 0 && action.warning.startsWith(first) ? { ...action, advice: rest.join(". ") } : action;
+}
+
+/** A run waits for a node before it shows the node's problem. A reader gets its advice at once. */
+function findAdvisedProblem(
+  evaluation: Evaluation,
+  { kind, run, nodes: [node = ""] }: CurrentStep,
+): FoundProblem | undefined {
+  const { problems, nodes } = evaluation;
+  const isUrgent = ({ severity, traits }: FoundProblem): boolean =>
+    severity === "critical" || (traits?.impact !== "maintenance" && traits?.impact !== "advisory");
+  const worst = problems.find(isUrgent) ?? problems[0];
+  if (kind === "done") return worst;
+  if (kind !== "wait" || run !== undefined) return undefined;
+  const own = problemOf({ ...evaluation, consequences: [] }, node);
+  return own ?? (viewOf(nodes, node)?.contact === "refuses-us" ? worst : problemOf(evaluation, node));
+}
+
+export function adviceAction(
+  { cluster, prohibitions }: { readonly cluster: string; readonly prohibitions: readonly Prohibition[] },
+  { name, node, mount, helps, runbook: id }: AdvisedProblem,
+): NextAction {
+  const inputs = {
+    cluster,
+    ...(node !== undefined && TAKES_NODE.has(id ?? "") && { node }),
+    ...(mount !== undefined && id === "clients-failing" && { mount }),
+  };
+  return {
+    step: "advice",
+    nodes: node === undefined ? [] : [node],
+    problem: name,
+    title: "",
+    advice: helps,
+    where: "",
+    command: "",
+    warning: mergeProhibitions(prohibitions),
+    run: null,
+    runbook: id === undefined ? null : { id, inputs },
+  };
+}
+
+function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: readonly Prohibition[]): NextAction {
+  const { cluster, problems } = evaluation;
+  const { kind, nodes, title, advice, afterwards } = step;
+  const following = followingKind(step);
+  const { where, command } = commandOf(evaluation, step);
+  const note = tailor(noteOf(evaluation, step), evaluation.setup);
+  const problem = problems.find(({ name }) => name === step.problem);
+  const pods = evaluation.site?.placement?.kubernetes;
+  const own = problem && adviceAction({ cluster, prohibitions }, problem).runbook;
+  return {
+    step: kind,
+    ...(following !== undefined && { following }),
+    nodes,
+    problem: step.problem ?? null,
+    title: title.endsWith("?") ? title : `${title}.`,
+    advice: [note, advice, ...(pods ? operatorNotes([command], pods) : []), command === "" && afterwards]
+      .filter(Boolean)
+      .join(" "),
+    where: command === "" ? "" : `${afterwards} ${where}`.trim(),
+    command,
+    warning: warningOf(step, prohibitions),
+    run: null,
+    runbook: own && own.id !== "diagnose" ? own : { id: RECOVERY_RUNBOOK, inputs: { cluster } },
+  };
+}
+
+function warningOf(step: CurrentStep, prohibitions: readonly Prohibition[]): string {
+  const merged = mergeProhibitions(prohibitions);
+  const liftsSeal = orderedKind(step) === "unseal" && prohibitions.some(({ remedies }) => remedies.includes("unseal"));
+  const isSpecific = step.run === undefined && (step.problem !== undefined || liftsSeal);
+  return (isSpecific && merged) || step.warning || merged;
+}
+
+/** Also names the step's problem if that is listed nowhere, because it only follows from another. */
+function noteOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
+  if (fixesCause(step)) return "";
+  const hidden = consequences.find(({ name, node }) => name === step.problem && node === step.nodes[0]);
+  if (hidden !== undefined) return hidden.says;
+  if (step.kind !== "start") return WORDING[step.kind].note ?? "";
+  if (site?.placement?.kubernetes) return "Kubernetes does that by itself, so find out what prevents it.";
+  return step.nodes.every((name) => viewOf(nodes, name)?.contact === "closed")
+    ? "If a start fails, read the node's log<auto-unseal> and check the KMS</auto-unseal>."
+    : "First check the machine and the network to it.";
+}
+
+/** Several reasons would fill the screen. `doctor` and the web UI have them. */
+function mergeProhibitions(prohibitions: readonly Prohibition[]): string {
+  const [first, second] = prohibitions;
+  if (first === undefined) return "";
+  return `Do not ${second ? prohibitions.map(({ acts }) => acts).join(", and do not ") : `${first.acts}: ${first.why}`}.`;
+}
+
+/** Continues in a terminal; empty if there is neither a run nor a runbook. */
+export function runCommand({ run, runbook }: NextAction): string {
+  if (runbook === null) return run === null ? "" : `sealwatch follow ${run}`;
+  const inputs = Object.entries(runbook.inputs).map(([name, value]) => `${name}=${shellWord(value)}`);
+  return ["sealwatch run", runbook.id, ...inputs].join(" ");
+}
+
+/** Whether the action takes the place of this problem's advice. Nodes are recovered one step at a time. */
+export function coversProblem(action: NextAction, { name, node, mount, runbook }: AdvisedProblem): boolean {
+  if (action.isRunInCharge === true) return false;
+  const isRecovery = RECOVERY_RUNBOOKS.has(runbook);
+  const isSameMount = runbook !== "clients-failing" || mount === action.runbook?.inputs["mount"];
+  if (action.step === "advice")
+    return (
+      (name === action.problem && node === action.nodes[0] && isSameMount) ||
+      (isRecovery && (action.run !== null || action.runbook?.id === RECOVERY_RUNBOOK))
+    );
+  const movesNodes = PROBLEMS.find((each) => each.name === name)?.orders.some(
+    ({ orders }) => orders !== "sighup" && orders !== "stop",
+  );
+  return name === action.problem || isRecovery || movesNodes === true;
+}
+
+/** The choice of a step has already weighed the general prohibitions of what it orders. */
+export function withoutStepBan(problem: FoundProblem, step: NextAction["step"] = "advice"): FoundProblem {
+  const overrides = step === "advice" ? undefined : WORDING[step].overrides;
+  return { ...problem, forbids: problem.forbids.filter(({ remedy }) => remedy !== overrides) };
+}

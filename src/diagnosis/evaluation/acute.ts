@@ -1,0 +1,100 @@
+import { isAuditEventAlert } from "../../lib/audit-events.ts";
+import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import type { Evaluation, FoundProblem } from "./evaluation.ts";
+import { isNodeUnsealed } from "../facts/operations.ts";
+import { isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
+import { ALERTS_OF_A_SEAL } from "./intentional-seal.ts";
+import { PROBLEMS } from "../problems/index.ts";
+import { isPartOfUpgrade } from "./urgency.ts";
+
+/*
+ * Acute: clients notice it, or the cluster has lost redundancy. Only that begins an incident. Most clusters have some
+ * warning for months, such as an irrevocable lease, which would join all their outages into one.
+ */
+
+const ACUTE_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
+  "audit-device-failure",
+  "clients-failing",
+  "high-latency",
+  "kms-unavailable",
+  ...RECOVERY_RUNBOOKS,
+]);
+
+export function isAcuteRunbook(runbook: string | undefined): boolean {
+  return ACUTE_RUNBOOKS.has(runbook);
+}
+
+/** The one node that an upgrade has taken down is not acute. */
+export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boolean {
+  const { severity, runbook, node, traits = {} } = found;
+  if (traits.impact === "advisory" || traits.impact === "maintenance") return false;
+  const isOfStoppedNode = evaluation.nodes.some((view) => view.name === node && !isNodeUnsealed(view));
+  const isAcute =
+    severity === "critical" || isAcuteRunbook(runbook) || (traits.recovery ?? traits.clientRank) !== undefined;
+  return (
+    isAcute &&
+    !isPartOfUpgrade(isOfStoppedNode ? { ...found, traits: { expectedDuring: "upgrade" } } : found, evaluation)
+  );
+}
+
+/** A security event says that something was done, not that something is broken. */
+export function isAcuteAlert({
+  name,
+  severity,
+  runbook,
+}: Pick<FiringAlertSummary, "name" | "severity" | "runbook">): boolean {
+  if (isAuditEventAlert(name) || name.startsWith("Sealwatch")) return false;
+  const mayLast = PROBLEMS.some(
+    ({ alert, traits }) => alert === name && (traits?.impact === "advisory" || traits?.impact === "maintenance"),
+  );
+  return severity === "critical" || (isAcuteRunbook(runbook) && !mayLast) || ALERTS_OF_A_SEAL.has(name);
+}
+
+/** While a cluster is up, the diagnosis sees all that this alert stands for, and sees its end sooner. */
+export function isDiagnosedAlert(name: string): boolean {
+  return (
+    ALERTS_OF_A_SEAL.has(name) || PROBLEMS.some((each) => isAlertOfProblem(name, each) && each.hasOwnRule !== true)
+  );
+}
+
+/** One poll proves that a node or the leader is missing. Any other problem may be a misreading until it has lasted. */
+export function isAvailabilityProblem(name: string): boolean {
+  return PROBLEMS.some((each) => each.name === name && ALERTS_OF_A_SEAL.has(each.alert));
+}
+
+export function isOutageProblem(name: string): boolean {
+  return PROBLEMS.some((each) => each.name === name && each.traits?.impact === "outage");
+}
+
+/** Requests to a cluster that is up are slow or fail. */
+export function affectsClients(name: string): boolean {
+  const traits = PROBLEMS.find((each) => each.name === name)?.traits;
+  return traits?.affectsRequests ?? traits?.clientRank !== undefined;
+}
+
+/** A node's error can be the cause of these. The others follow from them, or have a cause of their own. */
+const CAUSED_BY_ERRORS: ReadonlySet<string> = new Set([
+  "audit-device-fails",
+  "cut-off-standby",
+  "empty-node",
+  "failing-takeovers",
+  "hanging-leader",
+  "hanging-takeover",
+  "leader-errors",
+  "leader-writes-nothing",
+  "no-audit-device-writes",
+  "no-leader",
+  "node-without-storage",
+  "requests-fail",
+  "sealed-node",
+  "silent-node",
+  "stalled-standby",
+  "stopped-node",
+  "storage-down",
+  "unreachable-leader",
+  "unreached-node",
+]);
+
+export function mayBeCausedByError(name: string): boolean {
+  return CAUSED_BY_ERRORS.has(name);
+}

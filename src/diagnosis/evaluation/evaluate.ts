@@ -1,0 +1,229 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import type { ClusterSetup } from "../../lib/cluster-setup.ts";
+import { clusterPorts } from "../../lib/raft.ts";
+import { canRuleOut, isShownByAuditLog, withAuditFindings } from "../audit/findings.ts";
+import { buildClientDependencyStatus } from "../clients/expiring.ts";
+import { uncheckedParts } from "../delivery/verdict.ts";
+import type { FactName, Facts } from "../facts/index.ts";
+import { sealAndVersion } from "../facts/layout.ts";
+import { explainMissing } from "../facts/missing-metrics.ts";
+import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
+import { advertisedLeaders, leaderOf } from "../observation/leader-status.ts";
+import { prioritizeIntentionalSeals } from "./intentional-seal.ts";
+import { evaluateLogs } from "../logs/evidence.ts";
+import { isLogQuoted, type LogEvidence } from "../logs/log-quote.ts";
+import {
+  fill,
+  followsFrom,
+  type Doubt,
+  type Finding,
+  type Names,
+  type Problem,
+  type ForbiddableRemedy,
+  type ClusterState,
+} from "./problem.ts";
+import { updateRaftHistory } from "../observation/raft-history.ts";
+import { withSafeAdvice } from "../guards/safe-advice.ts";
+import { topologyOf } from "../observation/topology.ts";
+
+export type { FoundProblem, Evaluation, UnknownProblem };
+
+/** The state that one poll passes on to the next. Plain JSON. */
+export type ClusterMemory = {
+  readonly at: Timestamp;
+  /** Undefined if there was no leader, or none was known. */
+  readonly leader?: string | undefined;
+  readonly last: ClusterState["last"];
+  /** When each problem was first seen, by its name and its node or mount. */
+  readonly since: Readonly<Record<string, Timestamp>>;
+};
+
+/** After a longer gap between polls the cluster may have recovered meanwhile, so problems count as new. */
+const SAME_INCIDENT_MS = 15 * 60_000;
+
+/** Checks the cluster state for every problem. A problem that is unknown at this poll keeps its start time for the next. */
+export function evaluateCluster(
+  problems: readonly Problem[],
+  observed: ClusterState,
+  before: ClusterMemory | undefined,
+): { readonly evaluation: Evaluation; readonly memory: ClusterMemory } {
+  const raftHistory = { value: updateRaftHistory(observed), at: observed.at };
+  const state: ClusterState = { ...observed, last: { ...observed.last, raftHistory } };
+  const topology = topologyOf(state);
+  const layout = state.last.layout?.value;
+  const members = state.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
+  const since = before === undefined || Math.abs(state.at - before.at) > SAME_INCIDENT_MS ? {} : before.since;
+  const verdicts = problems.map((problem) => ({ problem, ...evaluateProblem(problem, state) }));
+  const unknown = verdicts.flatMap(({ problem: { name }, unknown: gap }) =>
+    gap === undefined ? [] : [{ name, ...gap }],
+  );
+  const occurrences = verdicts.flatMap(({ problem, findings }) => findings.map((finding) => ({ problem, finding })));
+  const { logs, last } = evaluateLogs(state, topology, occurrences);
+  const found = occurrences
+    .map(({ problem, finding }) => toFound(problem, finding, { state, since, logs }))
+    .toSorted(bySeverityThenAge);
+  const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
+  const delivery = "value" in state.facts.delivery ? state.facts.delivery.value : undefined;
+  return {
+    evaluation: withSafeAdvice(problems, {
+      cluster: state.cluster,
+      at: state.at,
+      setup: setupOf(state),
+      nodes: state.nodes,
+      leaderStatus: state.leaderStatus,
+      topology,
+      raftHistory: raftHistory.value,
+      members: state.last.members,
+      layout: { storage: topology.storage, ...layout, ...sealAndVersion(state.nodes, layout) },
+      isOnKubernetes: state.pods !== undefined,
+      ...prioritizeIntentionalSeals(members, {
+        problems: found.filter((each) => !isConsequence(each)),
+        consequences: found.filter(isConsequence),
+      }),
+      unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
+      unchecked: [...unknown.filter(({ reason }) => reason === "collector-off"), ...uncheckedParts(delivery)],
+      delivery,
+      ...(logs && { logs }),
+      ...(state.audit && { audit: state.audit }),
+      clients: buildClientDependencyStatus(state),
+      auditing: state.facts.auditing,
+      namespaces: state.facts.namespaces,
+      outcomes: state.facts.outcomes,
+      processes: state.facts.processes,
+      operations: state.last.operations?.value,
+    }),
+    memory: { at: state.at, leader: leaderOf(state.leaderStatus), last, since: startTimes(found, unknown, since) },
+  };
+}
+
+function startTimes(
+  found: readonly FoundProblem[],
+  unknown: readonly UnknownProblem[],
+  before: ClusterMemory["since"],
+): ClusterMemory["since"] {
+  const carriedOver = Object.entries(before).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
+  return Object.fromEntries([...carriedOver, ...found.map((each) => [keyOf(each.name, each), each.since] as const)]);
+}
+
+/** During a seal migration, the advice for both seals applies. */
+function setupOf({ nodes, pods, last }: ClusterState): ClusterSetup {
+  const { seal } = sealAndVersion(nodes, last.layout?.value);
+  const isOpen = seal === undefined || nodes.some(({ status }) => status?.seal?.migration === true);
+  const product = last.product?.value;
+  return {
+    seal: isOpen ? undefined : seal.isAuto ? "auto-unseal" : "shamir",
+    platform: pods === undefined ? "hosts" : "kubernetes",
+    product: product === "unknown" ? undefined : product,
+  };
+}
+
+type Verdict = {
+  readonly findings: readonly Finding[];
+  readonly unknown?: Omit<UnknownProblem, "name"> | undefined;
+};
+
+function evaluateProblem(problem: Problem, state: ClusterState): Verdict {
+  const verdict = evaluateFacts(problem, state);
+  const { audit, leaderStatus } = state;
+  const leader = leaderOf(leaderStatus);
+  // Without a leader every client fails, and for that reason.
+  if (audit === undefined || !isShownByAuditLog(problem.name) || leader === undefined) return verdict;
+  const findings = withAuditFindings(problem.name, audit, verdict.findings);
+  if (findings.length > 0 || canRuleOut(problem.name, audit, state.at)) return { findings };
+  if (audit.gap !== undefined) return { findings, unknown: explainUnknown(audit.gap) };
+  if (audit.isSilent !== true) return { findings, unknown: verdict.unknown };
+  // On an idle cluster, the next poll finds the requests of this one.
+  const why = `the audit log of ${leader} has no recent record; run sealwatch doctor`;
+  return { findings, unknown: { why, reason: "needs-second-poll" } };
+}
+
+function evaluateFacts(problem: Problem, state: ClusterState): Verdict {
+  const values: Partial<Record<FactName, unknown>> = {};
+  for (const name of problem.needs) {
+    const fact = state.facts[name];
+    if ("unknown" in fact) {
+      const reason = fact.first === undefined ? fact.reason : "needs-second-poll";
+      return { findings: [], unknown: { ...explainUnknown(fact.unknown), ...(reason && { reason }) } };
+    }
+    values[name] = fact.value;
+  }
+  const findings = problem.find({ ...state, ...(values as Facts) });
+  if (findings.length > 0) return { findings };
+  const why = problem.doubt?.(state);
+  const doubt = why === undefined ? undefined : explainUnknown(why);
+  return { findings, unknown: explainMissing(state.last.missingMetrics?.value, problem.metrics) ?? doubt };
+}
+
+function explainUnknown(cause: Doubt): Omit<UnknownProblem, "name"> {
+  if (typeof cause === "object" && "notChecked" in cause) return { why: cause.notChecked, reason: "not-reported" };
+  return typeof cause === "string"
+    ? { why: cause, reason: "inconclusive" }
+    : { why: cause.message, reason: cause.subreason ?? "read-failed" };
+}
+
+type FindingContext = Pick<ClusterMemory, "since"> & {
+  readonly state: ClusterState;
+  readonly logs: LogEvidence | undefined;
+};
+
+function toFound(problem: Problem, finding: Finding, { state, since: known, logs }: FindingContext): FoundProblem {
+  const { name, severity, traits, alert, forbidsAt, settlesMs } = problem;
+  const { says, helps, forbids = {} } = { ...problem, ...finding };
+  const { node, mount, detail, runbook = problem.runbook } = finding;
+  const isReworded = says !== problem.says || helps !== problem.helps;
+  const names = namesFor(state, logs, finding);
+  const since = Math.min(state.at, finding.since ?? known[keyOf(name, finding)] ?? state.at);
+  return {
+    name,
+    severity,
+    ...(traits && { traits }),
+    ...(alert === undefined ? {} : { alert }),
+    ...(runbook === undefined ? {} : { runbook }),
+    node,
+    ...(mount !== undefined && { mount }),
+    since,
+    isSettled: state.at - since >= settlesMs,
+    ...(finding.isConfirmed && { isConfirmed: true, isSettled: true }),
+    says: fill(says, names),
+    helps: fill(helps, names),
+    ...(isReworded && { general: { says: fill(problem.says, names), helps: fill(problem.helps, names) } }),
+    detail,
+    forbids: Object.entries(forbids).map(([remedy, why]) => ({
+      remedy: remedy as ForbiddableRemedy,
+      why: fill(why, names),
+    })),
+    ...(forbidsAt === undefined ? {} : { forbidsAt }),
+  };
+}
+
+function namesFor(state: ClusterState, logs: LogEvidence | undefined, { node, mount }: Finding): Names {
+  const members = state.last.members?.value.filter((member) => member.leader || member.node === node);
+  return {
+    cluster: state.cluster,
+    node,
+    mount,
+    setup: setupOf(state),
+    clusterPort: clusterPorts(members?.[0] === undefined ? advertisedLeaders(state.nodes) : members).join(", "),
+    isLogQuoted: isLogQuoted(logs, node === undefined ? [] : [node]),
+  };
+}
+
+function keyOf(
+  name: string,
+  { node, mount }: Pick<FoundProblem, "mount"> & { readonly node?: string | undefined },
+): string {
+  return `${name} ${node ?? mount ?? ""}`;
+}
+
+/** The worst first, then the oldest. A failing client comes before other warnings, some of which it causes. */
+function bySeverityThenAge(left: FoundProblem, right: FoundProblem): number {
+  const rank = ({ severity, isConfirmed }: FoundProblem): number => (severity === "critical" ? 0 : isConfirmed ? 1 : 2);
+  const backlog = ({ traits }: FoundProblem): number => Number(traits?.isBacklog === true);
+  return rank(left) - rank(right) || backlog(left) - backlog(right) || left.since - right.since;
+}
+
+/** An unsettled cause does not hide a settled problem: an alert must not resolve because of a guess. */
+function explains(problems: readonly Problem[], cause: FoundProblem, other: FoundProblem): boolean {
+  const problem = problems.find(({ name }) => name === cause.name);
+  return problem !== undefined && followsFrom(other, problem, cause.node) && (cause.isSettled || !other.isSettled);
+}

@@ -1,0 +1,87 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import type { ClusterSetup } from "../../lib/cluster-setup.ts";
+import type { Site } from "../../lib/site.ts";
+import type { AuditEvidence } from "../audit/audit-evidence.ts";
+import type { ClientDependencyStatus } from "../clients/expiring.ts";
+import type { UnknownReason } from "../facts/fact.ts";
+import type { Facts } from "../facts/index.ts";
+import type { FiringAlerts } from "./firing.ts";
+import type { LeaderStatus } from "../observation/leader-status.ts";
+import type { LogEvidence } from "../logs/log-quote.ts";
+import type { NodeView } from "../observation/observation.ts";
+import type { Problem, ForbiddableRemedy, ClusterState } from "./problem.ts";
+import type { RaftHistory } from "../observation/raft-history.ts";
+import type { Topology } from "../observation/topology.ts";
+
+/** A problem that is present, with the sentences that every interface shows. */
+export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert" | "runbook"> & {
+  /** Undefined if it concerns the whole cluster. */
+  readonly node: string | undefined;
+  readonly mount?: string;
+  readonly since: Timestamp;
+  /** It has lasted longer than a healthy cluster can look like this. */
+  readonly isSettled: boolean;
+  /** The audit log shows clients failing. That gets a card at any severity. */
+  readonly isConfirmed?: true;
+  readonly says: string;
+  readonly helps: string;
+  readonly detail: string | undefined;
+  /** The remedies that would do harm now, each with the reason. */
+  readonly forbids: readonly { readonly remedy: ForbiddableRemedy; readonly why: string }[];
+  readonly forbidsAt?: Problem["forbidsAt"];
+  /** The nodes that another problem's fix stops in spite of this one's ban on restarts. */
+  readonly exempt?: readonly string[];
+  /** `helps` lacks a remedy that it usually orders, and says why. */
+  readonly isWithheld?: true;
+  /** The problem's usual sentences, if this occurrence has its own. */
+  readonly general?: Pick<Problem, "says" | "helps">;
+  /** A consequence of an intentional seal. Its alert still fires. */
+  readonly isIntended?: true;
+  /** Only after `deferToRunInCharge`: the run in charge stands for its advice. */
+  readonly isExplained?: true;
+};
+
+/** The result of evaluating a cluster: its problems, and those that could not be determined. */
+export type Evaluation = {
+  readonly cluster: string;
+  readonly at: Timestamp;
+  readonly setup?: ClusterSetup;
+  readonly nodes: readonly NodeView[];
+  readonly leaderStatus: LeaderStatus;
+  readonly topology: Topology;
+  /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
+  readonly members: ClusterState["last"]["members"];
+  /** The storage and the seal as the nodes last reported them. */
+  readonly layout?: Facts["layout"] | undefined;
+  readonly isOnKubernetes?: boolean;
+  readonly raftHistory?: RaftHistory;
+  /** The worst first. */
+  readonly problems: readonly FoundProblem[];
+  /** Problems that are only a consequence of one in `problems`. */
+  readonly consequences: readonly FoundProblem[];
+  /** Problems that can be neither confirmed nor ruled out, each with the reason. */
+  readonly unknown: readonly UnknownProblem[];
+  /** Problems that were not checked, because their collector is off, and such parts of secret delivery. */
+  readonly unchecked?: readonly UnknownProblem[];
+  /** The operations that people are running on the cluster through sealwatch. */
+  readonly operations?: Facts["operations"] | undefined;
+  /** Only in polls that show the cluster's status to people. */
+  readonly alerts?: FiringAlerts;
+  readonly site?: Site | undefined;
+  /** Absent if no node has a log source. Its text must NEVER reach an alert or a metric. */
+  readonly logs?: LogEvidence;
+  /** Absent without an audit log. */
+  readonly audit?: AuditEvidence;
+  readonly clients?: ClientDependencyStatus;
+  readonly delivery?: Facts["delivery"] | undefined;
+  readonly auditing?: ClusterState["facts"]["auditing"];
+  readonly namespaces?: ClusterState["facts"]["namespaces"];
+  readonly outcomes?: ClusterState["facts"]["outcomes"];
+  readonly processes?: ClusterState["facts"]["processes"];
+};
+
+export type UnknownProblem = {
+  readonly name: string;
+  readonly why: string;
+  readonly reason: UnknownReason;
+};

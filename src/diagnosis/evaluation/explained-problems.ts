@@ -1,0 +1,59 @@
+import { NODES_DOWN } from "../../lib/procedure.ts";
+import type { RunInCharge } from "../advice/recorded-run.ts";
+
+/** What a cluster shows while one node is stopped, started and unsealed, and the lead moves. */
+export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
+  "balancer-down",
+  "cut-off-standby",
+  "forwarding-fails",
+  "leader-restarts",
+  "majority-lost",
+  "majority-sealed",
+  "mixed-versions",
+  "no-leader",
+  "no-standby",
+  "quorum-at-risk",
+  "refusing-node",
+  "sealed-node",
+  "silent-node",
+  "stalled-standby",
+  "stopped-node",
+  "unheard-member",
+  "unlike-shares",
+  "unreached-node",
+  "unseen-leader",
+  "waiting-pods",
+]);
+
+/** What it shows besides while nodes are sealed, emptied, restored and joined. */
+export const EXPLAINED_BY_OUTAGES: ReadonlySet<string> = new Set([
+  "changed-cluster",
+  "empty-cluster",
+  "empty-node",
+  "failing-takeovers",
+  "foreign-node",
+  "misplaced-member",
+  "missing-key",
+  "non-member",
+  "rejected-shares",
+  "removed-node",
+  "sealed-on-purpose",
+  "several-clusters",
+  "stale-node",
+  "too-few-voters",
+  "two-leaders",
+  "vote-without-node",
+  "voteless-nodes",
+]);
+
+/** Whether the run's procedure can cause this problem, on whichever node. */
+export function canExplain(
+  { procedure, explains }: Pick<RunInCharge, "procedure" | "explains">,
+  problem: string,
+): boolean {
+  return (
+    explains.includes(problem) ||
+    (NODES_DOWN[procedure] !== "none" && EXPLAINED_BY_RESTARTS.has(problem)) ||
+    (NODES_DOWN[procedure] === "all" && EXPLAINED_BY_OUTAGES.has(problem))
+  );
+}

@@ -1,0 +1,127 @@
+import { z } from "zod";
+import type { Dated } from "../facts/fact.ts";
+import type { Member } from "../facts/members.ts";
+import type { Progress } from "../facts/progress.ts";
+import { viewOf } from "./leader-status.ts";
+import type { NodeView } from "./observation.ts";
+import {
+  findRollback,
+  updateRollback,
+  LeaderPosition,
+  Rollback,
+  soleLeader,
+  type RollbackInput,
+} from "./raft-rollback.ts";
+
+const NonMember = z.object({
+  name: z.string(),
+  /** When a leader last listed it; absent if sealwatch never saw that. */
+  listedAt: z.number().optional(),
+});
+
+export type NonMember = z.infer<typeof NonMember>;
+
+/**
+ * Which nodes have the cluster's current data. After a recovery with `peers.json` the nodes that were left out still
+ * believe in the old member list, so what they report must not replace what the recovered leader reported.
+ */
+export const RaftHistory = z.object({
+  trackedSince: z.number(),
+  /** The nodes that a leader last listed, with their raft ids. */
+  members: z.array(z.object({ name: z.string(), id: z.string(), listedAt: z.number() })),
+  nonMembers: z.array(NonMember),
+  leader: LeaderPosition.optional(),
+  rollback: Rollback.optional(),
+});
+
+export type RaftHistory = z.infer<typeof RaftHistory>;
+
+type HistoryInput = RollbackInput & {
+  readonly last: {
+    readonly raftHistory?: Dated<RaftHistory>;
+    readonly members?: Dated<readonly Member[]>;
+    readonly progress?: Dated<Progress>;
+  };
+};
+
+/** A pod that discovery no longer finds can return with its volume, so its name is kept. Machines get new names for ever. */
+const MAX_NON_MEMBERS = 50;
+
+/** Adds one observation to the history in `state.last`. */
+export function updateRaftHistory(state: HistoryInput): RaftHistory {
+  const stored = state.formerId === undefined ? state.last.raftHistory?.value : undefined;
+  const before = stored ?? firstHistory(state);
+  const suspected = before.rollback ?? findRollback(state, before);
+  const rollback = suspected && updateRollback(state, suspected);
+  if (rollback !== undefined) {
+    const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
+    return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
+  }
+  if (wasRestored(state, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
+  const leader = soleLeader(state);
+  return { ...(leader === undefined ? before : withLeader(before, leader, state)), rollback };
+}
+
+/** The way back from a recovery: the last leader runs on an older copy of its data, and needs its old peers again. */
+function wasRestored({ leaderStatus, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
+  if (leader === undefined || leaderStatus.by === "itself") return false;
+  const indexOf = (name: string): number => {
+    const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.status?.leader ?? {};
+    return Math.max(raftCommittedIndex, raftAppliedIndex);
+  };
+  return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
+}
+
+function withLeader(before: RaftHistory, leader: NodeView, state: HistoryInput): RaftHistory {
+  const index = leader.status?.leader?.raftAppliedIndex;
+  const listed = "value" in state.facts.members ? withMembers(before, state.facts.members, state) : undefined;
+  const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(state, name, before));
+  return {
+    ...(listed ?? before),
+    nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
+    leader: index === undefined ? before.leader : { name: leader.name, index },
+  };
+}
+
+/** Versions before 1.2.0 remembered only the last member list. */
+function firstHistory(state: HistoryInput): RaftHistory {
+  const empty = { trackedSince: state.at, members: [], nonMembers: [] };
+  const { members } = state.last;
+  return members === undefined || "value" in state.facts.members ? empty : withMembers(empty, members, state);
+}
+
+function withMembers(before: RaftHistory, list: Dated<readonly Member[]>, { nodes }: HistoryInput): RaftHistory {
+  const members = list.value.flatMap(({ node, id }) =>
+    node === undefined ? [] : { name: node, id, listedAt: list.at },
+  );
+  const left = before.members.filter(({ id }) => list.value.every((member) => member.id !== id));
+  const known: readonly NonMember[] = [...left.map(({ name, listedAt }) => ({ name, listedAt })), ...before.nonMembers];
+  const nonMembers = findNonMembers(nodes, list.value, known)
+    .map((name) => known.find((each) => each.name === name) ?? { name })
+    .slice(0, MAX_NON_MEMBERS);
+  return { ...before, members, nonMembers };
+}
+
+/**
+ * The nodes that are not among the leader's members. A member that matches no configured node could be any node, so
+ * while there is one, only those count that are known to have left and have not been unsealed since.
+ */
+export function findNonMembers(
+  nodes: readonly NodeView[],
+  members: readonly Member[],
+  known: readonly NonMember[],
+): readonly string[] {
+  if (members.length === 0) return [];
+  const active = nodes.find(({ membership, status }) => membership !== "stranger" && status?.state === "active")?.name;
+  const listed = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
+  const candidates = listed.includes(undefined)
+    ? known.filter(({ name }) => viewOf(nodes, name)?.status?.leader === undefined)
+    : [...nodes, ...known];
+  return [...new Set(candidates.map(({ name }) => name))].filter((name) => !listed.includes(name));
+}
+
+/** Shows without a token that a node has rejoined: only a member receives the leader's writes. */
+function replicates({ last }: HistoryInput, name: string, { leader }: RaftHistory): boolean {
+  const { index = 0, movedAt } = last.progress?.value.nodes[name] ?? {};
+  return movedAt !== undefined && index >= (leader?.index ?? Infinity);
+}

@@ -1,0 +1,86 @@
+import { SLOW_WRITE_MS } from "../evaluation/limits.ts";
+import type { NodeView } from "./observation.ts";
+import type { ClusterState } from "../evaluation/problem.ts";
+import { topologyOf } from "./topology.ts";
+
+type StorageErrors = {
+  readonly failing: readonly { readonly node: string; readonly error: string }[];
+  /** No node is seen to use the storage. */
+  readonly isOutage: boolean;
+  /** No node has reported an error. */
+  readonly onlyTimeouts?: boolean;
+};
+
+/** Distinguishes storage errors from others while the storage type is unknown. */
+const STORAGE_ERROR =
+  /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
+
+/** The storage has responded, and the node cannot use what it got. */
+const KEY_ERROR = /decrypt|seal type/u;
+
+const TIMES_OUT = "it runs, and its calls that read the storage time out";
+
+/** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
+export function findStorageErrors(state: ClusterState): StorageErrors {
+  const { storage } = topologyOf(state);
+  const candidates = state.nodes.filter(usesStorage);
+  if (storage === "raft" || candidates.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
+  // One node that waits may be taking over.
+  const { nodes: waiting = [], isOnlySlow = false } = state.last.storageWaits?.value ?? {};
+  const hangs = waiting.length > 1 && !isOnlySlow;
+  const failing = candidates.flatMap((node) => {
+    const error =
+      errorOf(node, storage !== undefined) ?? (hangs && waiting.includes(node.name) ? TIMES_OUT : undefined);
+    return error === undefined ? [] : [{ node: node.name, error }];
+  });
+  // While its storage hangs, a leader keeps its lock and responds from its cache.
+  const works = (node: NodeView): boolean =>
+    (isOnlySlow || !waits(node)) &&
+    failing.every((each) => each.node !== node.name) &&
+    !(hangs && node.status?.state === "active");
+  const onlyTimeouts = candidates.every((node) => errorOf(node, storage !== undefined) === undefined);
+  return { failing, isOutage: failing.length > 0 && !candidates.some(works), onlyTimeouts };
+}
+
+/** The nodes that time out only because their storage is slow. */
+export function waitingForSlowStorage({ last: { storageWaits } }: ClusterState): readonly string[] {
+  return storageWaits?.value.isOnlySlow === true ? storageWaits.value.nodes : [];
+}
+
+/** How long a storage other than raft has lately taken; undefined unless that is slow. */
+export function slowStorageMs(state: ClusterState, wait: "write" | "read"): number | undefined {
+  const { latency } = state.facts;
+  const ms = "value" in latency ? (latency.value.waits[wait].recent?.ms ?? 0) : 0;
+  return ms >= SLOW_WRITE_MS.withoutRaft && (topologyOf(state).storage ?? "raft") !== "raft" ? ms : undefined;
+}
+
+/** Every request with a token reads the storage, so it is then slow whatever the audit devices do. */
+export function hasSlowReads(state: ClusterState): boolean {
+  const { isOnlySlow = false, isLockSlow = false } = state.last.storageWaits?.value ?? {};
+  return slowStorageMs(state, "read") !== undefined || isOnlySlow || isLockSlow;
+}
+
+/** The nodes whose failures the storage does not explain. */
+export function withWorkingStorage(state: ClusterState): readonly NodeView[] {
+  const { failing } = findStorageErrors(state);
+  return state.nodes.filter(
+    ({ name }) => failing.every(({ node }) => node !== name) && !waitingForSlowStorage(state).includes(name),
+  );
+}
+
+function usesStorage({ membership, contact, status }: NodeView): boolean {
+  return membership !== "stranger" && contact !== "closed" && contact !== "unreached" && status?.state !== "sealed";
+}
+
+function waits({ refusals }: NodeView): boolean {
+  return refusals.some(({ reason }) => reason === "timeout");
+}
+
+/** The shortest one, because long messages are cut off before the cause. */
+function errorOf({ refusals }: NodeView, isStorageKnown: boolean): string | undefined {
+  const [error] = refusals
+    .flatMap(({ internalError }) => internalError ?? [])
+    .filter((text) => !KEY_ERROR.test(text) && (isStorageKnown || STORAGE_ERROR.test(text)))
+    .toSorted((left, right) => left.length - right.length);
+  return error;
+}

@@ -1,0 +1,44 @@
+import type { CallerLoad, Load } from "../../audit-log/events/caller-load.ts";
+import type { Evaluation } from "../evaluation/evaluation.ts";
+import type { LogQuote } from "../logs/log-quote.ts";
+import { NOT_CONNECTED, recentChanges, type RecentChanges } from "../reports/recent-changes.ts";
+import type { ClientExplainer } from "../why/answer.ts";
+
+/** What the surfaces show of the audit log. All of it is log text (P18). */
+export type AuditView = RecentChanges & {
+  /** Quotes on each failure and busy caller. A run shows those whose `ids` one of its checks has returned. */
+  readonly topics: readonly { readonly ids: readonly string[]; readonly quotes: readonly LogQuote[] }[];
+  readonly why: Pick<ClientExplainer, "answer" | "quotesOn">;
+};
+
+const WITHOUT_LOG: AuditView["why"] = {
+  answer: async () =>
+    await Promise.resolve({ entries: [], more: 0, dormant: 0, notes: [NOT_CONNECTED], isComplete: false }),
+  quotesOn: () => [],
+};
+
+export function buildAuditView({ audit, at }: Pick<Evaluation, "audit" | "at">): AuditView {
+  const failures = (audit?.failures ?? []).map(({ ids, quotes }) => ({ ids, quotes }));
+  const callers = (["requests", "leases"] as const).flatMap((of) =>
+    (audit?.activity.usage.load[of] ?? []).map((load) => {
+      // Without its rate, each change of which would edit a message and add to the run's record.
+      const text = `${load.caller || "(no name)"}${load.address && ` from ${load.address}`} at ${load.path}`;
+      const quote: LogQuote = {
+        node: "",
+        at,
+        caption: `The caller behind the ${of}`,
+        text,
+        hint: "",
+        relevance: "client",
+      };
+      return { ids: [loadTopic(of, load)], quotes: [quote] };
+    }),
+  );
+  return { ...recentChanges(audit), topics: [...failures, ...callers], why: audit?.why ?? WITHOUT_LOG };
+}
+
+/** An FNV-1a hash keeps a run on its caller when a quota makes another the busiest. */
+export function loadTopic(of: keyof Load, { caller, address }: CallerLoad): string {
+  const bytes = new TextEncoder().encode(caller || address);
+  return `${of}:${bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01_00_01_93) >>> 0, 0x81_1c_9d_c5)}`;
+}
