@@ -4,9 +4,12 @@ import type { LogQuote } from "../logs/log-quote.ts";
 import { NOT_CONNECTED, recentChanges, type RecentChanges } from "../reports/recent-changes.ts";
 import type { ClientExplainer } from "../why/answer.ts";
 
-/** What the surfaces show of the audit log. All of it is log text (P18). */
+/** What the surfaces show of the audit log. All of it is log text, so it is only for readers who may see logs. */
 export type AuditView = RecentChanges & {
-  /** Quotes on each failure and busy caller. A run shows those whose `ids` one of its checks has returned. */
+  /**
+   * The log quotes for each failure and each busy caller. A run shows a topic if one of its checks has returned one of
+   * the topic's `ids`.
+   */
   readonly topics: readonly { readonly ids: readonly string[]; readonly quotes: readonly LogQuote[] }[];
   readonly why: Pick<ClientExplainer, "answer" | "quotesOn">;
 };
@@ -21,7 +24,7 @@ export function buildAuditView({ audit, at }: Pick<Evaluation, "audit" | "at">):
   const failures = (audit?.failures ?? []).map(({ ids, quotes }) => ({ ids, quotes }));
   const callers = (["requests", "leases"] as const).flatMap((of) =>
     (audit?.activity.usage.load[of] ?? []).map((load) => {
-      // Without its rate, each change of which would edit a message and add to the run's record.
+      // The caller's rate is left out, because each change of it would edit a message and add to the run's record.
       const text = `${load.caller || "(no name)"}${load.address && ` from ${load.address}`} at ${load.path}`;
       const quote: LogQuote = {
         node: "",
@@ -37,7 +40,10 @@ export function buildAuditView({ audit, at }: Pick<Evaluation, "audit" | "at">):
   return { ...recentChanges(audit), topics: [...failures, ...callers], why: audit?.why ?? WITHOUT_LOG };
 }
 
-/** An FNV-1a hash keeps a run on its caller when a quota makes another the busiest. */
+/**
+ * Identifies a caller by an FNV-1a hash, so that a run keeps showing the same caller when a quota makes another caller
+ * the busiest.
+ */
 export function loadTopic(of: keyof Load, { caller, address }: CallerLoad): string {
   const bytes = new TextEncoder().encode(caller || address);
   return `${of}:${bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01_00_01_93) >>> 0, 0x81_1c_9d_c5)}`;

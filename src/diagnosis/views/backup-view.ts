@@ -12,7 +12,7 @@ export type BackupFacts = {
   readonly name: string;
   /** When the location was last checked; undefined before the first check. */
   readonly at: Timestamp | undefined;
-  /** A reported success has no size. */
+  /** `bytes` is absent if the destination only reports a successful backup. */
   readonly newest: { readonly at: Timestamp; readonly bytes?: number } | undefined;
   readonly maxAgeMs: number | undefined;
   readonly state: "fresh" | "stale" | "missing" | "unknown";
@@ -20,7 +20,7 @@ export type BackupFacts = {
   readonly why: string | undefined;
   /** The result of verifying the newest backup: writes at risk, and the seal that a restore needs. */
   readonly verified?: string | undefined;
-  /** A newer object that does not count. `isUnfinished`: it may still be being written. */
+  /** A newer object that does not count as a backup. `isUnfinished`: the object may still be being written. */
   readonly broken?: { readonly text: string; readonly isUnfinished: boolean } | undefined;
   /** The last restore drill; absent if unknown or there are no files to restore. `isTrouble`: failed or overdue. */
   readonly drill?: { readonly text: string; readonly isTrouble: boolean } | undefined;
@@ -95,7 +95,7 @@ function newestIn({ newest, report }: BackupListing): BackupFacts["newest"] {
   return newest && { at: newest.modifiedMs, bytes: newest.sizeBytes };
 }
 
-/** If the listing failed, the state is unknown, however good the previous one was. */
+/** If the listing failed, the state is unknown, however good the previous listing was. */
 function backupState({ listing }: BackupState, maxAgeMs: number, now: Timestamp): BackupFacts["state"] {
   if (listing === undefined || listing.report?.lastSuccess === "unknown") return "unknown";
   const newest = newestIn(listing);

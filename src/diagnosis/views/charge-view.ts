@@ -6,7 +6,7 @@ import { PROBLEMS } from "../problems/index.ts";
 import type { RunInCharge } from "../advice/recorded-run.ts";
 import { chargeSentence, isExplained } from "../advice/run-in-charge.ts";
 
-/** The run in charge as surfaces show it. `says` is the same in sentences. */
+/** The run in charge, as the surfaces show it. `says` describes the run in sentences. */
 export type ChargeView = Pick<RunInCharge, "run" | "procedure" | "explains" | "leader" | "task" | "status"> & {
   readonly says: string;
 };

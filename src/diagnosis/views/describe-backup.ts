@@ -19,7 +19,7 @@ export function describeFlaw({ flaw, damage }: BrokenBackup): string {
   return damage === undefined ? FLAWS[flaw] : `${FLAWS[flaw]} (${damage.why})`;
 }
 
-/** The newest object, if it does not count but is too young to be called broken. */
+/** Describes the newest object if it does not count as a backup, but is too recent to be called broken. */
 export function describeUnfinished(
   { brokenSince: [newest] = [] }: VerifiedListing,
   now: Timestamp,
@@ -64,7 +64,10 @@ export function describeLastDrill(last: NonNullable<LastDrill>, now: Timestamp):
     : `the last restore drill failed ${age} ago: ${last.summary}`;
 }
 
-/** As VaultRestoreDrillOverdue: a drill from any destination of the cluster counts. False if nothing is known. */
+/**
+ * As in the alert VaultRestoreDrillOverdue, a drill from any destination of the cluster counts. False if nothing is
+ * known.
+ */
 export function isDrillOverdue(drills: readonly LastDrill[], everyMs: number, now: Timestamp): boolean {
   const passed = drills.flatMap((last) => (last === undefined ? [] : last === "never" ? 0 : (last.lastPassedAt ?? 0)));
   return passed.length > 0 && now - Math.max(...passed) > everyMs;

@@ -7,7 +7,7 @@ export type NodeStatusView = {
   readonly name: string;
   readonly address: string;
   readonly state: NodeState;
-  /** Why it is `unreachable`. */
+  /** Why the node is `unreachable`. */
   readonly contact?: ConnectionFailure;
   /** The state as people read it. */
   readonly word: string;
@@ -67,7 +67,7 @@ function buildNodeView({ name, address, membership, ...view }: NodeView): NodeSt
       contact,
       word: CONTACT_LABELS[contact],
       version: "",
-      // The error ends with advice, but only the next action says whether the node may be started.
+      // The error's closing advice is removed, because only the next action says whether the node may be started.
       detail: contact === "closed" ? view.why.message.replaceAll(/^cannot .*?: |; [^;]*$/gu, "") : view.why.message,
     };
   const { status } = view;

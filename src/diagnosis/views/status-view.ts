@@ -42,19 +42,22 @@ export type ClusterStatusView = {
   readonly state: string;
   /** An alert in `firing` is a page or a ticket. */
   readonly isAlerting?: boolean;
-  /** Every node is unsealed, one leads, and no problem is critical. */
+  /** Every node is unsealed, one node is active, and no problem is critical. */
   readonly serves: boolean;
   /** The worst first. */
   readonly problems: readonly ProblemView[];
   /** Undefined if nothing is wrong. */
   readonly next?: NextAction | undefined;
-  /** Of all nodes with a problem; absent without a log source. `withoutLogs` removes them, and those of `next`. */
+  /**
+   * The log quotes of all nodes with a problem; absent without a log source. `withoutLogs` removes these quotes and
+   * those of `next`.
+   */
   readonly logQuotes?: readonly LogQuote[] | undefined;
-  /** `withoutLogs` removes it. */
+  /** `withoutLogs` removes this field. */
   readonly audit?: AuditView;
   /** The current prohibitions with their reasons: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
-  /** The same as data. */
+  /** The prohibitions of `doNot`, as data. */
   readonly prohibitions: readonly Prohibition[];
   /** Some node must not come back with the data that it has. */
   readonly hasOldData?: boolean;
@@ -64,9 +67,9 @@ export type ClusterStatusView = {
   readonly unknown: readonly string[];
   /** The checks that this product or configuration never allows, in one line; empty if there are none. */
   readonly notChecked?: string;
-  /** The firing alerts that no problem stands for, such as those on trends. */
+  /** The firing alerts that match no problem, such as alerts on trends. */
   readonly firing?: readonly AlertView[];
-  /** Their distinct names, without those whose problem is over. */
+  /** The distinct names in `firing`, except the alerts whose problem is over. */
   readonly firingNames?: readonly string[];
   /** Names the upgrade that is in progress. */
   readonly upgrade?: string | undefined;
@@ -77,7 +80,7 @@ export type ClusterStatusView = {
 
 export type AlertView = FiringAlertSummary & {
   readonly says: string;
-  /** Its problem was checked and not found. */
+  /** The alert's problem was checked and not found. */
   readonly isOver: boolean;
 };
 
@@ -85,11 +88,14 @@ export type ProblemView = Pick<
   FoundProblem,
   "name" | "mount" | "severity" | "node" | "says" | "detail" | "helps" | "runbook" | "isExplained"
 > & {
-  /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
+  /**
+   * The general sentences, for readers who are not signed in. Set if the problem's own sentences reveal more, such as a
+   * person or the address of a key.
+   */
   readonly general?: Pick<FoundProblem, "says" | "helps">;
-  /** The next action stands for its advice. */
+  /** The next action replaces this problem's advice. */
   readonly isCovered?: true;
-  /** It is shown above the next action. */
+  /** This problem is shown above the next action. */
   readonly isLead?: true;
   readonly isMaintenance?: true;
   /** `says` includes what must not be done. */
@@ -167,7 +173,9 @@ function buildAdvice(
   };
 }
 
-/** JSON and the assistant show each problem's advice too, so it must not offer another step. */
+/**
+ * JSON and the assistant also show each problem's advice, so that advice must not offer a different step than `next`.
+ */
 function deferTo(next: NextAction | undefined, problem: ProblemView): ProblemView {
   if (next === undefined || !coversProblem(next, problem)) return problem;
   const helps = problem.name === next.problem ? problem.helps : `Next: ${next.title || next.advice}`;
@@ -186,7 +194,10 @@ export function leadProblem({ problems, next }: Pick<ClusterStatusView, "problem
   return covered.find(({ name }) => name === next?.problem) ?? ofStep ?? covered[0];
 }
 
-/** For the card or page of one problem: the next action, unless the cluster is up and that is about something else. */
+/**
+ * The action for the card or page of one problem. This is the cluster's next action, unless the cluster is up and that
+ * action concerns something else.
+ */
 export function actionFor(view: ClusterStatusView, problem: ProblemView): NextAction | undefined {
   const isOutage = view.condition === "Down" && view.next?.isRunInCharge !== true;
   if (problem.isCovered === true || isOutage) return view.next;
@@ -214,7 +225,10 @@ function notCheckedLine({ unknown, unchecked = [], alerts, leaderStatus }: Evalu
   return parts.length === 0 || leaderStatus.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
 }
 
-/** An alert resolves after its problem, and Alertmanager never sends the resolution of one that it has inhibited meanwhile. */
+/**
+ * Whether the alert's problems were all checked. An alert can outlast its problem: it resolves later, and Alertmanager
+ * never sends the resolution of an alert that it has inhibited meanwhile.
+ */
 function isRefuted(alert: string, { unknown }: Evaluation): boolean {
   const behind = PROBLEMS.filter((problem) => isAlertOfProblem(alert, problem) && problem.hasOwnRule !== true);
   return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));
@@ -233,7 +247,7 @@ function isWarning({ name, severity, isOver }: AlertView): boolean {
   return !isOver && !isAuditEventAlert(name) && severity !== "info" && severity !== "none";
 }
 
-/** A security event leaves the cluster Healthy, but one that pages must not stand below that word alone. */
+/** A security event leaves the cluster Healthy. If the event pages, the state must say more than "Healthy". */
 function isSecurityPage({ name, severity }: AlertView): boolean {
   return isAuditEventAlert(name) && severity === "critical";
 }
@@ -249,7 +263,7 @@ function formatServingState(condition: Condition, problems: number, firing: read
   ].join(", ");
 }
 
-/** Gives the first reason that people can do something about. What is never checked here is only named. */
+/** Gives the first reason for a gap that people can fix. Checks that this setup never allows are only named. */
 function gapsLine(evaluation: Evaluation, notKnown: readonly Gap[]): string | undefined {
   const { unknown, unchecked = [], alerts, leaderStatus } = evaluation;
   // Before anything else, people must hear that the seal may be deliberate.
@@ -309,7 +323,7 @@ export function problemAdvice({ helps, runbook }: Pick<FoundProblem, "helps" | "
   return runbook === undefined || helps.endsWith(` ${runbook}.`) ? helps : `${helps} (runbook ${runbook})`;
 }
 
-/** Leaves out the warnings against remedies that only raft has, if the cluster is known to have none. */
+/** Leaves out the warnings against raft-only remedies if the cluster is known not to use raft. */
 export function onThisStorage(
   { topology }: Pick<Evaluation, "topology">,
   problems: readonly FoundProblem[],
