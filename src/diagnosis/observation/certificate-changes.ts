@@ -1,16 +1,16 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Observation } from "./observation.ts";
 
-/** The certificate that a node's listener presents, and since when. */
+/** The certificate that a node's listener presents, and when it replaced an earlier one. */
 export type SeenCertificate = {
   readonly issuer: string;
   readonly notBefore: Timestamp;
   readonly notAfter: Timestamp;
-  /** Set if a poll has seen another one before it. */
+  /** Set if an earlier poll saw a different certificate. `issuer` is the issuer of that earlier certificate. */
   readonly replaced?: { readonly at: Timestamp; readonly issuer: string };
 };
 
-/** By node. */
+/** The last certificate seen on each node, by node name. */
 export type SeenCertificates = Readonly<Record<string, SeenCertificate>>;
 
 export function updateCertificates(

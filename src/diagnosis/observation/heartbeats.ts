@@ -7,14 +7,17 @@ import { findLeaderStatus, viewOf, type LeaderStatus } from "./leader-status.ts"
 import type { Observation, NodeView } from "./observation.ts";
 import type { Reads } from "./reads.ts";
 
-/** A standby reports the heartbeat of a dead leader for some seconds, but its forwarding fails at once. */
+/** A standby still reports a dead leader's heartbeat for some seconds, but a forwarded request fails at once. */
 export async function reachesLeader(standby: VaultNode, call: CallOptions): Promise<boolean> {
   return await standby
     .read(forwardedCall, call)
     .catch((error: unknown) => !["standby", "no-leader"].includes(toFailure(error).reason));
 }
 
-/** A forwarded request that times out says something about the leader only if the standby itself is quicker. */
+/**
+ * Whether the standby itself responds in time. If it does not, a forwarded request that times out says nothing about
+ * the leader.
+ */
 export async function isResponsive(standby: VaultNode, call: CallOptions): Promise<boolean> {
   return await standby.health(call).then(
     () => true,
@@ -22,7 +25,7 @@ export async function isResponsive(standby: VaultNode, call: CallOptions): Promi
   );
 }
 
-/** Finds who leads. A leader that takes no connection from us counts only if a standby still reaches it. */
+/** Finds the leader. A leader that refuses our connections counts only if a standby still reaches it. */
 export async function withLeaderStatus(
   reads: Reads,
   observation: Observation,
@@ -45,7 +48,10 @@ export async function withLeaderStatus(
 
 type LeaderNamedByOthers = Extract<LeaderStatus, { readonly by: "others" }>;
 
-/** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
+/**
+ * Probes the leader through its standbys. A leader without free file descriptors accepts no new connection, but still
+ * serves the connections that its standbys have open.
+ */
 async function probeThroughStandbys(
   reads: Reads,
   { nodes }: Observation,
@@ -67,7 +73,7 @@ async function probeThroughStandbys(
   return standbys.length === 0 || responsive.includes(true) ? lead : { by: "unknown" };
 }
 
-/** OpenBao's standbys respond to most reads themselves, but forward these two. */
+/** OpenBao's standbys serve most reads themselves, but forward the two reads used here to the leader. */
 async function probeThrough(reads: Reads, standby: VaultNode): Promise<LeaderNamedByOthers["throughStandby"]> {
   if (!(await standby.read(forwardedCall, callBudget(reads, 0.1)).catch(() => false))) return undefined;
   return await standby.read(sysHaStatus, callBudget(reads, 0.15)).then(
@@ -76,7 +82,9 @@ async function probeThrough(reads: Reads, standby: VaultNode): Promise<LeaderNam
   );
 }
 
-/** A frozen leader can be replaced while we wait for it. The response through a standby is then its successor's. */
+/**
+ * A frozen leader can be replaced while we wait for it. A response through a standby then comes from the new leader.
+ */
 async function hasNewLeader(reads: Reads, standby: VaultNode, before: NodeView | undefined): Promise<boolean> {
   const now = await standby.leader(callBudget(reads, 0.1)).catch(() => undefined);
   const named = before?.status?.leader;

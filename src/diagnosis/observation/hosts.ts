@@ -7,7 +7,7 @@ import type { NodeProbe } from "./probe-nodes.ts";
 
 type Target = Pick<NodeProbe, "node" | "state"> & Partial<Pick<NodeProbe, "health" | "leader">>;
 
-/** Without `info`, `why` has the reason. `failure` is set if the request was made and failed. */
+/** If `info` is missing, `why` gives the reason. `failure` is set if the request was made and failed. */
 export type HostReading = {
   readonly node: VaultNode;
   readonly isActive: boolean;
@@ -18,7 +18,7 @@ export type HostReading = {
 
 /** A machine's load in percent; undefined where the server does not report it. */
 export type Host = {
-  /** Processor time spent working, and spent with nothing to do but wait for a disk. */
+  /** The share of CPU time spent working. `ioWaitPercent` is the share spent idle while waiting for a disk. */
   readonly busyPercent: number | undefined;
   readonly ioWaitPercent: number | undefined;
   readonly availableMemoryPercent: number | undefined;
@@ -26,18 +26,22 @@ export type Host = {
   readonly fullestDisk: { readonly path: string; readonly usedPercent: number } | undefined;
 };
 
-/** Reads each node's own machine. Mask the nodes of other clusters first, or they get the token. Never throws. */
+/**
+ * Reads the host information of each node. The caller must mask the nodes of other clusters first, or those nodes
+ * receive the token. Never throws.
+ */
 export async function readHosts(targets: readonly Target[], call: CallOptions): Promise<readonly HostReading[]> {
   const readings = await Promise.all(targets.map(async (target) => await readHost(target, call)));
   const active = readings.find(({ isActive }) => isActive)?.info;
-  // Standbys go on naming a lost leader for a while. If they passed the call on, they would all report one host.
+  // Standbys keep naming a lost leader for a while. If they forwarded the call, they would all report the same host, so
+  // distinct host names show that each node responded for itself.
   const namesNoLeader = (index: number): boolean => targets[index]?.leader?.leaderAddress === "";
   const names = readings.filter((_, index) => !namesNoLeader(index)).flatMap(({ info }) => info?.hostname ?? []);
   const areDistinct = names.length > 1 && new Set(names).size === names.length;
   return readings.map((reading, index) => {
     const { node, isActive, info } = reading;
     if (isActive || info === undefined) return reading;
-    // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
+    // With `disable_standby_reads`, OpenBao forwards the call to the leader. Only the host name reveals that.
     const isOwn =
       active === undefined
         ? areDistinct || namesNoLeader(index)

@@ -3,12 +3,12 @@ import { findLeaderNamedBy, leadsSince, rankLeaders, type LeaderResponses } from
 import type { Observation, NodeView } from "./observation.ts";
 
 /**
- * Who leads a cluster, and how we know. Seeing no leader does not mean that there is none.
- * - `itself`: the node says so. If two do, the one that became active later wins, because a leader that was cut off
- *   keeps saying so until it notices.
- * - `others`: the node does not respond to us, but other nodes name it. If any is `hearing` its heartbeat, which only
- *   HashiCorp's standbys report, it leads. Otherwise it may still be taking over.
- * - `nobody`: enough nodes respond, and none leads or names a node that could be leading.
+ * Which node leads a cluster, and how we know. A cluster may have a leader even if we see none.
+ * - `itself`: the node says that it is active. If two nodes say so, the one that became active later wins, because a
+ * leader that was cut off keeps claiming the role until it notices.
+ * - `others`: the node does not respond to us, but other nodes name it as their leader. It certainly leads if a node
+ * in `hearing` receives its heartbeat, which only HashiCorp's standbys report. Otherwise it may still be taking over.
+ * - `nobody`: enough nodes respond, and none of them leads or names a node that could be leading.
  * - `unknown`: too few nodes respond.
  */
 export type LeaderStatus =
@@ -25,15 +25,15 @@ export type LeaderStatus =
       readonly naming: readonly string[];
       readonly hearing: readonly string[];
       /**
-       * Set if it is unresponsive to us, but not through a standby. `answers`: its API refused a request without a
-       * token. `serves`: it also checked, audited and served a read.
+       * Set if the leader does not respond to us directly, but does respond through a standby. `answers`: its API
+       * refused a request without a token. `serves`: it also checked, audited and served a read.
        */
       readonly throughStandby?: "answers" | "serves";
     }
   | { readonly by: "nobody" }
   | { readonly by: "unknown" };
 
-/** HashiCorp's standbys send the leader a heartbeat every 5 s. After two unanswered ones it may be dead. */
+/** HashiCorp's standbys send the leader a heartbeat every 5 s. After two missed responses the leader may be dead. */
 const MAX_HEARTBEAT_AGE_MS = 10_000;
 
 /** Nodes of other clusters are ignored. */
@@ -57,17 +57,20 @@ export function findLeaderStatus(nodes: readonly NodeView[], entry?: Observation
   );
 }
 
-/** The leader according to itself or to others; undefined if there is none or it is unknown. */
+/** The leader's name, whether it reports the role itself or others name it. Undefined if no leader is known. */
 export function leaderOf(lead: LeaderStatus): string | undefined {
   return "node" in lead ? lead.node : undefined;
 }
 
-/** True if a node certainly leads: it says so itself, or others hear its heartbeat. */
+/** True if a node certainly leads: it says so itself, or other nodes receive its heartbeat. */
 export function hasConfirmedLeader(lead: LeaderStatus): lead is Extract<LeaderStatus, { readonly node: string }> {
   return lead.by === "itself" || (lead.by === "others" && lead.hearing.length > 0);
 }
 
-/** A standby that names no leader while another node is active. It refuses every request that it would forward. */
+/**
+ * True for a standby that names no leader although another node is active. Such a standby refuses every request that it
+ * would have to forward.
+ */
 export function knowsNoLeader({ membership, status }: NodeView, lead: LeaderStatus): boolean {
   return (
     lead.by === "itself" && membership === "ours" && status?.state === "standby" && status.leader?.leaderAddress === ""
@@ -78,7 +81,7 @@ export function viewOf(nodes: readonly NodeView[], name: string): NodeView | und
   return nodes.find((node) => node.name === name);
 }
 
-/** The cluster addresses that the nodes give for their leader. Without raft, no other is known. */
+/** The leader's cluster address, as each node reports it. Without raft, no other cluster address is known. */
 export function advertisedLeaders(nodes: readonly NodeView[]): readonly { readonly address: string }[] {
   return nodes.map(({ status }) => ({ address: status?.leader?.leaderClusterAddress ?? "" }));
 }
@@ -88,7 +91,8 @@ function leaderResponsesOf(node: NodeView): LeaderResponses {
 }
 
 /**
- * The leader that standbys name. HashiCorp's keep naming a dead leader, so a node that is not running does not count.
+ * The leader that the standbys name. HashiCorp's standbys keep naming a dead leader, so a named node that is not
+ * running does not count.
  */
 function findNamedLeader(nodes: readonly NodeView[]): LeaderStatus | undefined {
   const claims = nodes.flatMap((node) => {
@@ -106,21 +110,26 @@ function findNamedLeader(nodes: readonly NodeView[]): LeaderStatus | undefined {
 }
 
 /**
- * HashiCorp's standbys would hear a leader that only we cannot reach. OpenBao's report no heartbeat, so it stays
- * possible.
+ * Whether a named node could be leading although no standby reports its heartbeat. If only sealwatch could not reach
+ * the leader, HashiCorp's standbys would report a heartbeat. OpenBao's standbys never do, so there it may still lead.
  */
 function mayLeadWithoutHeartbeat(contact: NodeView["contact"] | undefined, nodes: readonly NodeView[]): boolean {
   if (contact === "unreached") return nodes.every(({ status }) => status?.health?.haConnectionHealthy === undefined);
   return contact === "silent" || contact === "refuses-us";
 }
 
-/** Whether a standby has just heard the leader: by a forwarded call, or by the heartbeat that Vault reports. */
+/**
+ * Whether a standby has just reached the leader, as shown by a forwarded call or by the heartbeat that Vault reports.
+ */
 export function hearsLeader({ status }: NodeView): boolean {
   const { haConnectionHealthy, heartbeatAgeMs = 0 } = status?.health ?? {};
   return status?.leader?.forwards === true || (haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS);
 }
 
-/** `sys/leader` timed out on the active node, whose standbys still hear it, or on every unsealed node. */
+/**
+ * True if there may be a leader that is only slow: `sys/leader` timed out on a node that may be active, and every
+ * standby either timed out too or still reaches the leader.
+ */
 function mayLeadSlowly(nodes: readonly NodeView[]): boolean {
   const timedOut = ({ refusals }: NodeView): boolean =>
     refusals.some(({ path, reason }) => path === "sys/leader" && reason === "timeout");
@@ -129,7 +138,7 @@ function mayLeadSlowly(nodes: readonly NodeView[]): boolean {
   return mayBeActive && standbys.length > 0 && standbys.every((node) => timedOut(node) || hearsLeader(node));
 }
 
-/** A node whose process is not running counts as heard from: we know that it does not lead. */
+/** Whether we know the role of most nodes. A node whose process is not running counts: it certainly does not lead. */
 function isMajorityKnown(nodes: readonly NodeView[]): boolean {
   const known = nodes.filter(({ contact }) => contact === "answers" || contact === "closed").length;
   return known > nodes.length / 2;

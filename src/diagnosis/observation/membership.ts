@@ -9,7 +9,8 @@ export function memberOf({ facts }: Listing, name: string): Member | undefined {
 }
 
 /**
- * True if the leader certainly does not list the node. While a member matches no configured node, it could be this one.
+ * True if the leader certainly does not list the node as a member. False while any member matches no configured node,
+ * because that member could be this node.
  */
 export function isUnlisted({ facts }: Listing, name: string): boolean {
   if (!("value" in facts.members) || facts.members.value.length === 0) return false;

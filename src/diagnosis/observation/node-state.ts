@@ -1,18 +1,21 @@
-/** A node's state. A reader that cannot tell some states apart uses a subset, and never a spelling of its own. */
+/** A node's state. Code that cannot distinguish all states uses a subset of these names, and never invents its own. */
 export type NodeState =
   | ReportedState
-  /** It does not respond to sealwatch, and may still run and vote. */
+  /** The node does not respond to sealwatch, but may still be running and voting. */
   | "unreachable"
-  /** Its machine responds, but nothing listens on the port. */
+  /** The node's machine responds, but nothing listens on the port. */
   | "stopped"
-  /** A pod that Kubernetes holds back. */
+  /** The node's pod has not been created, because Kubernetes waits for an earlier pod to become ready. */
   | "waiting"
-  /** It belongs to another cluster. */
+  /** The node belongs to another cluster. */
   | "foreign"
-  /** Something else responds, such as a rate limit or a proxy's page. NEVER treated as alive or as dead. */
+  /** Something else responded, such as a rate limit or a proxy's error page. NEVER treated as alive or as dead. */
   | "unknown";
 
-/** The states that a node reports itself. `unsealed` leaves open whether it is active; `removed` means from raft. */
+/**
+ * The states that a node reports itself. `unsealed` does not say whether the node is active. `removed` means that the
+ * node was removed from raft.
+ */
 export type ReportedState = "active" | "standby" | "unsealed" | "sealed" | "uninitialized" | "removed";
 
 /** The node runs, but has no data that its cluster can use. */
@@ -23,7 +26,7 @@ export function isUnsealed(state: NodeState | undefined): boolean {
   return state === "unsealed" || state === "standby" || state === "active";
 }
 
-/** For counts and approvals, which an election must not change. */
+/** Replaces `active` and `standby` by `unsealed`, so that an election does not change a count or an approval. */
 export function withoutRole(state: ReportedState): Exclude<ReportedState, "active" | "standby"> {
   return state === "active" || state === "standby" ? "unsealed" : state;
 }

@@ -42,7 +42,7 @@ export type NodeView = {
   readonly pod?: string | undefined;
   readonly membership: ClusterMembership;
   readonly certificate: ListenerCertificate | undefined;
-  /** Its clock's offset from ours; undefined if it did not report its time. */
+  /** The offset of the node's clock from ours; undefined if the node did not report its time. */
   readonly clockSkewSeconds: number | undefined;
   readonly refusals: readonly FailedRequest[];
 } & (
@@ -51,9 +51,12 @@ export type NodeView = {
       readonly contact: ConnectionFailure;
       readonly status?: never;
       readonly why: Failure;
-      /** It reports its raft index but not its health, as OpenBao does during a seal migration. */
+      /** The node reports its raft index but not its health, as OpenBao does during a seal migration. */
       readonly followsRaft?: true;
-      /** Only `sys/leader` says that it is sealed, as on OpenBao after a failed seal migration. It may still vote. */
+      /**
+       * Only `sys/leader` says that the node is sealed, as on OpenBao after a failed seal migration. The node may still
+       * vote.
+       */
       readonly sealedItself?: true;
     }
 );
@@ -68,7 +71,7 @@ export type Observation = {
   /** The remembered cluster id, if a majority of all nodes now agree on a different one. */
   readonly formerId: string | undefined;
   readonly entry?: EntryAddress | undefined;
-  /** Set on Kubernetes. Only discovery knows which pods exist. */
+  /** Set on Kubernetes. `existing` names the pods that exist, and is undefined without a current discovery result. */
   readonly pods?: { readonly existing: readonly string[] | undefined } | undefined;
 };
 
@@ -193,7 +196,7 @@ function masked({ node, requestedAt }: NodeProbe, failure: Failure): NodeProbe {
   return { node, state: "unreachable", ...responses, requestedAt, ...measures, failure, refusals: [] };
 }
 
-/** The storage type, if a node says it. */
+/** The storage type, if any node reports it. */
 export function storageOf(nodes: readonly NodeView[]): string | undefined {
   const types = nodes.flatMap(({ membership, status }) =>
     membership === "stranger" ? [] : (status?.seal?.storageType ?? []),

@@ -21,7 +21,7 @@ export const NODE_STATES = [
 /** A request to a node that failed, with the reason. */
 export type FailedRequest = Failure & {
   readonly path: "sys/health" | "sys/seal-status" | "sys/leader";
-  /** The reason that we could not connect, if the node itself may be fine. */
+  /** What kept sealwatch from reaching the node, if the node itself may be fine. */
   readonly obstacle: Obstacle | undefined;
   readonly internalError?: string | undefined;
 };
@@ -35,13 +35,13 @@ export type NodeProbe = {
   readonly leader: SysLeader | undefined;
   /** Undefined for a node of another cluster. */
   readonly listener: ListenerProbe | undefined;
-  /** Of two concurrent scrapes, the one that ends later may have the older response. */
+  /** When the probe began. Of two concurrent scrapes, the one that ends later may hold the older response. */
   readonly requestedAt: Timestamp;
   /** How long `sys/health` took, in milliseconds. */
   readonly healthMs: number | undefined;
-  /** How long `sys/leader` took, also if it failed. */
+  /** How long `sys/leader` took, even if it failed. */
   readonly leaderMs?: number | undefined;
-  /** Its clock's offset from ours, rounded towards 0, because the node reports whole seconds. */
+  /** The offset of the node's clock from ours. It is rounded towards 0, because the node reports whole seconds. */
   readonly clockSkewSeconds: number | undefined;
   /** Why `sys/health` failed, or `wrong-cluster` if the node belongs to another cluster and its responses are ignored. */
   readonly failure: Failure | undefined;
@@ -54,7 +54,8 @@ export type ProbeOptions = Deadline & {
 } & Partial<SharedReads>; // default: each node is queried
 
 /**
- * After giving up on a frozen node, later reads still have two fifths of the scrape, plus a moment to record what hung.
+ * The share of the scrape's time that a probe may take. After a frozen node has timed out, two fifths remain for later
+ * reads, plus a moment to record which calls hung.
  */
 const DEADLINE_SHARE = 0.55;
 
@@ -89,7 +90,10 @@ export async function probeNodes(options: ProbeOptions): Promise<readonly NodePr
   return Promise.all(options.cluster.nodes.map((node) => probeNode(node, probeOptions)));
 }
 
-/** Queries the client address like a node, and the configured address if the nodes behind it have taken its place. */
+/**
+ * Probes the load balancers as if they were nodes: the client address, and the configured address once the nodes behind
+ * that address have been discovered.
+ */
 export async function probeBalancers(options: ProbeOptions): Promise<readonly NodeProbe[]> {
   const probeOptions = { ...options, call: callBudget(options, DEADLINE_SHARE) };
   return await Promise.all(balancersOf(options.cluster).map(async (node) => await probeNode(node, probeOptions)));

@@ -15,15 +15,15 @@ import {
 
 const NonMember = z.object({
   name: z.string(),
-  /** When a leader last listed it; absent if sealwatch never saw that. */
+  /** When a leader last listed the node as a member; absent if sealwatch never saw it listed. */
   listedAt: z.number().optional(),
 });
 
 export type NonMember = z.infer<typeof NonMember>;
 
 /**
- * Which nodes have the cluster's current data. After a recovery with `peers.json` the nodes that were left out still
- * believe in the old member list, so what they report must not replace what the recovered leader reported.
+ * Records which nodes have the cluster's current data. After a recovery with `peers.json`, the nodes that were left out
+ * still hold the old member list. Their reports must not replace what the recovered leader reported.
  */
 export const RaftHistory = z.object({
   trackedSince: z.number(),
@@ -44,7 +44,10 @@ type HistoryInput = RollbackInput & {
   };
 };
 
-/** A pod that discovery no longer finds can return with its volume, so its name is kept. Machines get new names for ever. */
+/**
+ * A pod that discovery no longer finds can return with its volume, so its name is remembered. The list needs a limit,
+ * because replaced machines keep getting new names.
+ */
 const MAX_NON_MEMBERS = 50;
 
 /** Adds one observation to the history in `state.last`. */
@@ -62,7 +65,9 @@ export function updateRaftHistory(state: HistoryInput): RaftHistory {
   return { ...(leader === undefined ? before : withLeader(before, leader, state)), rollback };
 }
 
-/** The way back from a recovery: the last leader runs on an older copy of its data, and needs its old peers again. */
+/**
+ * Detects that a recovery was undone: the last leader runs on an older copy of its data, and needs its old peers again.
+ */
 function wasRestored({ leaderStatus, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
   if (leader === undefined || leaderStatus.by === "itself") return false;
   const indexOf = (name: string): number => {
@@ -103,8 +108,8 @@ function withMembers(before: RaftHistory, list: Dated<readonly Member[]>, { node
 }
 
 /**
- * The nodes that are not among the leader's members. A member that matches no configured node could be any node, so
- * while there is one, only those count that are known to have left and have not been unsealed since.
+ * The nodes that are not among the leader's members. A member that matches no configured node could be any node. While
+ * such a member exists, the result has only nodes that are known to have left and were not unsealed since.
  */
 export function findNonMembers(
   nodes: readonly NodeView[],
@@ -120,7 +125,7 @@ export function findNonMembers(
   return [...new Set(candidates.map(({ name }) => name))].filter((name) => !listed.includes(name));
 }
 
-/** Shows without a token that a node has rejoined: only a member receives the leader's writes. */
+/** Whether the node receives the leader's writes. Only a member does, so this shows a rejoin without a token. */
 function replicates({ last }: HistoryInput, name: string, { leader }: RaftHistory): boolean {
   const { index = 0, movedAt } = last.progress?.value.nodes[name] ?? {};
   return movedAt !== undefined && index >= (leader?.index ?? Infinity);

@@ -15,11 +15,11 @@ export const LeaderPosition = z.object({ name: z.string(), index: z.number() });
 export const Rollback = z.object({
   at: z.number(),
   staleNodes: z.array(z.string()),
-  /** The nodes that have the lost writes, and the least index that each is known to have. */
+  /** The nodes that still hold the lost writes, each with the raft index that it is known to have reached. */
   holders: z.array(z.object({ name: z.string(), index: z.number() })),
   /** When the stale nodes were last seen as members. */
   lostFrom: z.number().optional(),
-  /** Since when every holder has followed one leader with the stale nodes. */
+  /** Since when all holders have been following the same leader as the stale nodes. */
   mergedAt: z.number().optional(),
 });
 
@@ -37,10 +37,16 @@ type History = {
   readonly leader?: z.infer<typeof LeaderPosition> | undefined;
 };
 
-/** In a longer gap between two observations a node may have rejoined empty, got its vote and won an election. */
+/**
+ * If two observations are further apart, a node may have rejoined empty, become a voter and won an election between
+ * them.
+ */
 const REJOIN_MS = 30_000;
 
-/** A holder that was emptied and rejoined between two observations looks like one that was not. */
+/**
+ * A rollback is forgotten this long after `mergedAt`. It cannot wait for proof, because a holder that was wiped and
+ * rejoined between two observations looks the same as one that was not.
+ */
 const MERGED_MS = DAY_MS;
 
 export function findRollback(state: RollbackInput, history: History): Rollback | undefined {
@@ -69,15 +75,19 @@ function findFormerMemberLeading(
   };
 }
 
-/** One stale node that leads without followers, beside another leader, has its own `peers.json` and overwrites nobody. */
+/**
+ * True if a single stale node leads without followers, beside another leader. That node was started with its own
+ * `peers.json`, and overwrites no other node's data.
+ */
 function isSplitOff({ leaderStatus, nodes }: RollbackInput, leader: NodeView, staleNodes: readonly string[]): boolean {
   const hasRival = soleLeader({ leaderStatus, nodes }) === undefined;
   return hasRival && staleNodes.length === 1 && nodes.every((node) => node === leader || !follows(node, leader));
 }
 
 /**
- * Needs no history and no token. Raft applies an entry only when a quorum has it, so a node that is ahead of a whole
- * quorum has another log. One that follows their leader was only queried a moment later.
+ * Finds a rollback without history or token. Raft applies an entry only when a quorum has it, so a node that is ahead
+ * of a whole quorum has a different log. Followers of that quorum's leader are exempt, because they only look ahead
+ * when they were queried a moment later.
  */
 function findNodeAheadOfQuorum({ leaderStatus, nodes, at, facts }: RollbackInput): Rollback | undefined {
   const leader = soleLeader({ leaderStatus, nodes });
@@ -94,8 +104,9 @@ function findNodeAheadOfQuorum({ leaderStatus, nodes, at, facts }: RollbackInput
 }
 
 /**
- * Undefined once people have decided: a holder leads without the stale nodes, or every holder was removed or emptied.
- * Equal indexes prove nothing, because a holder applies the stale leader's later writes on top of its own.
+ * Returns undefined once people have resolved the rollback: a holder leads without the stale nodes, or every holder was
+ * removed or wiped. Equal indexes prove nothing, because a holder applies the stale leader's later writes on top of its
+ * own.
  */
 export function updateRollback(state: RollbackInput, rollback: Rollback): Rollback | undefined {
   const { leaderStatus, nodes, at } = state;
@@ -130,7 +141,7 @@ export function soleLeader({
     : undefined;
 }
 
-/** A node that does not report it is never taken to be behind. */
+/** The node's committed raft index. It is infinite if unreported, so that such a node never counts as behind. */
 function newestIndex({ status }: NodeView): number {
   return status?.leader?.raftCommittedIndex ?? Infinity;
 }

@@ -28,7 +28,7 @@ export type AuditedRead = {
   readonly ms: number;
 };
 
-/** Texts by key, which outlast the process. */
+/** A store of texts by key that survives a restart of the process. */
 export type Records = {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put: (key: string, text: string) => Promise<void>;
@@ -42,11 +42,11 @@ export type Sources = {
   readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
   /** Absent without `secretDelivery`. */
   readonly delivery?: DeliverySource | undefined;
-  /** The runs that are open or have ended since then; absent without a store. */
+  /** The runs that are open or ended after `since`; absent without a store. */
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
-  /** Only in the server. */
+  /** Set only in the server process. */
   readonly records?: Records | undefined;
   /** The audit device with which errors may be hashed. */
   readonly auditDevice?: string | undefined;
@@ -60,11 +60,11 @@ export type Reads = Deadline &
   Sources & {
     readonly cluster: VaultCluster;
     readonly clock: Clock;
-    /** The poll bypasses the response cache, as in a run or a command. */
+    /** Whether the poll bypasses the response cache, as it does in a run or a command. */
     readonly isFresh?: boolean;
     /** The token-free probes of all nodes, including nodes of other clusters. */
     readonly everyProbe: () => Promise<readonly NodeProbe[]>;
-    /** The same of the configured address, if it is not among the nodes. */
+    /** The token-free probes of the load balancers in front of the nodes. */
     readonly balancerProbes?: () => Promise<readonly NodeProbe[]>;
     /**
      * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node
@@ -76,7 +76,7 @@ export type Reads = Deadline &
      * leader keeps reporting its old values. Throws like any call.
      */
     readonly native: () => Promise<readonly NativeSample[]>;
-    /** When the poll began whose metrics `native` returns, if that is another poll. Throws like `active`. */
+    /** If `native` reuses the metrics of another poll, the time when that poll began. Throws like `active`. */
     readonly nativeReusedFrom: () => Promise<Timestamp | undefined>;
     /** One small audited read on the active node, with the time that Vault took for it. Throws like `active`. */
     readonly auditedRead: () => Promise<AuditedRead>;

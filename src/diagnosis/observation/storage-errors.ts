@@ -5,9 +5,9 @@ import { topologyOf } from "./topology.ts";
 
 type StorageErrors = {
   readonly failing: readonly { readonly node: string; readonly error: string }[];
-  /** No node is seen to use the storage. */
+  /** Some node fails on the storage, and no node is seen to use it successfully. */
   readonly isOutage: boolean;
-  /** No node has reported an error. */
+  /** No node has reported a storage error, so any failures are timeouts. */
   readonly onlyTimeouts?: boolean;
 };
 
@@ -15,17 +15,20 @@ type StorageErrors = {
 const STORAGE_ERROR =
   /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
 
-/** The storage has responded, and the node cannot use what it got. */
+/** These errors mean that the storage responded, but the node cannot use the data that it got. */
 const KEY_ERROR = /decrypt|seal type/u;
 
 const TIMES_OUT = "it runs, and its calls that read the storage time out";
 
-/** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
+/**
+ * Finds storage errors without a token. An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and
+ * returns the storage's error in those responses.
+ */
 export function findStorageErrors(state: ClusterState): StorageErrors {
   const { storage } = topologyOf(state);
   const candidates = state.nodes.filter(usesStorage);
   if (storage === "raft" || candidates.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
-  // One node that waits may be taking over.
+  // Timeouts on a single node do not prove that the storage hangs, because that node may be taking over.
   const { nodes: waiting = [], isOnlySlow = false } = state.last.storageWaits?.value ?? {};
   const hangs = waiting.length > 1 && !isOnlySlow;
   const failing = candidates.flatMap((node) => {
@@ -47,14 +50,17 @@ export function waitingForSlowStorage({ last: { storageWaits } }: ClusterState):
   return storageWaits?.value.isOnlySlow === true ? storageWaits.value.nodes : [];
 }
 
-/** How long a storage other than raft has lately taken; undefined unless that is slow. */
+/** The recent duration of a read or write on storage other than raft; undefined unless that duration is slow. */
 export function slowStorageMs(state: ClusterState, wait: "write" | "read"): number | undefined {
   const { latency } = state.facts;
   const ms = "value" in latency ? (latency.value.waits[wait].recent?.ms ?? 0) : 0;
   return ms >= SLOW_WRITE_MS.withoutRaft && (topologyOf(state).storage ?? "raft") !== "raft" ? ms : undefined;
 }
 
-/** Every request with a token reads the storage, so it is then slow whatever the audit devices do. */
+/**
+ * Whether storage reads are slow. Every request with a token reads the storage, so requests are then slow regardless of
+ * the audit devices.
+ */
 export function hasSlowReads(state: ClusterState): boolean {
   const { isOnlySlow = false, isLockSlow = false } = state.last.storageWaits?.value ?? {};
   return slowStorageMs(state, "read") !== undefined || isOnlySlow || isLockSlow;
@@ -76,7 +82,7 @@ function waits({ refusals }: NodeView): boolean {
   return refusals.some(({ reason }) => reason === "timeout");
 }
 
-/** The shortest one, because long messages are cut off before the cause. */
+/** The node's shortest storage error, because long messages are truncated before they name the cause. */
 function errorOf({ refusals }: NodeView, isStorageKnown: boolean): string | undefined {
   const [error] = refusals
     .flatMap(({ internalError }) => internalError ?? [])

@@ -11,16 +11,16 @@ import { findWaitingPods } from "./waiting-pods.ts";
 
 /** A cluster's members and the quorum that it needs for a leader. All quorum counting is done here. */
 export type Topology = QuorumTally & {
-  /** As the nodes call it: `raft`, `postgresql`, `consul`, `file` …; undefined if none has said. */
+  /** The storage type as the nodes report it: `raft`, `postgresql`, `consul`, `file` …; undefined if no node has. */
   readonly storage: string | undefined;
   /** How a leader is chosen: by a quorum, by a lock in the shared storage, or not at all. Raft until a node says otherwise. */
   readonly ha: "raft" | "lock" | "none";
   readonly entry: Observation["entry"];
-  /** In the order of the members. */
+  /** In the order of raft's member list, or of the configured nodes if there is no such list. */
   readonly members: readonly TopologyMember[];
   /** The configured nodes that raft does not list, or that have older data than the cluster. */
   readonly nonMembers: readonly string[];
-  /** Raft has never listed its members, so every node is taken for a voter. */
+  /** Raft's member list has never been read, so every node is assumed to be a voter. */
   readonly isAssumed: boolean;
   readonly recovery: Recovery;
 };
@@ -44,15 +44,15 @@ export type TopologyMember = {
   readonly health: MemberHealth;
 };
 
-/** The mildest measure that brings a quorum together. Only people know whether a node can be started again. */
+/** The least drastic measure that restores a quorum. Only people know whether a node can be started again. */
 export const RECOVERIES = ["none", "unseal", "start", "rebuild"] as const;
 type Recovery = (typeof RECOVERIES)[number];
 
 export type TopologySources = Pick<Observation, "nodes" | "at" | "entry" | "pods"> & {
   readonly storage: string | undefined;
-  /** Empty without raft; undefined if they were never listed. */
+  /** The raft members. Empty without raft; undefined if they were never listed. */
   readonly members: readonly Member[] | undefined;
-  /** A leader has listed them just now, so what it says of their health counts. */
+  /** A leader has just listed the members, so its report of their health is valid. */
   readonly isCurrent: boolean;
   readonly progress: Partial<Progress["nodes"]>;
   readonly history?: RaftHistory | undefined;
@@ -158,7 +158,7 @@ export function tally({ ha, members }: TallyInput): QuorumTally {
   return { voters: voters.length, healthy, needed, tolerance: healthy - needed };
 }
 
-/** The counts while a node is sealed or restarts. */
+/** The quorum counts that would apply while this node is sealed or restarting. */
 export function tallyWithNodeDown({ ha, members }: TallyInput, name: string): QuorumTally {
   return tally({
     ha,
@@ -166,7 +166,7 @@ export function tallyWithNodeDown({ ha, members }: TallyInput, name: string): Qu
   });
 }
 
-/** The counts after a member has left raft. */
+/** The quorum counts that would apply after this member has left raft. */
 export function tallyAfterRemoval({ ha, members }: TallyInput, name: string | undefined): QuorumTally {
   return tally({ ha, members: members.filter((member) => member.name !== name) });
 }

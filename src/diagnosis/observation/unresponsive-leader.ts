@@ -5,11 +5,12 @@ import { waitingForSlowStorage } from "./storage-errors.ts";
 import { topologyOf, votersInState, canElect } from "./topology.ts";
 
 /**
- * A node that the others name as leader, and that accepts connections but does not respond at all:
- * - `serves`: requests through a standby are served, so only new connections to it fail.
+ * A node that the other nodes name as leader, and that accepts connections but does not respond at all:
+ * - `serves`: it serves requests through a standby, so only new connections to it fail.
  * - `hangs`: its heartbeats show that it leads.
  * - `takes-over`: it was elected and has not started to lead.
- * - `may-be-dead`: it led last, and too few others are left to elect a new leader, so their naming it proves nothing.
+ * - `may-be-dead`: it was the last leader. Too few nodes are left to elect a new one, so they would name it even if
+ * it were dead.
  */
 type UnresponsiveLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
 
@@ -28,8 +29,8 @@ export function findUnresponsiveLeader(
   const topology = topologyOf(state);
   const others = votersInState(topology, "unsealed", "unreachable").filter((name) => name !== node);
   if (!canElect(topology, others)) return { node, does: "may-be-dead" };
-  // The others still hear it through raft, or they would have elected a new leader. HashiCorp's separate heartbeat may
-  // be gone already, because a step-down stops that one first.
+  // The other nodes still hear the leader through raft, or they would have elected a new one. HashiCorp's separate
+  // heartbeat may be gone already, because a step-down stops that heartbeat first.
   return { node, does: "hangs" };
 }
 

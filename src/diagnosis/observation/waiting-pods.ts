@@ -3,8 +3,8 @@ import type { Observation, NodeView } from "./observation.ts";
 type WaitingPods = { readonly sealed: string; readonly waiting: readonly string[] };
 
 /**
- * A StatefulSet with `OrderedReady` creates a pod only when all before it are ready, and a sealed pod is not. Finds
- * that pattern among `names`: a sealed pod, and none after it.
+ * A StatefulSet with `OrderedReady` creates a pod only when all earlier pods are ready, and a sealed pod is not ready.
+ * Finds that pattern among `names`: a sealed pod, with later pods that do not exist.
  */
 export function findWaitingPods(
   { nodes, pods }: Pick<Observation, "nodes" | "pods">,
@@ -14,7 +14,7 @@ export function findWaitingPods(
   const ordered = names
     .map((name) => {
       const node = nodes.find((each) => each.name === name);
-      // A member that discovery has never seen may have a random id. Its pod comes after those that exist.
+      // A member that discovery has never seen may have a random id without an ordinal. It is sorted last.
       return { name, node, ordinal: Number(/-(\d{1,3})$/u.exec(node?.pod ?? name)?.[1] ?? Number.MAX_SAFE_INTEGER) };
     })
     .toSorted((left, right) => left.ordinal - right.ordinal);
