@@ -13,14 +13,17 @@ import { objectToPeersJson, tally, type TopologyMember } from "../observation/to
 /** `begun`: people have seen the instruction, and may be carrying it out. */
 type InstructionQuery = Instruction & { readonly begun: boolean };
 
-/** These never wait for a poll: stopping nodes to lock an attacker out, and a loss that only people can weigh. */
+/**
+ * These instructions never wait for a poll: stopping nodes to lock an attacker out, and discarding data, which only
+ * people can decide.
+ */
 export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean {
   return kind === "discard" || (kind === "stop" && outage && despite?.includes(ALL_PROBLEMS) === true);
 }
 
 /**
- * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". What the work
- * itself does to its nodes is no reason.
+ * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". Problems that the
+ * instruction itself causes on its nodes do not count.
  */
 export function objectToInstruction(fullEvaluation: Evaluation, query: InstructionQuery): string | undefined {
   if (isAlwaysAllowed(query)) return undefined;
@@ -28,7 +31,10 @@ export function objectToInstruction(fullEvaluation: Evaluation, query: Instructi
   return objectToNonMembers(evaluation, query) ?? objectToKind(evaluation, query);
 }
 
-/** Unsealing without a node concerns all. `unseal` with an outage is part of a rebuild, whose nodes are empty. */
+/**
+ * Objects to bringing back a node with old data. An `unseal` that names no node applies to all nodes. An `unseal` with
+ * `outage` is exempt, because it is part of a rebuild, whose nodes are empty.
+ */
 function objectToNonMembers(
   evaluation: Evaluation,
   { kind, nodes, outage, despite = [] }: InstructionQuery,
@@ -62,7 +68,7 @@ function objectToKind(evaluation: Evaluation, query: InstructionQuery): string |
   }
 }
 
-/** A rebuild initialises an empty node, and then unseals it. */
+/** A rebuild initialises an empty node and then unseals it, so the problems that a rebuild expects are ignored. */
 function objectToUnseal(evaluation: Evaluation, { nodes, outage }: InstructionQuery): string | undefined {
   const relevant = without(evaluation, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
   return describeWorst(objectionsForNodes(relevant, "unseal", nodes));
@@ -80,7 +86,7 @@ function describeWorst([worst]: readonly Objection[]): string | undefined {
   return worst && (worst.name === SEALED_ON_PURPOSE ? worst.says : `${worst.why}. ${worst.says}`);
 }
 
-/** With auto-unseal, a start unseals. */
+/** With auto-unseal, starting a node also unseals it, which would undo an intentional seal. */
 function objectToStart(evaluation: Evaluation, { nodes }: InstructionQuery): string | undefined {
   if (evaluation.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
     return undefined;
@@ -89,7 +95,7 @@ function objectToStart(evaluation: Evaluation, { nodes }: InstructionQuery): str
   );
 }
 
-/** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
+/** Stopping a node that is already down does no harm, and the rest of the instruction brings the node back. */
 function objectToStop(evaluation: Evaluation, { nodes, outage }: InstructionQuery): string | undefined {
   const named = nodes.length === 0 && outage ? evaluation.nodes.map(({ name }) => name) : nodes;
   const running = named.filter((name) => !isDown(evaluation, name));
@@ -99,13 +105,16 @@ function objectToStop(evaluation: Evaluation, { nodes, outage }: InstructionQuer
   );
 }
 
-/** An accepted outage waives none of these. */
+/** The objections to a restart that apply even if people have accepted an outage. */
 function restartObjections(evaluation: Evaluation, nodes: readonly string[]): readonly Objection[] {
   const relevant = without(evaluation, ({ traits }) => traits?.protectsQuorum === true);
   return objectionsForNodes(relevant, "restart", nodes);
 }
 
-/** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
+/**
+ * A node that sealwatch cannot reach may still vote. It counts as down only if the leader has lost it too, or if there
+ * is no leader.
+ */
 function isDown({ nodes, leaderStatus, topology }: Evaluation, name: string): boolean {
   const view = viewOf(nodes, name);
   if (view === undefined || topology.entry?.hidesNodes === true) return false;
@@ -116,7 +125,7 @@ function isDown({ nodes, leaderStatus, topology }: Evaluation, name: string): bo
   );
 }
 
-/** After an election autopilot doubts every node for some seconds, so an unsealed one counts until it is lost. */
+/** After an election, autopilot doubts every node for some seconds. So an unsealed node counts until it is `lost`. */
 function countsForQuorum({ state, health }: TopologyMember): boolean {
   return health === "healthy" || (state === "unsealed" && health === "doubtful");
 }
@@ -132,7 +141,7 @@ const STATE_PHRASES: Readonly<Record<TopologyMember["state"], string>> = {
   foreign: "has no data",
 };
 
-/** Why the others could not keep a leader without these nodes. */
+/** Why the remaining nodes could not keep a leader without these nodes. */
 export function objectToLoss(evaluation: Evaluation, names: readonly string[]): string | undefined {
   const { cluster, topology } = evaluation;
   const { ha, members } = topology;
@@ -150,7 +159,7 @@ export function objectToLoss(evaluation: Evaluation, names: readonly string[]): 
   return `${harm}, because ${states}. Bring ${unavailable.map(({ name }) => name).join(", ")} back first.`;
 }
 
-/** How many of these nodes match no known member and may yet be voters. No name at all stands for any one voter. */
+/** How many of these nodes match no known member, but may still be voters. An empty list stands for any one voter. */
 function countUnmatched({ nodes, topology: { members } }: Evaluation, names: readonly string[]): number {
   if (names.length === 0) return 1;
   const isNode = (name: string): boolean => viewOf(nodes, name) !== undefined;
@@ -159,7 +168,7 @@ function countUnmatched({ nodes, topology: { members } }: Evaluation, names: rea
     .length;
 }
 
-/** The data of a stopped node counts too: it may go only while the others serve without it. */
+/** This protects stopped nodes too. A node's data may be wiped only while the other nodes serve without it. */
 function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string | undefined {
   const { cluster, leaderStatus, nodes: views } = evaluation;
   const named = query.nodes.length === 0 ? views.map(({ name }) => name) : query.nodes;
@@ -175,7 +184,7 @@ function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string |
   if (!hasConfirmedLeader(leaderStatus))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
   if (nodes.includes(leaderStatus.node)) return `${leaderStatus.node} is the active node.`;
-  // While the node stops, starts and joins, it has problems of its own. So has one without a vote.
+  // A node has problems of its own while it stops, starts and joins, and so has a non-voter. Those are ignored.
   const { nonMembers, members: listed } = evaluation.topology;
   const voteless = [...nonMembers, ...listed.flatMap(({ name, voter }) => (voter ? [] : name))];
   const excused = nodes.filter((name) => query.begun || voteless.includes(name));
@@ -191,12 +200,17 @@ function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string |
   );
 }
 
-/** Without a token every node is taken for a voter. The run that has left one out knows better. */
+/**
+ * Without a token, every node is assumed to be a voter. A run that has left a node out of raft knows better, and says
+ * so in `despite`.
+ */
 function isKnownToBeOut({ nodes, members, at }: Evaluation, { despite = [] }: InstructionQuery, name: string): boolean {
   return despite.includes(NON_MEMBER) && members?.at !== at && !isUnsealed(viewOf(nodes, name)?.status?.state);
 }
 
-/** Discovery drops a node that raft has removed. It has no vote if every member is another node. */
+/**
+ * Discovery drops a node that raft has removed. Such a node has certainly left if every member matches another node.
+ */
 function hasLeft({ nodes, members, topology: { entry } }: Evaluation, name: string): boolean {
   if (viewOf(nodes, name) !== undefined || name === entry?.name || members === undefined) return false;
   return members.value.length > 0 && members.value.every(({ id, node }) => node !== undefined && id !== name);
@@ -211,7 +225,10 @@ function without(evaluation: Evaluation, isIgnored: (problem: FoundProblem) => b
   return { ...evaluation, problems: all.filter((problem) => !isIgnored(problem)), consequences: [] };
 }
 
-/** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
+/**
+ * As part of a `peers.json` recovery the survivors stop, come back sealed and elect a leader. So once the recovery has
+ * begun, only the problems of the other nodes count.
+ */
 function objectToRecovery(evaluation: Evaluation, query: InstructionQuery): string | undefined {
   const { nodes: survivors, begun, despite = [] } = query;
   const { topology, leaderStatus } = evaluation;
@@ -224,7 +241,7 @@ function objectToRecovery(evaluation: Evaluation, query: InstructionQuery): stri
   const problems = objectionsForNodes(relevant, "peers.json", []);
   if (begun) return describeWorst(problems);
   if (hasConfirmedLeader(leaderStatus)) return `${leaderStatus.node} is active, so the quorum is there.`;
-  // The member list is from before the outage, and an election that fails may disprove it.
+  // The member list dates from before the outage. A failed election may prove it wrong.
   const hasQuorum = topology.recovery === "none" && !(despite.includes(NO_LEADER) && others.length > 0);
   const needless = objectToPeersJson(topology) ?? (hasQuorum ? "a quorum is unsealed" : undefined);
   return needless === undefined ? describeWorst(problems) : `${needless}.`;

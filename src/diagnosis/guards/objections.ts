@@ -3,7 +3,7 @@ import type { ForbiddableRemedy } from "../evaluation/problem.ts";
 
 export type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };
 
-/** The problems that forbid a remedy on this node; without a node, on any. */
+/** The problems that forbid a remedy on this node or, if `node` is undefined, on any node. */
 export function objectionsTo(
   { problems, consequences }: Pick<Evaluation, "problems" | "consequences">,
   remedy: ForbiddableRemedy,

@@ -21,8 +21,8 @@ export function objectToOldData(
 }
 
 /**
- * A node that joins empty with a Shamir seal is sealed and unlisted, exactly like one with old data. It gets the benefit
- * of the doubt unless it could elect a leader together with another node that has old data.
+ * An empty node that joins with a Shamir seal is sealed and unlisted, exactly like a node with old data. It is assumed
+ * to be joining, unless it could elect a leader together with another node that has old data.
  */
 export function mayBeJoining({ topology, leaderStatus, nodes, raftHistory }: Evaluation, node: string): boolean {
   const { status } = viewOf(nodes, node) ?? {};

@@ -3,7 +3,7 @@ import type { FoundProblem } from "../evaluation/evaluation.ts";
 
 type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
 
-/** "restart vault-0" */
+/** Returns a phrase such as "restart vault-0". */
 function describeRemedy(remedy: ForbiddableRemedy, target: string): string {
   return REMEDIES[remedy].act(target) + (remedy === "start" ? " with old data" : "");
 }
@@ -21,17 +21,17 @@ export function bansOf(
 
 export type Prohibition = {
   readonly remedies: readonly ForbiddableRemedy[];
-  /** "restart another node" */
+  /** A phrase such as "restart another node". */
   readonly acts: string;
   readonly why: string;
 };
 
-/** "Do not restart another node: …" */
+/** Returns sentences such as "Do not restart another node: …". */
 export function prohibitions(problems: readonly ProblemProhibitions[]): readonly string[] {
   return listProhibitions(problems).map(({ acts, why }) => `Do not ${acts}: ${why}.`);
 }
 
-/** Each act is named once, and acts with the same reason share a prohibition. */
+/** Names each forbidden action once. Actions with the same reason share one prohibition. */
 export function listProhibitions(problems: readonly ProblemProhibitions[]): readonly Prohibition[] {
   const all = problems.flatMap((problem) =>
     bansOf(problem).map(({ remedy, why, except }) => {

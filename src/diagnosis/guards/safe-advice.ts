@@ -21,12 +21,16 @@ type Refusal = {
   readonly ofAll?: string;
 };
 
-/** `instead` is undefined if the order stands as it is. `why` is set if it is withheld from all its nodes. */
+/**
+ * `instead` replaces the advice, and is undefined if the advice stands. `why` is set if the remedy is withheld from all
+ * its nodes.
+ */
 type Decision = { readonly allowed: readonly string[]; readonly instead?: string; readonly why?: string };
 
 /**
- * Replaces each remedy in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
- * of its consequences never withhold its own fix: its text says when that applies.
+ * Replaces each remedy in the problems' advice that would do harm now by the reason against it. A problem's fix is
+ * never withheld because of the prohibitions of that problem or of its consequences. The text of the fix says when it
+ * applies.
  */
 export function withSafeAdvice(definitions: readonly Problem[], evaluation: Evaluation): Evaluation {
   const given = allProblems(evaluation).flatMap((found) => {
@@ -64,7 +68,7 @@ function allProblems({ problems, consequences }: Evaluation): readonly FoundProb
   return [...problems, ...consequences];
 }
 
-/** Two remedies that are withheld for the same reason state it once. */
+/** Replaces a remedy in the advice. If two remedies are withheld for the same reason, the reason appears once. */
 function swap(text: string, order: string, { instead = "", why }: Decision): string {
   const isSaid = why !== undefined && text.includes(why);
   return text
@@ -100,7 +104,7 @@ function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
 }
 
-/** From the stop for `peers.json` to the first leader, only the recovery knows which nodes may run. */
+/** From stopping the nodes for `peers.json` until the first leader, only the recovery knows which nodes may run. */
 export function isMidRecovery(evaluation: Evaluation): boolean {
   return !hasConfirmedLeader(evaluation.leaderStatus) && initialHistory(evaluation).peers !== undefined;
 }
@@ -116,7 +120,7 @@ function refusal({ orders }: ProblemRemedy, node: string | undefined, why: strin
   return `Do not ${REMEDIES[orders].act(node ?? "any node")} now: ${why}`;
 }
 
-/** Without a node, only what is forbidden for the whole cluster counts. */
+/** If `node` is undefined, only the prohibitions for the whole cluster count. */
 function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | undefined): string | undefined {
   const { cluster, leaderStatus } = evaluation;
   const isChosen = order.at === "chosen-nodes";
@@ -131,7 +135,7 @@ function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | u
       (costsVote || other.traits?.protectsQuorum !== true) &&
       (node !== undefined || other.node === undefined),
   );
-  // Which of several clusters or leaders goes is for a person to say, so "it has its data" is no reason there.
+  // A person decides which of several clusters or leaders to give up, so "it has its data" is no objection there.
   const bans = isChosen ? REMEDIES.stop.blockedBy : REMEDIES[order.orders].blockedBy;
   const [ban] = bans.flatMap((remedy) => objectionsTo({ problems, consequences: [] }, remedy, node));
   if (ban !== undefined) return `${ban.why}.`;
@@ -154,8 +158,9 @@ function mayVote({ topology }: Evaluation, node: string): boolean {
 }
 
 /**
- * An unsealed node counts whatever autopilot says, because a sick leader calls the others unhealthy. A cluster that is
- * too small to spare a node has no other fix.
+ * Why the cluster cannot spare this node now. An unsealed node counts as healthy whatever autopilot says, because a
+ * faulty leader reports the other nodes as unhealthy. If all other voters are healthy, there is no objection: a cluster
+ * that is too small to spare a node has no other fix.
  */
 function objectToAbsence(evaluation: Evaluation, node: string): string | undefined {
   const { topology } = evaluation;
