@@ -8,8 +8,9 @@ import { PROBLEMS } from "../problems/index.ts";
 import { isPartOfUpgrade } from "./urgency.ts";
 
 /*
- * Acute: clients notice it, or the cluster has lost redundancy. Only that begins an incident. Most clusters have some
- * warning for months, such as an irrevocable lease, which would join all their outages into one.
+ * A problem is acute if clients notice it or the cluster has lost redundancy. Only an acute problem opens an incident.
+ * Most clusters have some warning for months, such as an irrevocable lease, and counting it would join all their
+ * outages into one incident.
  */
 
 const ACUTE_RUNBOOKS: ReadonlySet<string | undefined> = new Set([
@@ -24,7 +25,7 @@ export function isAcuteRunbook(runbook: string | undefined): boolean {
   return ACUTE_RUNBOOKS.has(runbook);
 }
 
-/** The one node that an upgrade has taken down is not acute. */
+/** The problems of the one node that an upgrade has taken down are not acute. */
 export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boolean {
   const { severity, runbook, node, traits = {} } = found;
   if (traits.impact === "advisory" || traits.impact === "maintenance") return false;
@@ -37,7 +38,7 @@ export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boo
   );
 }
 
-/** A security event says that something was done, not that something is broken. */
+/** An alert on a security event is not acute: it says that something was done, not that something is broken. */
 export function isAcuteAlert({
   name,
   severity,
@@ -50,14 +51,20 @@ export function isAcuteAlert({
   return severity === "critical" || (isAcuteRunbook(runbook) && !mayLast) || ALERTS_OF_A_SEAL.has(name);
 }
 
-/** While a cluster is up, the diagnosis sees all that this alert stands for, and sees its end sooner. */
+/**
+ * True if the diagnosis detects everything that this alert reports while the cluster is up. The diagnosis then notices
+ * the end of the problem before the alert resolves.
+ */
 export function isDiagnosedAlert(name: string): boolean {
   return (
     ALERTS_OF_A_SEAL.has(name) || PROBLEMS.some((each) => isAlertOfProblem(name, each) && each.hasOwnRule !== true)
   );
 }
 
-/** One poll proves that a node or the leader is missing. Any other problem may be a misreading until it has lasted. */
+/**
+ * True for a missing node or leader, which a single poll proves. Any other problem may be a misreading until it has
+ * lasted for a while.
+ */
 export function isAvailabilityProblem(name: string): boolean {
   return PROBLEMS.some((each) => each.name === name && ALERTS_OF_A_SEAL.has(each.alert));
 }
@@ -66,13 +73,13 @@ export function isOutageProblem(name: string): boolean {
   return PROBLEMS.some((each) => each.name === name && each.traits?.impact === "outage");
 }
 
-/** Requests to a cluster that is up are slow or fail. */
+/** True if the problem makes requests slow or fail while the cluster is up. */
 export function affectsClients(name: string): boolean {
   const traits = PROBLEMS.find((each) => each.name === name)?.traits;
   return traits?.affectsRequests ?? traits?.clientRank !== undefined;
 }
 
-/** A node's error can be the cause of these. The others follow from them, or have a cause of their own. */
+/** The problems that an error in a node's log can cause. Other problems follow from these, or have their own cause. */
 const CAUSED_BY_ERRORS: ReadonlySet<string> = new Set([
   "audit-device-fails",
   "cut-off-standby",

@@ -5,9 +5,9 @@ import { hasConfirmedLeader } from "../observation/leader-status.ts";
 export type Condition = "Healthy" | "Degraded" | "Down" | "Unknown";
 
 type HealthIndicators = {
-  /** Every node is unsealed, one leads, and no problem is critical. */
+  /** Every node is unsealed, one node is active, and no problem is critical. */
   readonly serves: boolean;
-  /** An alert fires that no problem stands for. */
+  /** An alert is firing that matches none of the problems found. */
   readonly isAlerting: boolean;
   /** A check that applies to this cluster could not be made. */
   readonly hasGaps: boolean;
@@ -23,7 +23,7 @@ export function conditionOf(
   if (!hasConfirmedLeader(leaderStatus)) return "Unknown";
   if (!indicators.serves || indicators.isAlerting || problems.some(({ traits }) => traits?.impact !== "advisory"))
     return "Degraded";
-  // A node's log may explain its trouble before any problem is found.
+  // A node's log may show a standing error before any problem is found.
   if (logs !== undefined && logs.standing.length > 0) return "Degraded";
   return indicators.hasGaps ? "Unknown" : "Healthy";
 }

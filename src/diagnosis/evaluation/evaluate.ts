@@ -126,13 +126,13 @@ function evaluateProblem(problem: Problem, state: ClusterState): Verdict {
   const verdict = evaluateFacts(problem, state);
   const { audit, leaderStatus } = state;
   const leader = leaderOf(leaderStatus);
-  // Without a leader every client fails, and for that reason.
+  // Without a leader every client fails for that reason alone, so the audit log is not consulted.
   if (audit === undefined || !isShownByAuditLog(problem.name) || leader === undefined) return verdict;
   const findings = withAuditFindings(problem.name, audit, verdict.findings);
   if (findings.length > 0 || canRuleOut(problem.name, audit, state.at)) return { findings };
   if (audit.gap !== undefined) return { findings, unknown: explainUnknown(audit.gap) };
   if (audit.isSilent !== true) return { findings, unknown: verdict.unknown };
-  // On an idle cluster, the next poll finds the requests of this one.
+  // On an idle cluster, the next poll finds the audit records of this poll's own requests.
   const why = `the audit log of ${leader} has no recent record; run sealwatch doctor`;
   return { findings, unknown: { why, reason: "needs-second-poll" } };
 }
@@ -215,7 +215,10 @@ function keyOf(
   return `${name} ${node ?? mount ?? ""}`;
 }
 
-/** The worst first, then the oldest. A failing client comes before other warnings, some of which it causes. */
+/**
+ * Sorts the worst first, then the oldest. Failing clients come before other warnings, because they cause some of those
+ * warnings.
+ */
 function bySeverityThenAge(left: FoundProblem, right: FoundProblem): number {
   const rank = ({ severity, isConfirmed }: FoundProblem): number => (severity === "critical" ? 0 : isConfirmed ? 1 : 2);
   const backlog = ({ traits }: FoundProblem): number => Number(traits?.isBacklog === true);

@@ -19,9 +19,9 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   readonly node: string | undefined;
   readonly mount?: string;
   readonly since: Timestamp;
-  /** It has lasted longer than a healthy cluster can look like this. */
+  /** The problem has lasted longer than it can on a healthy cluster (see `Problem.settlesMs`). */
   readonly isSettled: boolean;
-  /** The audit log shows clients failing. That gets a card at any severity. */
+  /** The audit log shows failing clients. sealwatch then raises its own alert, whatever the severity. */
   readonly isConfirmed?: true;
   readonly says: string;
   readonly helps: string;
@@ -29,15 +29,15 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: ForbiddableRemedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
-  /** The nodes that another problem's fix stops in spite of this one's ban on restarts. */
+  /** The nodes that the fix of another problem stops, although this problem forbids restarting them. */
   readonly exempt?: readonly string[];
-  /** `helps` lacks a remedy that it usually orders, and says why. */
+  /** A remedy that `helps` usually advises was withheld, and `helps` gives the reason. */
   readonly isWithheld?: true;
   /** The problem's usual sentences, if this occurrence has its own. */
   readonly general?: Pick<Problem, "says" | "helps">;
-  /** A consequence of an intentional seal. Its alert still fires. */
+  /** The problem is a consequence of an intentional seal. Its alert still fires. */
   readonly isIntended?: true;
-  /** Only after `deferToRunInCharge`: the run in charge stands for its advice. */
+  /** The run in charge explains the problem, and replaces its advice. Only `deferToRunInCharge` sets this. */
   readonly isExplained?: true;
 };
 
@@ -61,11 +61,11 @@ export type Evaluation = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
-  /** Problems that were not checked, because their collector is off, and such parts of secret delivery. */
+  /** The problems that were not checked because their collector is off, and the unchecked parts of secret delivery. */
   readonly unchecked?: readonly UnknownProblem[];
   /** The operations that people are running on the cluster through sealwatch. */
   readonly operations?: Facts["operations"] | undefined;
-  /** Only in polls that show the cluster's status to people. */
+  /** Set only in polls that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
   readonly site?: Site | undefined;
   /** Absent if no node has a log source. Its text must NEVER reach an alert or a metric. */

@@ -1,7 +1,7 @@
 import { NODES_DOWN } from "../../lib/procedure.ts";
 import type { RunInCharge } from "../advice/recorded-run.ts";
 
-/** What a cluster shows while one node is stopped, started and unsealed, and the lead moves. */
+/** The problems that can appear while one node is stopped, started and unsealed, and leadership moves. */
 export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
   "balancer-down",
   "cut-off-standby",
@@ -25,7 +25,7 @@ export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
   "waiting-pods",
 ]);
 
-/** What it shows besides while nodes are sealed, emptied, restored and joined. */
+/** The further problems that can appear while nodes are sealed, wiped, restored and joined. */
 export const EXPLAINED_BY_OUTAGES: ReadonlySet<string> = new Set([
   "changed-cluster",
   "empty-cluster",

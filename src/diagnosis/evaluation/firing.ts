@@ -10,13 +10,13 @@ export type FiringAlertSummary = {
   readonly summary: string | undefined;
   readonly runbook: string | undefined;
   readonly since: Timestamp | undefined;
-  /** It was silenced, so it may have ended without a notification. */
+  /** The alert was silenced, so it may have ended without a notification. */
   readonly mayHaveEnded?: boolean;
 };
 
 export type FiringAlerts = {
   readonly firing: readonly FiringAlertSummary[];
-  /** Why others may be firing too. */
+  /** Why the list may be incomplete. */
   readonly unread?: string | undefined;
   /** Neither Alertmanager nor Prometheus is configured. */
   readonly isOff?: true;
@@ -33,7 +33,7 @@ export function isAlertOfProblem(alert: string, problem: ProblemRef): boolean {
   return problem.alert === alert || problem.traits?.narrowerAlerts?.includes(alert) === true;
 }
 
-/** The alerts that none of these problems stands for, pages first. */
+/** The alerts that match none of these problems, critical alerts first. */
 export function alertsWithoutProblem(
   firing: readonly FiringAlertSummary[],
   found: readonly ProblemRef[],

@@ -1,7 +1,7 @@
 import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { Evaluation, UnknownProblem } from "./evaluation.ts";
 
-/** The subjects that are unknown for one cause. */
+/** The subjects that are unknown for the same reason. */
 export type Gap = { readonly subjects: readonly string[]; readonly cause: string };
 
 const NO_LEADER: Gap = {
@@ -18,12 +18,15 @@ export function groupByCause(unknown: readonly UnknownProblem[]): readonly Gap[]
   );
 }
 
-/** Our errors read `cannot <do> <what> on <where>: <why>; <what to do>`. Several reads often fail with the same why. */
+/**
+ * Extracts the reason, which several failed reads often share. Our errors have the form
+ * `cannot <do> <what> on <where>: <why>; <what to do>`.
+ */
 function causeOf(message: string): string {
   return message.replace(/^cannot .*?: /su, "");
 }
 
-/** One gap with all that the only configured address cannot show, or none. */
+/** A single gap that lists what cannot be read when only one address is configured. Empty if nothing is hidden. */
 export function singleAddressGaps({ topology: { entry }, unknown }: Evaluation): readonly Gap[] {
   const hidden = [
     ...(entry?.hidesNodes === true ? ["the state of each node"] : []),

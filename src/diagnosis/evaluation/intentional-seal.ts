@@ -5,7 +5,7 @@ import type { Observation } from "../observation/observation.ts";
 
 export const SEALED_ON_PURPOSE = "sealed-on-purpose";
 
-/** The newest seal of the whole cluster, or else that of each node. */
+/** The newest seal of the whole cluster or, if there is none, the newest seal of each node. */
 export function sealsInForce(operations: Operations | undefined): readonly Seal[] {
   const { seals = [] } = operations ?? {};
   const clusterSeal = seals.find(({ node }) => node === undefined);
@@ -21,12 +21,12 @@ export function upgradeSentence({ run, by, at }: Operation, now: Timestamp): str
   return `Upgrade in progress: ${by} started ${run} at ${timeOf(at, now)}. Ask ${by} before you restart a node.`;
 }
 
-/** With the day, unless that is today. */
+/** Formats the time, with the date unless that is today. */
 export function timeOf(at: Timestamp, now: Timestamp): string {
   return `${formatMinute(at).replace(formatMinute(now).slice(0, 11), "")} UTC`;
 }
 
-/** The alerts that a seal sets off. Their usual advice is to unseal or start nodes. */
+/** The alerts that sealing triggers. Their usual advice is to unseal or start nodes. */
 export const ALERTS_OF_A_SEAL: ReadonlySet<string | undefined> = new Set([
   "VaultClusterSealed",
   "VaultClusterUnreachable",
@@ -48,7 +48,7 @@ type ProblemSummary = {
 
 type ProblemGroups<T> = { readonly problems: readonly T[]; readonly consequences: readonly T[] };
 
-/** Puts an intentional seal first, and makes consequences of the problems whose advice would undo it. */
+/** Lists an intentional seal first. Problems whose advice would undo the seal are moved to the consequences. */
 export function prioritizeIntentionalSeals<T extends ProblemSummary>(
   members: Observation["nodes"],
   { problems, consequences }: ProblemGroups<T>,

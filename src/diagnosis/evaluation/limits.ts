@@ -1,7 +1,7 @@
 /*
- * The thresholds of checks that are made in several places, side by side. A runbook is stricter than an alert: it is
- * started by someone who has noticed something, or who is about to take a node down. A test holds the rules to `alert`.
- * The limits that users can tune for a problem are in lib/alert-thresholds.ts.
+ * The thresholds of checks that are made in several places. A runbook's threshold is stricter than an alert's, because
+ * whoever starts a runbook has noticed something or is about to take a node down. A test checks that the alert rules
+ * use the `alert` values. The limits that users can tune are in lib/alert-thresholds.ts.
  */
 
 /** Nodes report their time in whole seconds, so a smaller difference cannot be measured. */
@@ -16,11 +16,14 @@ export const FOLLOWER_LAG = {
 } as const;
 
 export const SLOW_REQUEST_MS = {
-  /** The mean of a few seconds. People notice it, and a service that loads several secrets takes a second to start. */
+  /**
+   * For the mean over a few seconds. People notice this delay, and a service that loads several secrets takes a second
+   * to start.
+   */
   runbook: 100,
-  /** The mean of ten minutes. */
+  /** For the mean over ten minutes. */
   alert: 200,
-  /** Our smallest audited read. It is waiting for a disk or a socket. */
+  /** For our smallest audited read. If that read takes this long, it is waiting for a disk or a socket. */
   page: 1000,
 } as const;
 

@@ -12,46 +12,56 @@ export type DoctorRule =
   | "version"
   | "telemetry";
 
-/** How a problem bears on the cluster's condition, on exit codes, on urgency and on remedies. */
+/** How a problem affects the cluster's condition, exit codes, urgency and remedies. */
 export type ProblemTraits = {
   /**
-   * Default: the cluster is Degraded.
-   * - `outage`: it is Down, because requests fail although a node may be active.
-   * - `maintenance`: it is Degraded, but this is never shown as the cause of an incident.
-   * - `advisory`: it stays Healthy. Months of Degraded for planned work would teach people to ignore the word.
+   * By default the problem makes the cluster Degraded.
+   * - `outage`: the cluster is Down, because requests fail although a node may be active.
+   * - `maintenance`: the cluster is Degraded, but the problem is never shown as the cause of an incident.
+   * - `advisory`: the cluster stays Healthy. Months of Degraded for planned work would teach people to ignore it.
    */
   readonly impact?: "outage" | "maintenance" | "advisory";
   /**
-   * When a recovery has people fix it; default: never, because it follows from the nodes' states or leaves them alone.
-   * - `first`: no node may be touched while it lasts.
+   * When a recovery asks people to fix the problem. By default it never does, because the problem either follows from
+   * the nodes' states or does not affect the nodes.
+   * - `first`: no node may be touched while the problem lasts.
    * - `kms`, `leader`: before nodes are brought back.
-   * - `node`: its node is not healthy while it lasts.
+   * - `node`: the affected node does not count as healthy while the problem lasts.
    * - `last`: after everything else.
    */
   readonly recovery?: "first" | "kms" | "leader" | "node" | "last";
-  /** Default: the rule `problems`. */
+  /** The rule of `doctor` that reports the problem; default: `problems`. */
   readonly doctorRule?: DoctorRule;
-  /** `doctor` exits with 1 whatever its severity. Scripts rely on that. */
+  /** `doctor` exits with 1 for this problem, whatever its severity. Scripts rely on that. */
   readonly failsDoctor?: true;
-  /** `doctor` reads its source itself, and explains there why it is unknown. */
+  /** `doctor` has its own check of the problem's data source, and that check explains why the problem is unknown. */
   readonly hasDoctorCheck?: true;
-  /** It forbids a restart only for the quorum's sake, so a node that does not vote now may be restarted. */
+  /** The problem forbids restarts only to protect the quorum, so a node that does not vote now may be restarted. */
   readonly protectsQuorum?: true;
   /** Unsealing restores the quorum. A recovery with `peers.json` passes through this state. */
   readonly isQuorumSealed?: true;
   /**
-   * When sealwatch's own alert is raised; default: after a few polls. `by-nodes` counts from the last node's failure,
-   * and ends once a node can be spared. `when-settled` waits for `settlesMs`.
+   * When sealwatch raises its own alert; default: after a few polls. `by-nodes` counts from the latest node failure,
+   * and ends once the cluster can tolerate a failure again. `when-settled` waits for `settlesMs`.
    */
   readonly urgency?: "by-nodes" | "when-settled";
-  /** During an `upgrade` it raises no alert of sealwatch's own. During a `rebuild` it does not forbid unsealing. */
+  /**
+   * `upgrade`: sealwatch raises no alert of its own for the problem during an upgrade. `rebuild`: the problem does not
+   * forbid unsealing during a rebuild.
+   */
   readonly expectedDuring?: "upgrade" | "rebuild";
-  /** Other teams' work, which may take weeks. It is listed last, and only a run for its own alert waits for it. */
+  /**
+   * The fix is other teams' work, and may take weeks. The problem is listed last, and only a run that was started for
+   * its alert waits for the fix.
+   */
   readonly isBacklog?: true;
-  /** Alerts that single out a case of its own alert. */
+  /** Alerts that report a special case of the problem's main alert. */
   readonly narrowerAlerts?: readonly string[];
-  /** Requests to a cluster that is up are slow or fail, so a status update says so. Default: if it has a `clientRank`. */
+  /**
+   * Requests are slow or fail while the cluster is up, and a status update says so. Default: true if the problem has a
+   * `clientRank`.
+   */
   readonly affectsRequests?: boolean;
-  /** Set if clients fail while the nodes may be healthy. The runbook clients-failing takes the lowest first. */
+  /** Set if clients fail while the nodes may be healthy. The runbook clients-failing handles the lowest rank first. */
   readonly clientRank?: number;
 };

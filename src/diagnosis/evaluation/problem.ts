@@ -29,13 +29,16 @@ export const REMEDY_LABELS: Readonly<Record<ForbiddableRemedy, string>> = {
   start: "start with old data",
 };
 
-/** Advice that has a person do something to nodes. The diagnosis withholds it while that would do harm. */
+/** Advice that tells a person to act on nodes. The diagnosis withholds it while following it would do harm. */
 export type RemedyAdvice = {
-  /** Of several things, the most dangerous. */
+  /** The remedy that the text advises. If it advises several, this is the most dangerous. */
   readonly orders: Remedy;
-  /** Default: the problem's node. `closed-nodes` are those that are not unsealed; `chosen-nodes` a person must pick. */
+  /**
+   * The nodes that the remedy applies to; default: the problem's node. `closed-nodes` are the nodes that are not
+   * unsealed. `chosen-nodes` are picked by a person.
+   */
   readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
-  /** Whole sentences, which the rest of the advice can do without. */
+  /** Whole sentences. The rest of the advice must still make sense when they are withheld. */
   readonly text: string;
 };
 
@@ -45,7 +48,7 @@ export type RemedyAdvice = {
  */
 export type ClusterState = Observation & {
   readonly leaderStatus: LeaderStatus;
-  /** Those that differ from the defaults. */
+  /** The thresholds that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
   /** Absent if no node has a log source. */
   readonly logs?: ClusterLogs | undefined;
@@ -67,7 +70,7 @@ export function thresholdsOf({ thresholds }: Pick<ClusterState, "thresholds">): 
 
 /** One occurrence of a problem. It may replace the problem's sentences and prohibitions with more exact ones. */
 export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
-  /** Undefined if it concerns the whole cluster. */
+  /** Undefined if the finding concerns the whole cluster. */
   readonly node?: string;
   /** The path of the secrets engine or auth method that it concerns: `auth/kubernetes/`. */
   readonly mount?: string;
@@ -77,15 +80,18 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly runbook?: string;
   /** The start time, if the servers report it; default: when it was first seen. */
   readonly since?: Timestamp | undefined;
-  /** The audit log shows that it has lasted, so it need not settle. */
+  /** The audit log shows that the problem has lasted, so it counts as settled at once. */
   readonly isConfirmed?: true;
-  /** How many the metrics have counted since its start. The audit log can refute it only if it has them too. */
+  /**
+   * How many failed requests the metrics have counted since the problem began. The audit log can refute the finding
+   * only if the log contains those requests too.
+   */
   readonly failedRequests?: number | undefined;
-  /** Its requests leave no audit record, so the log cannot refute it. */
+  /** The affected requests leave no audit record, so the audit log cannot refute the finding. */
   readonly isUnaudited?: true;
 };
 
-/** With `notChecked`, the cluster can still be Healthy. */
+/** Why a problem cannot be ruled out. With `notChecked`, the cluster can still be Healthy. */
 export type Doubt = Failure | string | { readonly notChecked: string };
 
 /**
@@ -103,15 +109,16 @@ export type Problem = {
    */
   readonly says: string;
   /**
-   * What to do, in one to three sentences. Mark what fits only some clusters: `<shamir>…</shamir>` (see `tailor`).
-   * `<log>…</log>` sends people to a log, and is left out when sealwatch quotes that. `{port}` is the cluster port.
+   * What to do, in one to three sentences. Mark text that fits only some clusters: `<shamir>…</shamir>` (see `tailor`).
+   * Text in `<log>…</log>` sends people to a log, and is left out when sealwatch quotes that log itself. `{port}` is
+   * the cluster port.
    */
   readonly helps: string;
-  /** The parts of `helps` that order a remedy. */
+  /** The parts of `helps` that advise a remedy. */
   readonly orders: readonly RemedyAdvice[];
   /** The remedies that would do harm while the problem lasts, each with the reason. */
   readonly forbids?: { readonly [R in ForbiddableRemedy]?: string };
-  /** Where they are forbidden: on the affected node (default), on all others, or on every node. */
+  /** Where the remedies are forbidden: on the affected node (default), on all other nodes, or on every node. */
   readonly forbidsAt?: "node" | "others" | "every-node";
   /** Problems that merely follow from this one. They are not reported beside it. */
   readonly explains?: readonly string[];
@@ -120,13 +127,13 @@ export type Problem = {
   /** The alert that reports it; absent if it is not urgent. */
   readonly alert?: string;
   /**
-   * The alert's rule reads a collector's metrics, with labels and texts of its own. It may be tuned or hold older
-   * values, so the problem's absence does not refute the alert.
+   * The alert's rule reads a collector's metrics, and has its own labels and texts. The rule may be tuned or use older
+   * values, so the alert can be right even if the problem is not found.
    */
   readonly hasOwnRule?: true;
   /** Why the problem cannot be ruled out at this poll even if nothing is found; undefined if it can. */
   readonly doubt?: (state: ClusterState) => Doubt | undefined;
-  /** If a telemetry filter hides one of these, finding nothing proves nothing. */
+  /** If a telemetry filter hides one of these metrics, the problem is unknown unless it is found. */
   readonly metrics?: readonly ExpectedMetric[];
   /** How long a healthy cluster can look like this, for example during an election. */
   readonly settlesMs: number;

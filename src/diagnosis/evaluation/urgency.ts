@@ -9,10 +9,16 @@ import { PROBLEMS } from "../problems/index.ts";
 /** How often to poll, so that a fault is confirmed within 25 s. */
 export const WATCH_EVERY_MS = 5000;
 
-/** Five polls in a row, which outlast an election or a quick restart. Less than their 20 s, because timers jitter. */
+/**
+ * Five polls in a row, which is longer than an election or a quick restart. Five polls span 20 s, and the limit is
+ * lower because timers jitter.
+ */
 export const CONFIRMED_MS = 18_000;
 
-/** Three polls, of which the last two bypass the cache. The first may come 15 s after the fault: audited reads are shared. */
+/**
+ * Three polls, of which the last two bypass the cache. The first poll may see the fault 15 s late, because the
+ * responses of audited reads are cached.
+ */
 const CONFIRMED_UNCACHED_MS = 8000;
 
 /** Autopilot calls a stopped node unhealthy within this time. */
@@ -21,14 +27,17 @@ const AUTOPILOT_MS = 30_000;
 /** A forgotten upgrade must not hide a node for ever. */
 const UPGRADE_MS = 30 * 60_000;
 
-/** The problems that only an audited read shows. The quorum is dated by its nodes instead. */
+/**
+ * The problems that only an audited read reveals. Problems with their own `urgency` are left out: the quorum, for
+ * example, is timed from the failures of its nodes.
+ */
 const AUDITED: ReadonlySet<string> = new Set(
   PROBLEMS.filter(({ needs }) => needs.some((fact) => FACTS[fact].policy.length > 0))
     .filter(({ traits }) => traits?.urgency === undefined)
     .map(({ name }) => name),
 );
 
-/** The ways of having no leader. One outage may pass through several. */
+/** The problems that mean that there is no leader. One outage may pass through several of them. */
 const OUTAGES: ReadonlySet<string> = new Set(
   PROBLEMS.filter(({ alert, runbook }) => alert === "VaultNoActiveNode" || runbook === "no-leader").map(
     ({ name }) => name,
@@ -40,7 +49,9 @@ export type Onsets = {
   readonly outage: Timestamp | undefined;
   /** The nodes that are sealed or do not respond. */
   readonly unavailable: ReadonlyMap<string, Timestamp>;
-  /** Who leads and who is unavailable, and since when that is so. A change triggers every read at once. */
+  /**
+   * Identifies the leader and the unavailable nodes, and when they last changed. A change triggers every read at once.
+   */
   readonly roles: { readonly key: string; readonly since: Timestamp };
   /** An audited read has shown a critical problem that is not confirmed yet. */
   readonly hasSuspicion: boolean;
@@ -61,19 +72,19 @@ export function updateOnsets({ at, nodes, problems, leaderStatus }: Evaluation, 
   };
 }
 
-/** True if a card waits only for confirmation, or for autopilot's current report on a node that is unavailable. */
+/** True if an alert waits only for confirmation, or for autopilot's current report on an unavailable node. */
 export function needsFreshPoll({ unavailable, hasSuspicion }: Onsets, now: Timestamp): boolean {
   return (
     hasSuspicion || [...unavailable.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS)
   );
 }
 
-/** Whether sealwatch raises an alert of its own for it. */
+/** Whether sealwatch raises an alert of its own for this problem. */
 export function deservesCard({ severity, isConfirmed: isAudited }: FoundProblem): boolean {
   return severity === "critical" || isAudited === true;
 }
 
-/** The problems that people must hear of now, each dated from its first sign. */
+/** The problems that people must be told about now, each dated from its first symptom. */
 export function urgentProblems(evaluation: Evaluation, onsets: Onsets): readonly FoundProblem[] {
   return evaluation.problems
     .filter(deservesCard)
@@ -85,17 +96,20 @@ export function urgentProblems(evaluation: Evaluation, onsets: Onsets): readonly
 function isConfirmed({ name, since, traits }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
   if (traits?.urgency === "when-settled") return false;
   if (at - since >= CONFIRMED_MS) return true;
-  // No election or restart explains it while the roles have lasted that long.
+  // If the nodes' roles have been stable for that long, no election or restart can explain the problem.
   return AUDITED.has(name) && at - since >= CONFIRMED_UNCACHED_MS && at - roles.since >= CONFIRMED_MS;
 }
 
 function onsetOf({ name, traits }: FoundProblem, { outage, unavailable }: Onsets): Timestamp | undefined {
   if (OUTAGES.has(name)) return outage;
-  // The node that went last put the quorum at risk.
+  // The quorum has been at risk since the latest node failure.
   return traits?.urgency === "by-nodes" && unavailable.size > 0 ? Math.max(...unavailable.values()) : undefined;
 }
 
-/** An upgrade takes one node down at a time, which stops only a cluster with none to spare. A rollback stops all. */
+/**
+ * Whether a running upgrade explains the problem. An upgrade takes one node down at a time, which causes an outage only
+ * in a cluster without failure tolerance. Rolling an upgrade back stops all nodes.
+ */
 export function isPartOfUpgrade(
   { name, since, traits }: FoundProblem,
   { at, operations, nodes, topology }: Evaluation,
@@ -118,7 +132,7 @@ export function isOver(
   if (found.some((each) => each.name === name && each.node === node && each.mount === mount)) return false;
   const view = node === undefined ? undefined : viewOf(nodes, node);
   if (view === undefined) return hasConfirmedLeader(leaderStatus);
-  // A member that matches no configured node could be this one.
+  // The node has left only if every member matches a configured node. An unmatched member could be this node.
   const hasLeft = topology.members.every((member) => member.name !== node && viewOf(nodes, member.name) !== undefined);
   const { traits } = PROBLEMS.find((each) => each.name === name) ?? {};
   return (
