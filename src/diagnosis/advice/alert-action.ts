@@ -11,7 +11,10 @@ type Labels = Readonly<Record<string, string>>;
 /** `recovery` is the runbook that leads to `next`, if that is a recovery step. */
 type AlertAction = { readonly next: NextAction | undefined; readonly recovery: string | undefined };
 
-/** Selects the action for these alerts from a cluster's status. Undefined if no problem stands for any of them. */
+/**
+ * Returns a function that selects the action for these alerts from a cluster's status. Returns undefined if none of the
+ * alerts belongs to a problem of the diagnosis.
+ */
 export function alertActionSelector(
   alerts: readonly Labels[],
   runbook = "",
@@ -26,7 +29,7 @@ export function alertActionSelector(
   };
 }
 
-/** An alert may outlast its problem, or stand for one that is only a consequence. */
+/** An alert may have no listed problem: the problem may have ended, or may only be a consequence of another. */
 function findAction(
   view: ClusterStatusView,
   alerts: readonly Labels[],
@@ -44,10 +47,10 @@ function findAction(
   return isCovered || condition === "Down" ? next : undefined;
 }
 
-/** These have a subject of their own, and bring nodes back as well. */
+/** These runbooks have their own subject, but also bring nodes back. */
 const RECOVERS_TOO: ReadonlySet<string> = new Set(["kms-unavailable", "high-latency"]);
 
-/** Never replaces a team's own runbook, or one that gives the same advice. */
+/** Never replaces a team's own runbook, or a runbook that gives the same advice. */
 function findRecovery(next: NextAction, own: string): string | undefined {
   if (RECOVERY_RUNBOOKS.has(own)) return own;
   const isStep = next.runbook?.id === RECOVERY_RUNBOOK && next.problem === null;

@@ -18,9 +18,9 @@ import { chargeSentence, isExplained, nodesOfRun, replacesStep } from "./run-in-
 
 /** The one thing to do now, as every surface shows it. A text that does not apply is empty. */
 export type NextAction = {
-  /** `advice` is that of a problem which needs no recovery step. */
+  /** The kind of recovery step, or `advice` for a problem that needs no recovery step. */
   readonly step: StepKind | "advice";
-  /** If the step fixes a cause, the step that helps only then. `command` is its command. */
+  /** If `step` fixes a cause, this is the step that can succeed only afterwards. `command` belongs to this step. */
   readonly following?: StepKind;
   readonly nodes: readonly string[];
   /** The problem whose advice this is. */
@@ -28,27 +28,30 @@ export type NextAction = {
   /** A recovery step, or the fix of a logged error, in one sentence. */
   readonly title: string;
   readonly advice: string;
-  /** Introduces `command`. */
+  /** The text that introduces `command`. */
   readonly where: string;
-  /** Only for a step that needs no confirmation. It may have several lines. */
+  /** Set only for a step that needs no confirmation. The command may have several lines. */
   readonly command: string;
   readonly warning: string;
-  /** What the nodes' logs say about it; absent without a log source, and for readers who may not see logs. */
+  /** Related lines of the nodes' logs; absent without a log source, and for readers who may not see logs. */
   readonly logQuotes?: readonly LogQuote[];
   /** The open run to follow. */
   readonly run: string | null;
-  /** It only points to `run`, which is in charge of the cluster. */
+  /** The action only points to `run`, which is in charge of the cluster. */
   readonly isRunInCharge?: true;
-  /** Null if a run is open, or none helps. */
+  /** The runbook to start. Null if a run is already open, or if no runbook helps. */
   readonly runbook: { readonly id: string; readonly inputs: Readonly<Record<string, string>> } | null;
 };
 
-/** `status` loads no runbooks, so it cannot look their inputs up. */
+/** The runbooks that have a `node` input. `status` loads no runbooks, so it cannot look their inputs up. */
 const TAKES_NODE: ReadonlySet<string> = new Set(["disk-full", "lost-peer", "sealed-node"]);
 
 type AdvisedProblem = Pick<FoundProblem, "name" | "node" | "mount" | "helps" | "runbook">;
 
-/** Undefined if nothing is wrong, or only an alert that no problem stands for. Such an alert has its own runbook. */
+/**
+ * Undefined if nothing is wrong, or if only an alert without a matching problem fires. Such an alert has its own
+ * runbook.
+ */
 export function buildNextAction(
   evaluation: Evaluation,
   step: CurrentStep,
@@ -82,7 +85,10 @@ function usualAction(
     : action;
 }
 
-/** SAFETY: only the run in charge knows which nodes may run. While it leads a recovery, that step is its task. */
+/**
+ * SAFETY: only the run in charge knows which nodes may run, so the action points to that run. The exception is a run
+ * that leads the recovery itself: the recovery step is then its current task.
+ */
 function followAction(
   evaluation: Evaluation,
   step: CurrentStep,
@@ -121,19 +127,25 @@ export function withLogQuotes(
   if (ofClients.length > 0) return { ...action, logQuotes: ofClients };
   const logQuotes = firstQuotes(quotes, action.nodes, standing);
   const [first] = logQuotes;
-  // A problem's advice was written without the error that the leader keeps logging.
+  // A problem's advice does not know about an error that the leader keeps logging, so that error's hint goes first.
   if (action.step !== "advice" || first?.relevance !== "shared") return { ...action, logQuotes };
   const advice = `${first.hint} ${action.advice}`.trim();
   return { ...action, logQuotes, title: `${errorTitle([first.node])}.`, advice };
 }
 
-/** Advice that also stands alone in runs may begin with the warning. */
+/**
+ * Drops the first sentence of the advice if the warning repeats it. Advice may begin with the warning, because runs
+ * show the advice alone.
+ */
 function warnOnce(action: NextAction): NextAction {
   const [first = "", ...rest] = action.advice.split(". ");
   return rest.length > 0 && action.warning.startsWith(first) ? { ...action, advice: rest.join(". ") } : action;
 }
 
-/** A run waits for a node before it shows the node's problem. A reader gets its advice at once. */
+/**
+ * The problem whose advice is shown. A run waits for a node before it shows that node's problem, but a reader of the
+ * status gets the advice at once.
+ */
 function findAdvisedProblem(
   evaluation: Evaluation,
   { kind, run, nodes: [node = ""] }: CurrentStep,
@@ -204,7 +216,10 @@ function warningOf(step: CurrentStep, prohibitions: readonly Prohibition[]): str
   return (isSpecific && merged) || step.warning || merged;
 }
 
-/** Also names the step's problem if that is listed nowhere, because it only follows from another. */
+/**
+ * The note before a step's advice. It states the step's problem if that problem is only a consequence, and so is listed
+ * nowhere else.
+ */
 function noteOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
   if (fixesCause(step)) return "";
   const hidden = consequences.find(({ name, node }) => name === step.problem && node === step.nodes[0]);
@@ -216,14 +231,17 @@ function noteOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): s
     : "First check the machine and the network to it.";
 }
 
-/** Several reasons would fill the screen. `doctor` and the web UI have them. */
+/**
+ * Gives the reason only for a single prohibition, because several reasons would fill the screen. `doctor` and the web
+ * UI show them all.
+ */
 function mergeProhibitions(prohibitions: readonly Prohibition[]): string {
   const [first, second] = prohibitions;
   if (first === undefined) return "";
   return `Do not ${second ? prohibitions.map(({ acts }) => acts).join(", and do not ") : `${first.acts}: ${first.why}`}.`;
 }
 
-/** Continues in a terminal; empty if there is neither a run nor a runbook. */
+/** The terminal command that starts the runbook or follows the run; empty if there is neither. */
 export function runCommand({ run, runbook }: NextAction): string {
   if (runbook === null) return run === null ? "" : `sealwatch follow ${run}`;
   const inputs = Object.entries(runbook.inputs).map(([name, value]) => `${name}=${shellWord(value)}`);
@@ -246,7 +264,7 @@ export function coversProblem(action: NextAction, { name, node, mount, runbook }
   return name === action.problem || isRecovery || movesNodes === true;
 }
 
-/** The choice of a step has already weighed the general prohibitions of what it orders. */
+/** Removes the prohibition of the remedy that the step advises. The choice of the step has already considered it. */
 export function withoutStepBan(problem: FoundProblem, step: NextAction["step"] = "advice"): FoundProblem {
   const overrides = step === "advice" ? undefined : WORDING[step].overrides;
   return { ...problem, forbids: problem.forbids.filter(({ remedy }) => remedy !== overrides) };

@@ -9,35 +9,35 @@ export type RecordedRun = {
   readonly startedAt: Timestamp;
   /** `resolved`, `stopped`, `failed` or `aborted`; empty while it is open. */
   readonly outcome: string;
-  /** The procedure of its own runbook, and of each included one that it has reached. */
+  /** The procedures of the run's own runbook, and of each included runbook that the run has reached. */
   readonly procedures: readonly { readonly procedure: Procedure; readonly at: Timestamp }[];
-  /** Set while it is open and has taken charge of the cluster. */
+  /** Set while the run is open and in charge of the cluster. */
   readonly charge?: RecordedCharge | undefined;
-  /** Its input `version`, or that of a runbook that it includes. */
+  /** The input `version` of the run, or of a runbook that the run includes. */
   readonly version?: string | undefined;
-  /** That version has been active, or is on every standby. */
+  /** A node with that version has been active, or every standby runs that version. */
   readonly isVersionRequired?: boolean | undefined;
-  /** The last `session` of a recovery that it leads. */
+  /** The last `session` output of a recovery that the run leads. */
   readonly recovery?: { readonly session: string; readonly at: Timestamp } | undefined;
-  /** Without those that certainly had no effect. */
+  /** The run's calls, except those that certainly had no effect. */
   readonly calls: readonly RecordedCall[];
 };
 
 export const RunInCharge = z.object({
   run: z.string(),
   procedure: z.enum(PROCEDURES),
-  /** The problems that its runbooks say they cause. */
+  /** The problems that the run's runbooks declare that they cause. */
   explains: z.array(z.string()),
   since: z.number(),
-  /** Of its runbook. */
+  /** The title of the run's runbook. */
   title: z.string(),
   leader: z.string(),
-  /** The title of its current step. */
+  /** The title of the run's current step. */
   task: z.string(),
   status: z.enum(["open", "approval", "paused", "failed"]),
-  /** When its last step began, or a person last acted on it. */
+  /** When the run's last step began, or a person last acted on the run. */
   activeAt: z.number(),
-  /** The nodes that it works on; absent if it has not named them. */
+  /** The nodes that the run works on; absent if the run has not named them. */
   nodes: z.array(z.string()).optional(),
 });
 
@@ -49,6 +49,6 @@ export type RecordedCall = {
   readonly action: string;
   readonly node?: string | undefined;
   readonly at: Timestamp;
-  /** When the run stopped waiting for its effect, or will at the latest. */
+  /** When the run stopped waiting for the call's effect, or when it will stop at the latest. */
   readonly until: Timestamp;
 };

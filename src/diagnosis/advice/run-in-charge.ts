@@ -19,7 +19,9 @@ import type { RecoveryStep } from "../recovery/step.ts";
  * gates and alerts see every problem with its prohibitions.
  */
 
-/** A run never loses charge by itself, because its nodes stay as it left them. After this time it looks abandoned. */
+/**
+ * After this idle time a run is described as abandoned. It stays in charge, because its nodes remain as it left them.
+ */
 const IDLE_MS = 60 * 60_000;
 
 const STATUS_PHRASES: Readonly<Record<RunInCharge["status"], string>> = {
@@ -29,7 +31,10 @@ const STATUS_PHRASES: Readonly<Record<RunInCharge["status"], string>> = {
   failed: "has failed at",
 };
 
-/** Names the run, who leads it and its task. It has no duration, which would cause an edit of every card at each poll. */
+/**
+ * Names the run, its leader and its task. The sentence has no duration, because a changing duration would edit every
+ * Slack card at each poll.
+ */
 export function chargeSentence(operations: Operations | undefined, now: Timestamp): string | undefined {
   const { inCharge, unread } = operations ?? {};
   if (inCharge === undefined) return undefined;
@@ -48,7 +53,7 @@ export function operationSentences(operations: Operations | undefined, now: Time
   return [...sealsInForce(operations).map((seal) => sealSentence(seal, now)), ...(run === undefined ? [] : [run])];
 }
 
-/** What a run says to people who started it beside the run in charge; empty if none is in charge. */
+/** The message for people who started another run while a run is in charge; empty if no run is in charge. */
 export function followSentences({ operations, at }: Evaluation): string {
   const sentence = chargeSentence(operations, at);
   return sentence === undefined
@@ -56,7 +61,7 @@ export function followSentences({ operations, at }: Evaluation): string {
     : `${sentence} Follow that run: \`sealwatch follow ${operations?.inCharge?.run}\`.`;
 }
 
-/** The run in charge gives way to nobody, so its own checks get the usual advice. */
+/** The run in charge does not defer to itself, so its own checks get the usual advice. */
 export function asSeenBy(run: string | undefined, evaluation: Evaluation): Evaluation {
   const { operations } = evaluation;
   if (operations?.inCharge === undefined || operations.inCharge.run !== run) return evaluation;
@@ -69,7 +74,10 @@ export function spareNode(evaluation: Evaluation): string | undefined {
   return inCharge !== undefined && NODES_DOWN[inCharge.procedure] === "one" ? nodesOfRun(evaluation)[0] : undefined;
 }
 
-/** The nodes whose state is the run's work. If a rolling procedure has named none, a single node that is down is. */
+/**
+ * The nodes whose state the run is responsible for. If a rolling procedure has named no node and exactly one node is
+ * down, that node is assumed.
+ */
 export function nodesOfRun({ operations, nodes }: Evaluation): readonly string[] {
   const { inCharge } = operations ?? {};
   if (inCharge === undefined || NODES_DOWN[inCharge.procedure] === "none") return [];
@@ -104,7 +112,10 @@ export function replacesStep(evaluation: Evaluation, { kind, nodes, problem }: R
   return nodes.every((node) => own.includes(node)) && (problem === undefined || canExplain(inCharge, problem));
 }
 
-/** Why another run must not give this instruction. The fix of a problem that the procedure does not explain may go on. */
+/**
+ * Why another run must not give this instruction. An instruction is allowed if it fixes a problem that the procedure of
+ * the run in charge does not explain.
+ */
 export function objectAsRunInCharge(evaluation: Evaluation, { nodes, despite = [] }: Instruction): string | undefined {
   const own = nodesOfRun(evaluation);
   const touchesOwn = own.length > 0 && (nodes.length === 0 || nodes.some((node) => own.includes(node)));
@@ -114,14 +125,17 @@ export function objectAsRunInCharge(evaluation: Evaluation, { nodes, despite = [
   return touchesOwn && !fixesOther ? followSentences(evaluation) : undefined;
 }
 
-/** For showing: each problem that the run in charge explains points to that run instead of giving its own advice. */
+/**
+ * For display only: each problem that the run in charge explains points to that run instead of giving its own advice.
+ */
 export function deferToRunInCharge(evaluation: Evaluation): Evaluation {
   const { inCharge } = evaluation.operations ?? {};
   if (inCharge === undefined) return evaluation;
   const defer = (found: FoundProblem): FoundProblem => {
     if (!isExplained(evaluation, found)) return found;
     const { runbook: _usual, general, ...rest } = found;
-    // Only an outage goes against prohibitions. That of a seal stays until a reopening lifts it.
+    // Only a procedure that takes all nodes down overrides prohibitions. The prohibition of an intentional seal stays
+    // until a reopening lifts it.
     const keepsBans = NODES_DOWN[inCharge.procedure] !== "all" || found.name === SEALED_ON_PURPOSE;
     return {
       ...rest,
