@@ -45,6 +45,28 @@ describe("a row of the results table", () => {
   });
 });
 
+describe("a test that exists for both products", () => {
+  const twins = [drill("a"), { ...drill("b", "openbao"), file: "a" }];
+  const statuses = (...records: FileRecord[]) => resultRows(twins, records, "new").map((row) => [row[1], row[3]]);
+
+  it("has a row only for the product that the run took", () => {
+    expect(statuses(ran("a", true, { scope: "one-product" }))).toEqual([["Vault", "passed"]]);
+  });
+
+  it.each([
+    ["a filter skipped it", { scope: "partial" }],
+    ["only another commit took one product", { scope: "one-product", commit: "old" }],
+  ] as const)("is not run if %s", (_name, changes) => {
+    expect(statuses(ran("a", true, changes))).toContainEqual(["OpenBao", "not run"]);
+  });
+
+  it("keeps its failure when a later run takes the other product", () => {
+    const failed = ran("b", false, { file: "a", scope: "complete" });
+
+    expect(statuses(failed, ran("a", true, { scope: "one-product" }))).toContainEqual(["OpenBao", "**failed**"]);
+  });
+});
+
 describe("the count of a tier's files", () => {
   const [A, B] = ["a.slow.test.ts", "b.slow.test.ts"];
 

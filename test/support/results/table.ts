@@ -8,7 +8,8 @@ const SERVERS = { openbao: "OpenBao", vault: "Vault", "vault-2": "Vault 2" } as 
 /** A row passes only if all of its tests did, at `commit`. The records come oldest first. */
 export function resultRows(proofs: readonly Proof[], records: readonly FileRecord[], commit: string): string[][] {
   const current = records.filter((record) => record.commit === commit);
-  const sorted = proofs.toSorted(
+  const due = proofs.filter((proof) => !ranOnOtherProduct(proof, current));
+  const sorted = due.toSorted(
     (left, right) =>
       right.kind.localeCompare(left.kind) ||
       left.subject.localeCompare(right.subject, "en") ||
@@ -21,6 +22,12 @@ export function resultRows(proofs: readonly Proof[], records: readonly FileRecor
     const passes = results.filter(({ passed }) => passed).length;
     return [...key.split("\n"), versions || "-", rowStatus(results, tests.length), `${passes} of ${tests.length}`];
   });
+}
+
+/** Whether the run skipped this test only because its file ran the same test on the other product. */
+function ranOnOtherProduct(proof: Proof, records: readonly FileRecord[]): boolean {
+  const tookOneProduct = records.some(({ file, scope }) => file === proof.file && scope === "one-product");
+  return tookOneProduct && latestResult(proof, records) === undefined;
 }
 
 type Result = { readonly passed: boolean; readonly version?: string };
@@ -102,7 +109,8 @@ The results are of commit \`${commit.slice(0, 8)}\`. "Not run" means that the te
 
 ${markdownTable(["tier", "test files", "passed", "failed", "not run"], tiers)}
 
-${rerunSection(reruns)}Of the ${rows.length} rows below: ${totals.join(", ")}. Most slow tests take one product at a commit.
+${rerunSection(reruns)}Of the ${rows.length} rows below: ${totals.join(", ")}. Most slow tests run on either Vault or OpenBao, which the commit's
+hash picks. A row counts only the tests that were picked for its product.
 
 ${untested.join("\n")}
 
