@@ -60,7 +60,7 @@ export type Precondition = {
   readonly value: Json;
   /** For the approver, with the arithmetic: "3 voters, 2 healthy; after removal 2 voters need 2". */
   readonly text: string;
-  /** It holds, but approvers must read it, so it is on the first screen. */
+  /** The precondition holds, but approvers must read it, so it is shown on the first screen. */
   readonly warning?: true;
 };
 
@@ -81,7 +81,7 @@ export type ProbedAttempt = {
 
 /** For an action whose token gets one of several policies, depending on the input. */
 export type MintedPolicies = {
-  /** Each `name` replaces the action's name in the name of the policy. */
+  /** Each entry's `name` takes the place of the action's name in the name of the Vault policy. */
   readonly policies: readonly { readonly name: string; readonly rules: readonly PolicyRule[] }[];
   readonly nameFor: (input: Values) => string;
   /** The token works for one request. */
@@ -99,7 +99,7 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   readonly summary: string;
   readonly danger: Exclude<Danger, "observe">;
   readonly effect: "idempotent" | "once";
-  /** What it does to nodes. A page withholds the outline of its runbook while the diagnosis forbids that. */
+  /** What the action does to nodes. The web UI hides a runbook's outline while the diagnosis forbids this remedy. */
   readonly remedy?: ForbiddableRemedy;
   /**
    * Interrupting the call does no harm, so its signal aborts when the run is aborted or taken over, or sealwatch stops.
@@ -130,8 +130,9 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   /** Checks whether the effect is there. Must only read. */
   readonly probe: (context: ActionContext, input: Values, attempt: ProbedAttempt) => Promise<Probe>;
   /**
-   * Declares that this call's effect cannot be verified, so `probe` is never called. `answer-suffices`: a successful
-   * response completes the step. `people-decide`: it does not. Without a clear response, people always decide.
+   * Declares that this call's effect cannot be verified, so `probe` is never called. With `answer-suffices`, a
+   * successful response completes the step. With `people-decide`, people decide even after a successful response.
+   * Without a clear response, people always decide.
    */
   readonly withoutProof?: (context: ActionContext, input: Values) => "answer-suffices" | "people-decide" | undefined;
   /** Describes a successful call from its outputs. Shown above the proof, or instead of it. */
@@ -163,7 +164,7 @@ export class ProgramFailure extends FailureError {
 }
 
 type CallResultSummary = {
-  /** "answered 204", "ended with code 0". */
+  /** How the call ended, such as "answered 204" or "ended with code 0". */
   readonly text: string;
   readonly printed?: ProgramOutput;
 };

@@ -218,7 +218,10 @@ export const actions: ReadonlyMap<string, Action> = new Map(ACTIONS.map((action)
 
 export type Registry = { readonly checks: typeof checks; readonly actions: typeof actions };
 
-/** The built-in checks and actions, and those under `calls`. Only built-in names have a dot, so none is replaced. */
+/**
+ * The built-in checks and actions, and those configured under `calls`. Only built-in names contain a dot, so a
+ * configured call cannot replace a built-in one.
+ */
 export function registryFor(calls: readonly Call[]): Registry {
   const own = calls.map(defineCustomCall);
   return {

@@ -35,10 +35,10 @@ export type PrometheusApi = {
 
 export type HttpProbeResult = {
   readonly reached: boolean;
-  /** 0 when it was not reached. */
+  /** The HTTP status code; 0 if the target was not reached. */
   readonly status: number;
   readonly milliseconds: number;
-  /** Why it was not reached; empty when it was. */
+  /** Why the target was not reached; empty if it was. */
   readonly failure: string;
 };
 
@@ -110,10 +110,10 @@ export type HttpRequest = HttpSettings & {
   readonly timeoutMs: number;
 };
 
-/** A response with any status code. Where it repeats a secret header, that is redacted. */
+/** A response with any status code. If the response repeats the value of a secret header, that value is redacted. */
 export type HttpCallResponse = { readonly status: number; readonly text: string };
 
-/** Follows no redirect. Throws `FailureError`, for a change with reason `refused` only if nothing was sent. */
+/** Follows no redirect. Throws `FailureError`. A change fails with the reason `refused` only if nothing was sent. */
 export type HttpCalls = {
   readonly read: (request: HttpRequest, options: { readonly signal: AbortSignal }) => Promise<HttpCallResponse>;
   /** May change anything: ONLY for an approved call. */
@@ -123,7 +123,7 @@ export type HttpCalls = {
 };
 
 export type NewestBackup = {
-  /** `isReported`: the destination says that a backup was made, and no file was seen. */
+  /** `isReported` means that the destination reports a backup, but sealwatch has not seen a file. */
   readonly found:
     | { readonly destination: string; readonly at: Timestamp; readonly isReported?: true; readonly intervalMs?: number }
     | undefined;
@@ -132,7 +132,7 @@ export type NewestBackup = {
 };
 
 export type BackupAge = {
-  /** With `destination`, only that one counts, and it is listed anew. */
+  /** With `destination`, only that destination is searched, and its cached listing is not used. */
   readonly newest: (
     cluster: string,
     options: { readonly signal: AbortSignal; readonly destination?: string | undefined },
@@ -151,7 +151,7 @@ export type FindLastGood = (cluster: string, search: LastGoodSearch) => Promise<
 export type RestoreDrills = {
   /** Where the copy would be unsealed: "on the machine of sealwatch". */
   readonly locationOf: (cluster: string) => string;
-  /** Why no drill from this destination can run there; empty if one can. */
+  /** The reasons why a drill cannot restore from this destination; empty if it can. */
   readonly lacks: (
     cluster: string,
     destination: string,
@@ -173,7 +173,7 @@ export type RestoreDrills = {
 type PortResult = {
   readonly reached: boolean;
   readonly milliseconds: number;
-  /** Why it was not reached; empty when it was. */
+  /** Why the port was not reached; empty if it was. */
   readonly failure: string;
 };
 
@@ -186,7 +186,7 @@ export type ConnectPort = (
 /** Waits on a runbook test's clock instead of the machine's. Resolves early on abort. */
 type Pause = (milliseconds: number, options: { readonly signal: AbortSignal }) => Promise<void>;
 
-/** Dry runs are not included. */
+/** An earlier run. Dry runs are not included. */
 export type PastRun = {
   readonly id: string;
   readonly startedBy: string;
@@ -257,11 +257,11 @@ export type ReadAccess = {
     | { readonly is: "unreadable" | "refused"; readonly why: string }
     | {
         readonly is: "valid";
-        /** These three are empty if the token may not look itself up. */
+        /** `accessor`, `policies` and `life` are empty if the token may not look itself up. */
         readonly accessor: string;
         readonly policies: readonly string[];
         readonly life: OwnToken | undefined;
-        /** Paths of the exporter's policy that it may not use. */
+        /** The paths of the exporter's policy that the token may not use. */
         readonly lacks: readonly string[];
       };
 };
@@ -277,7 +277,7 @@ export type ActionServices = {
     cluster: string,
     results: Readonly<Record<string, Readonly<Record<string, Json>>>>,
   ) => readonly string[];
-  /** Checks return no line of a log. */
+  /** If true, checks return no log lines. */
   readonly hidesLogs?: boolean;
   readonly lastProgress?: LastProgress;
   readonly lastLayout?: Diagnosis["lastLayout"];

@@ -26,7 +26,10 @@ export type ClosableBackupAge = BackupAge & { readonly close: () => void };
 /** A listing continues after its caller gave up, so that a retry can use the result, but at most for this long. */
 const LISTING_TIMEOUT_MS = 120_000;
 
-/** A backup whose verification takes longer counts until it is found damaged, and the result says so. */
+/**
+ * How long to wait for a backup's verification. If it takes longer, the backup counts until it is found damaged, and
+ * the result says that it is unverified.
+ */
 const VERIFICATION_WAIT_MS = 5000;
 
 /** If a backup is dated further in the future than this, a clock is wrong and its age is unknown. */

@@ -84,7 +84,10 @@ async function readNonVoters(context: ActionContext): Promise<LastKnownTopology>
   return { ha, nonVoters: nonVoters.flatMap(({ name }) => ordinalOf(pods.get(name) ?? name, statefulSet) ?? []) };
 }
 
-/** No node can be queried while all are stopped, so each data claim is a voter unless it is remembered not to be. */
+/**
+ * No node can be queried while all are stopped. So each data volume claim counts as a voter, unless the last known
+ * topology lists its pod as a non-voter.
+ */
 function dataFact(ordinals: readonly number[], replicas: number, { ha, nonVoters }: LastKnownTopology): Precondition {
   const fact = { name: "quorum", value: [...ordinals] };
   if (ordinals.length === 0) return { ...fact, ok: true, text: "there is no data claim: every pod starts empty" };

@@ -106,7 +106,8 @@ async function readTarget(context: ActionContext, view: RaftView, name: string):
   const stranger = unconfiguredMembers(view).find(({ id }) => id === name);
   if (stranger !== undefined && context.cluster.nodes.every((node) => node.name !== name))
     return { node: name, view, member: stranger, state: undefined, refusing: undefined };
-  // A member that matches no node may be one that matches no member. `memberOf` then refuses, and says why.
+  // A raft member that matches no configured node may really be a configured node that matches no member. In that case
+  // `memberOf` throws `refused` and says why.
   if (view.members.some(({ id, state }) => id === name && state === undefined))
     for (const node of context.cluster.nodes) view.memberOf(node);
   const target = context.cluster.node(name);
@@ -125,7 +126,10 @@ async function readListing(
   return { active, servers };
 }
 
-/** By the approved id, because a node that was renamed since would not be found, and seem removed. */
+/**
+ * Finds the member by its approved raft id. A node that was renamed since would not be found by name, and would seem to
+ * be removed.
+ */
 async function probeMembers(context: ActionContext, name: string, id: unknown): Promise<Probe> {
   const listing = await readListing(context);
   const member =
@@ -165,7 +169,7 @@ type RemovalFacts = {
   readonly member: RaftMember | undefined;
   /** Undefined for a member that is not configured. */
   readonly state: NodeReading["state"] | undefined;
-  /** Why an unreachable node seems to be alive all the same; undefined if it may be lost. */
+  /** Describes the signs of life of an unreachable node. Undefined if the node may really be lost. */
   readonly refusing: string | undefined;
 };
 

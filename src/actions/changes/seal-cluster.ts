@@ -91,7 +91,10 @@ export const sealCluster = defineAction({
   performWithinMs: 4 * AUDITED_CALL_MS,
 });
 
-/** Vault seals only the active node, and a load balancer hides the others, so there it repeats through the elections. */
+/**
+ * The manual command that seals the cluster. Vault seals only the active node, and a load balancer reaches only one
+ * node at a time. In both cases the command loops, so that it seals each newly elected leader.
+ */
 async function sealCommand(context: ActionContext): Promise<string> {
   const { cluster } = context;
   const [active, product] = await Promise.all([readActive(context), cluster.product(nodeRead(context))]);
@@ -134,8 +137,9 @@ function nodesFact(readings: readonly NodeReading[]): Precondition {
 }
 
 /**
- * Unreachable nodes stay unsealed. With raft the cluster stops anyway if they are fewer than a quorum. Without raft
- * each could serve alone, but may as well be stopped already, so that is reported and does not block the seal.
+ * Checks that the seal stops the cluster, although unreachable nodes stay unsealed. With raft, the cluster stops if
+ * those nodes are fewer than a quorum. Without raft, each of them could serve alone, but it may also be stopped
+ * already. That case is reported and does not block the seal.
  */
 function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
   const { ha, entry, voters, needed } = topology;

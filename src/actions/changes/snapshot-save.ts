@@ -113,7 +113,10 @@ async function readNameUnusedFact(
   return { name: "free", ok: held === undefined, value: held === undefined, text };
 }
 
-/** Read once the stream is open: OpenBao's standby also sends a snapshot, of its own data, which may be old. */
+/**
+ * Reads where the snapshot comes from, after the stream has opened. The leader may have become a standby by then, and
+ * an OpenBao standby also sends a snapshot, of its own data, which may be old.
+ */
 async function readOrigin(context: ActionContext, active: VaultNode) {
   const { cluster } = context;
   const health = await unlessFailed(context, async () => await active.health(unauditedRead(context)));

@@ -29,8 +29,8 @@ const NAME = "vault.step-down";
 const CLOCK_MARGIN_MS = 2000;
 
 /**
- * Vault also returns 204 if there is nothing to hand over, and the node may lead again after 10 s. So the proof is the
- * time at which the current leader became active.
+ * Vault also returns 204 if no node can take over, and the same node may become leader again after 10 s. So the proof
+ * of a step-down is the time at which the current leader became active.
  */
 export const stepDown = defineAction({
   name: NAME,

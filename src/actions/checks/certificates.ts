@@ -127,7 +127,10 @@ function describeCertificate(
   return labels[verdict];
 }
 
-/** A mistake costs least on a standby, and nothing on a node that clients refuse already. */
+/**
+ * Orders the renewals by risk. Nodes that clients already refuse come first, because a mistake there costs nothing.
+ * Within each group, the standbys come before the leader.
+ */
 function byRenewalOrder(left: CertificateView, right: CertificateView): number {
   const turnOf = ({ verdict, leads }: CertificateView): number => (verdict === "ends-soon" ? 2 : 0) + Number(leads);
   return turnOf(left) - turnOf(right);

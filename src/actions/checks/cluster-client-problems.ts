@@ -12,7 +12,10 @@ import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
 import { fixTarget } from "../shared/clients/fix-target.ts";
 
-/** Failures that clients meet while the nodes may be healthy. Of several, the first is worked on. */
+/**
+ * The problems that clients meet even while the nodes are healthy. If several are open, the first in this list is
+ * handled.
+ */
 const CLIENT_PROBLEMS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =>
   traits?.clientRank === undefined ? [] : [{ name, rank: traits.clientRank }],
 )
@@ -117,16 +120,19 @@ type Choice = {
   readonly hasProblem: boolean;
 };
 
-/** A problem comes first, unless a person has named the client. `entry` is the first of `why`. */
+/**
+ * Chooses the failing client to work on. An open problem takes precedence, unless a person has named a client. `entry`
+ * is the first relevant entry of the `why` report.
+ */
 async function chooseClient(evaluation: Evaluation, { client, wanted, asked, hasProblem }: Choice) {
   const [{ audit }, named] = [evaluation, client?.trim() ?? ""];
   const answer = hasProblem && named === "" ? undefined : await audit?.why.answer(named || wanted);
-  // What has always failed is no answer, unless a person has asked for it.
+  // Long-standing and dormant failures are ignored, unless a person has named the client.
   const ignored = named === "" ? ["over", "dormant", "standing"] : ["over"];
   const entry = client === undefined ? undefined : answer?.entries.find(({ rank }) => !ignored.includes(rank));
   if (named === "") return { answer, entry, failure: chooseFailure(evaluation, wanted, asked) };
   const failure = audit?.failures.find(({ ids }) => ids.some((id) => entry?.ids.includes(id)));
-  // Of several callers that fail alike, the named one has its own advice.
+  // Several callers can share one failure. Use the advice and fixes for the caller that was named.
   return { answer, entry, failure: failure && entry && { ...failure, advice: entry.advice, fixes: entry.fixes } };
 }
 
@@ -159,7 +165,10 @@ function describeEntry({ advice, cause, ids }: WhyEntry) {
   };
 }
 
-/** The first that `status` shows at the wanted mount, unless a path below it or an alert names another. */
+/**
+ * Chooses the failure that `status` lists first at the wanted mount. A wanted path below the mount, or the problem of
+ * an alert (`asked`), narrows the choice.
+ */
 function chooseFailure(
   { audit, problems }: Evaluation,
   wanted: string,
@@ -179,7 +188,7 @@ function chooseFailure(
   return own.find(({ problem }) => problem === asked.name) ?? own[0];
 }
 
-/** `helps` and `quota` are those of a measured cause at the same mount, if the audit log has no better one. */
+/** If the audit log shows no cause, `helps` and `quota` come from a problem that was measured at the same mount. */
 function describeFailure(failure: ClientFailure, found: readonly FoundProblem[], evaluation: Evaluation) {
   const { mount, problem, cause, advice, isLockedOut, ids } = failure;
   const atMount = found.filter((each) => (each.mount ?? "") === mount);
@@ -222,7 +231,7 @@ function describeProblem(first: FoundProblem | undefined, evaluation: Evaluation
   return { state, is_problem: false, problem: "", mount: wanted, says, helps: "", quota: "" };
 }
 
-/** It names nobody, because a run records it. */
+/** Says that no client problem is open. The text names no caller, because a run records it. */
 function describeAbsence(where: string, answer: WhyAnswer | undefined): string {
   const { entries = [], dormant = 0, isComplete = true } = answer ?? {};
   if (dormant > 0 || entries.some(({ rank }) => rank !== "over"))

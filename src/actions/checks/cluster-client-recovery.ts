@@ -40,11 +40,12 @@ export const clusterClientRecovery = defineCheck({
     if (others < audit.failures.length)
       return { state: "failing" as const, says: "The caller has not recovered yet.", others };
     const callers = ids.filter((id) => !id.startsWith(SHARED_ID));
-    // A problem ends although a stranger's failures go on. Without one, those may be all that there is.
+    // A problem can end while an unidentified caller keeps failing, so `audit.recovered` counts only for a problem.
+    // Without a problem, those failures may be the very ones that the run is about.
     const recovered = new Set([...(isProblem ? audit.recovered : []), ...audit.why.recovered(callers)]);
     const missing = callers.filter((id) => !recovered.has(id)).length;
     if (missing === 0) return { state: "recovered" as const, says: "The caller succeeds again.", others };
-    // While it keeps trying, a problem stays open.
+    // A problem stays open while the caller keeps failing. So if the problem has closed, the caller may have given up.
     const waitsFor = isProblem
       ? "The caller has not succeeded yet, and may have given up. Restart it."
       : "The caller has not recovered yet. After the fix, have it try again.";

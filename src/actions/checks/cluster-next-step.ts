@@ -123,7 +123,7 @@ export const clusterNextStep = defineCheck({
       lack: "this sealwatch process does not diagnose",
       advice: "run sealwatch status",
     });
-    // Later, discovery may have dropped it.
+    // Validate the node's name only at the first reading, because discovery may drop the node later.
     if (input.session === "" && input.node !== "") cluster.node(input.node);
     const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
     const state = recoveryStateOf(evaluation);
@@ -153,7 +153,10 @@ export const clusterNextStep = defineCheck({
   },
 });
 
-/** Ends the recovery, and withdraws its open task. Runbooks that do not know `in_charge` show `summary`. */
+/**
+ * Ends the recovery in favour of the run in charge, and withdraws the recovery's open task. Runbooks that do not read
+ * the output `in_charge` show `summary` instead.
+ */
 function giveWay(reading: z.infer<typeof Output>, follow: string): z.infer<typeof Output> {
   return {
     ...reading,

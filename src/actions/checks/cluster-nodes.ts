@@ -105,7 +105,8 @@ function describeQuorum(topology: Topology) {
   const open = members.filter(({ voter, state, health }) => voter && (state === "unsealed" || health === "healthy"));
   return {
     quorum: needed,
-    // A new leader calls every member unhealthy until it hears from it.
+    // A new leader reports every member as unhealthy until that member responds, so the tolerance can be negative
+    // although the cluster has a quorum.
     margin: recovery === "none" ? Math.max(0, tolerance) : tolerance,
     majority: recovery === "none",
     storage,

@@ -109,7 +109,7 @@ export const clusterProblems = defineCheck({
   },
 });
 
-/** Without the command, which only a task with a guard may show in a run. */
+/** Describes the next step without its command. In a run, only a guarded task may show such a command. */
 function describeNext(evaluation: Evaluation, alert: string): string {
   const view = buildStatusView(evaluation);
   const isCritical = view.problems.some(({ severity }) => severity === "critical");

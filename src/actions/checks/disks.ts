@@ -27,7 +27,10 @@ const Input = z.strictObject({
 });
 type Input = z.infer<typeof Input>;
 
-/** A node with a full disk often cannot report it. That is a result, with its reason, and never counts as free space. */
+/**
+ * A node with a full disk often cannot report its disk usage. The check returns that as a result, with the reason, and
+ * never counts it as free space.
+ */
 export const disks = defineCheck({
   name: "vault.disks",
   summary: "Read how full one disk of every node is",

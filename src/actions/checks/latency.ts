@@ -152,7 +152,10 @@ export const latency = defineCheck({
   },
 });
 
-/** A leader that is lost after the last probe leaves only fast probes and no metrics, which looks healthy. */
+/**
+ * Confirms that the measured node is still the leader. If the leader is lost after the last probe, the measurement has
+ * only fast probes and no metrics, which looks healthy.
+ */
 async function confirmHealthy(
   context: ActionContext,
   leader: string,

@@ -75,7 +75,10 @@ export const raftPeers = defineCheck({
   },
 });
 
-/** Discovery drops a removed node, and lists it again only some time after it has rejoined. */
+/**
+ * Adds the node to the cluster's nodes if it is missing. Discovery drops a removed node, and lists it again only some
+ * time after it has rejoined.
+ */
 function withNode(context: ActionContext, node: VaultNode | undefined): ActionContext {
   const { cluster } = context;
   const others = [...cluster.nodes, cluster.oneAddress?.entry(), cluster.clients?.address];

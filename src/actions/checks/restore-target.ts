@@ -77,7 +77,7 @@ function olderVersion({ version: own }: NodeStatus, { version = "" }: TargetRequ
 
 function otherSeal({ seal: own }: NodeStatus, { seal = "" }: TargetRequirements): string | undefined {
   if (own === undefined || seal === "") return undefined;
-  // Older servers say `shamir` with every auto-unseal.
+  // Older servers report the seal type `shamir` for every kind of auto-unseal.
   const isUnnamed = own.recoverySeal && own.type === "shamir";
   if (isUnnamed ? seal !== "shamir" : own.type === seal) return undefined;
   return `its seal is ${isUnnamed ? "an auto-unseal" : own.type}, and the snapshot needs ${seal}`;

@@ -25,9 +25,9 @@ const STAGE_LABELS: Readonly<Record<Stage, string>> = {
 const Names = z.array(z.string());
 
 /**
- * Tracks a migration between Shamir and auto-unseal. A node reports the seal of its configuration, and `migration`
- * while the storage has another. The first such node that leads migrates the storage, for all nodes at once. Without a
- * leader the check still works, and needs no token.
+ * Tracks a migration between Shamir and auto-unseal. A node reports the seal in its configuration, and also reports
+ * `migration` while the storage uses a different seal. The first such node to become leader migrates the storage for
+ * all nodes. The check also works without a leader, and then needs no token.
  */
 export const sealMigration = defineCheck({
   name: "vault.seal-migration",
@@ -108,7 +108,7 @@ type ReportedSeal = {
   readonly reading: NodeReading;
   readonly isUnsealed: boolean;
   readonly seal?: SysSealStatus | undefined;
-  /** OpenBao does not say which seal such a node has. */
+  /** The node's seal differs from the storage's. OpenBao does not report the seal type of such a node. */
   readonly differsFromStorage?: boolean;
   readonly hasFailed?: boolean;
 };

@@ -82,8 +82,8 @@ export const stability = defineCheck({
 type LeaderObservation = { readonly at: number; readonly reports: readonly ObservedNode[] };
 
 /**
- * The leader at one poll, and its active time; both are empty without a leader. `alone` is false then, and if two nodes
- * claim to be active.
+ * The leader at one poll, and its active time. Both are empty without a leader. `alone` is false if there is no leader,
+ * or if two nodes claim to be active.
  */
 type Leadership = { readonly name: string; readonly since: string; readonly alone: boolean };
 

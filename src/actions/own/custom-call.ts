@@ -145,7 +145,10 @@ async function readVaultFacts(context: ActionContext, filled: FilledCall, reques
   ]);
 }
 
-/** Above all for a delivery: a missing file must be noticed before Vault makes the secret. */
+/**
+ * Checks that the request's secret and CA files are readable. This matters most for a delivery, where a missing file
+ * must be noticed before Vault creates the secret.
+ */
 async function readFilesFact(context: ActionContext, filled: FilledCall, sent: NonNullable<Call["http"]>) {
   const lack = await requireHttp(context, filled.call).findUnreadableFile?.(fillHttp(filled, "call", sent));
   return lack === undefined ? [] : [{ name: "request", ok: false, value: null, text: lack }];
@@ -204,7 +207,7 @@ async function probe(context: ActionContext, filled: FilledCall, attempt: Probed
     return { verdict: "unknown", evidence: `${name} has no proof: check whether it took effect` };
   const found = await probeProof(context, filled, proof, attempt);
   if (delivery === undefined || attempt.isAnswered === true) return found;
-  // A proof sees Vault or the service, never both.
+  // A proof checks either Vault or the receiving service, never both.
   const evidence = `${found.evidence}; that does not tell both what Vault did and whether the secret arrived`;
   return { verdict: "unknown", evidence };
 }

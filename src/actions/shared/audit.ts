@@ -124,7 +124,9 @@ export type AuditWrites = {
   readonly idle: readonly string[];
   /** An audited read got no response in 2 s. */
   readonly isBlocked: boolean;
-  /** A device failed to write a record. Its counter grows anyway, and Vault does not report which device it was. */
+  /**
+   * An audit device failed to write a record. Its counter grows anyway, and Vault does not report which device failed.
+   */
   readonly isOneFailing?: boolean;
 };
 

@@ -6,7 +6,9 @@ import type { ActionContext } from "../action.ts";
 import { nodeRead } from "./calls.ts";
 import { readLeaderReports } from "./nodes.ts";
 
-/** Finds the nodes' states once. Each call of the result reads their machines, in the configured order. */
+/**
+ * Reads the nodes' states once, and returns a function that reads the nodes' host information in the configured order.
+ */
 export async function openHosts(context: ActionContext): Promise<() => Promise<readonly HostReading[]>> {
   const probes = maskForeignNodes(context.cluster, await readLeaderReports(context));
   return async () => {

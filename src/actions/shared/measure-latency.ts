@@ -53,8 +53,8 @@ export async function measureLatency(context: ActionContext): Promise<LatencyMea
     readMembers(context, leader),
   ]);
   await pause(context, begun + WINDOW_MS - clock.now());
-  // Metrics that failed once are not requested again: the failure is the result. The same goes for a follower, which
-  // might hang again.
+  // If the first request for metrics failed, that failure is the result and the request is not repeated. A follower
+  // that did not respond is not queried again either, because it might hang again.
   const responding = others.filter(({ name }) => first.others.has(name));
   const last = typeof first.page === "string" ? first : await takeReading(context, leader, responding);
   const seconds = (last.at - first.at) / 1000;
@@ -127,7 +127,7 @@ async function readPage(context: ActionContext, node: VaultNode): Promise<Totals
 function bothOf(before: Totals | MetricsFailure, after: Totals | MetricsFailure, seconds: number) {
   if (typeof before === "string") return before;
   if (typeof after === "string") return after;
-  // Our own requests were counted in between, so a telemetry filter hides the counter.
+  // Our own requests between the readings were counted, so a missing counter means that a telemetry filter hides it.
   return after.has("vault_core_handle_request_count") ? { before, after, seconds } : "refused";
 }
 

@@ -29,7 +29,7 @@ async function observeNodes(context: ActionContext, only: readonly ProbeKind[]):
   return probes.map((probe) => ({ ...probe, view: viewNode(probe, membershipOf(probe)) }));
 }
 
-/** The same for one node. Without the others, it cannot tell which cluster the node belongs to. */
+/** Like `observeNodes`, for one node. Without the other nodes, it cannot tell which cluster this node belongs to. */
 export async function observeNode(
   context: ActionContext,
   node: VaultNode,
@@ -50,7 +50,10 @@ async function runProbe(context: ActionContext, node: VaultNode, only: readonly 
 export type NodeReading = {
   readonly node: VaultNode;
   readonly view: NodeView;
-  /** By `sys/health` alone. A stopped node is `unreachable` too: one name keeps approved values stable. */
+  /**
+   * The state according to `sys/health` alone. A stopped node is also `unreachable`, so that an approved value does not
+   * change between the two.
+   */
   readonly state: Exclude<NodeState, "active" | "standby" | "stopped" | "waiting" | "foreign">;
   readonly health: SysHealth | undefined;
   readonly failure: FailureError | undefined;
@@ -77,8 +80,9 @@ export async function readNodeStates(context: ActionContext): Promise<readonly N
 }
 
 /**
- * Adds `sys/leader` to the view of a node whose `sys/health` failed with 500. OpenBao 2.7 does that while it has
- * another seal than the storage, as in a seal migration, and then says only there whether it is sealed or follows raft.
+ * Adds `sys/leader` to the view of a node whose `sys/health` failed with 500. OpenBao 2.7 fails like that while its
+ * seal differs from the storage's, as in a seal migration. Only `sys/leader` then shows whether the node is sealed or
+ * follows raft.
  */
 export async function completeView(context: ActionContext, { node, view, failure }: NodeReading): Promise<NodeView> {
   if (failure?.reason !== "server-error") return view;
@@ -130,7 +134,7 @@ export async function readClockAhead(context: ActionContext, node: VaultNode): P
   });
 }
 
-/** Compares again after a stall of this process, which would count as the difference between the clocks. */
+/** Repeats the comparison if this process stalled during it, because the stall would look like a clock difference. */
 export async function compareClocks(context: ActionContext, readAheadMs: () => Promise<number>): Promise<number> {
   return await repeatIfStalled(
     context.clock,

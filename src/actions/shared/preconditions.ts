@@ -97,8 +97,8 @@ export async function readPermittedPrecondition(
 }
 
 /**
- * The same, but passes on a timeout, for calls that must get past a blocked audit device. Such a device delays this
- * request too.
+ * Like `readPermittedPrecondition`, but passes on a timeout. It is for calls that must get past a blocked audit device,
+ * which delays this request too.
  */
 export async function readPermittedUnlessTimeout(
   ...given: Parameters<typeof readPermittedPrecondition>
@@ -114,7 +114,7 @@ export async function readPermittedUnlessTimeout(
   );
 }
 
-/** For a call without a `manualCommand`: on a read-only cluster, its approval would lead nowhere. */
+/** Refuses a call without a `manualCommand` on a read-only cluster, where nobody could carry it out after approval. */
 export function readOnlyRefusal({ cluster }: ActionContext, instead: string): Precondition {
   return permittedFact(false, "read-only", `sealwatch only watches ${cluster.name}; ${instead}, then skip this step`);
 }
@@ -190,7 +190,7 @@ export function inSentences(objections: readonly Objection[]): string {
   return objections.map(({ says, why }) => `${says} So it would do harm: ${why}.`).join(" ");
 }
 
-/** Vault before 2.0 also reports ceremonies without a token. */
+/** The policy for reading the status of key ceremonies. Vault before 2.0 also reports that status without a token. */
 export const CEREMONY_POLICY = ceremonyPolicy(["root-token", "rekey", "recovery-rekey"]);
 
 /**

@@ -9,10 +9,10 @@ import { readTopology } from "./topology.ts";
 
 const PAUSE_MS = 500;
 
-/** An election, and then the load balancer's health check. */
+/** The time for an election, and then for the load balancer's health check to find the new leader. */
 const HANDOVER_MS = 30_000;
 
-/** Within the time that the action has for its call. */
+/** The limit for the whole sealing loop. It must fit within the action's time limit for its call. */
 const LONGEST_MS = 180_000;
 
 /** The response does not say which node was sealed, so the nodes are queried afterwards. */
@@ -65,7 +65,10 @@ async function cannotElect(context: ActionContext): Promise<boolean> {
   );
 }
 
-/** A node that is taking over may not report its cluster yet. It is neither sealed nor taken for another cluster's. */
+/**
+ * False while a node reports no cluster id, as during a takeover. The loop then neither seals that node nor treats it
+ * as a node of another cluster.
+ */
 function isIdentified(reported: string | undefined, ours: string | undefined): boolean {
   return ours === undefined || (reported ?? "") !== "";
 }

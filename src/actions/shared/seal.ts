@@ -21,7 +21,7 @@ export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealSta
   return { name: "unseal", ok: true, value: { type, threshold, shares }, text, ...(itself && { warning: true }) };
 }
 
-/** The result for one node according to the call. Only the probe proves it. */
+/** The result for one node according to the seal call. Only the probe proves that the node is sealed. */
 export type NodeSeal = {
   readonly node: VaultNode;
   readonly result: "sealed" | "was-sealed" | "not-sealed";
@@ -218,7 +218,10 @@ function namesOf(states: readonly NodeSealState[], wanted: NodeSealState["state"
   return states.filter(({ state }) => state === wanted).map(({ name }) => name);
 }
 
-/** Defined if sealing has gone as far as it can on Vault: no leader, and too few unsealed nodes to elect one. */
+/**
+ * Returns the topology if sealing has gone as far as it can on Vault: there is no leader, and too few nodes are
+ * unsealed to elect one. Otherwise returns undefined.
+ */
 async function topologyIfQuorumSealed(context: ActionContext): Promise<Topology | undefined> {
   if ((await context.cluster.product(nodeRead(context))) !== "vault") return undefined;
   const [active, readings] = await Promise.all([readActiveIfAny(context), readNodeStates(context)]);

@@ -23,7 +23,10 @@ export async function readTopology(context: ActionContext, readings: readonly No
   return await topologyFrom(context, readings, { storage, members, isCurrent: false });
 }
 
-/** A node without data is queried last: a wrong `storage` stanza may be why it has none. */
+/**
+ * Reads the storage type. An uninitialized node is queried last, because a wrong `storage` stanza may be the reason why
+ * it has no data.
+ */
 export async function readStorage(
   context: ActionContext,
   readings: readonly NodeReading[],
@@ -78,7 +81,10 @@ export async function topologyFrom(
   });
 }
 
-/** Reads a node's index only if its health is in doubt: autopilot sees it lag, or the diagnosis saw it stand still. */
+/**
+ * Reads a node's raft index only if its health is in doubt: autopilot reports a lag, or the diagnosis saw that the
+ * index does not advance.
+ */
 async function readProgressInDoubt(
   context: ActionContext,
   readings: readonly NodeReading[],

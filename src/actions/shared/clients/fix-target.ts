@@ -2,7 +2,7 @@ import type { ClientFailure } from "../../../diagnosis/audit/audit-evidence.ts";
 import { SETTINGS } from "../../../diagnosis/why/remedies.ts";
 import { isPlainSegment } from "../../../lib/placeholders.ts";
 
-/** What the command of a fix names: `name` is from the log, and undefined if the log does not tell. */
+/** The object that a fix's command acts on. `name` comes from the audit log, and is undefined if the log lacks it. */
 type Target = { readonly name: string | undefined; readonly placeholder: string };
 
 const POLICY = /^sys\/(?:policy|policies\/acl)\/[^/]+$/u;

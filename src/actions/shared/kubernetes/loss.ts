@@ -40,8 +40,9 @@ const IDLE: Partial<Record<NodeReading["state"], string>> = {
 };
 
 /**
- * Whether the cluster can do without a node for a while. A node that says that it takes no part is believed, which
- * needs no token and no leader. For every other the leader is queried, since an unreachable node may well be voting.
+ * Checks whether the cluster can do without a node for a while. If the node itself reports that it is sealed, empty or
+ * removed, that is enough, and needs no token and no leader. Otherwise the leader is queried, because a node that
+ * sealwatch cannot reach may still be voting.
  */
 export async function readLossFacts(context: ActionContext, loss: NodeLoss): Promise<readonly Precondition[]> {
   const { node } = loss;
