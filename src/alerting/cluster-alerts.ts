@@ -16,7 +16,8 @@ export function mergeAlerts(
   const [listed, received, evaluated] = results.map((result) =>
     result.status === "fulfilled" ? result.value : undefined,
   );
-  // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
+  // Alertmanager's API is more current than its past notifications. Prometheus' alerts have no summaries, so they are
+  // added only if Alertmanager does not have them.
   const fromAlertmanager = listed ?? received ?? [];
   const isOurs = (alert: ClusterAlert): boolean =>
     alert.cluster === undefined ? alert.name.startsWith("Sealwatch") : alert.cluster === cluster;

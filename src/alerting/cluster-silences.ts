@@ -47,7 +47,10 @@ type SilenceOptions = {
   readonly logger: Logger;
 };
 
-/** The rules of Slack: a viewer lists, and a responder silences one cluster, with a reason, for at most `maxSilence`. */
+/**
+ * Applies the same rules as Slack. A viewer may list silences. A responder may silence one cluster, with a reason, for
+ * at most `maxSilence`.
+ */
 export function createClusterSilences(options: SilenceOptions): ClusterSilences {
   const { names, logger } = options;
   return {
@@ -133,7 +136,10 @@ function whyNotSilence({ clusters, names, api }: SilenceOptions, request: Silenc
   return reason.trim() === "" ? "say why the alerts are silenced" : undefined;
 }
 
-/** A remote terminal checks this too, so that the secret does not leave its machine (P3). */
+/**
+ * Refuses a request that contains a secret. A remote terminal checks this too, so that the secret does not leave its
+ * machine (P3).
+ */
 export function whyNotSend(request: Partial<SilenceRequest> & { readonly id?: string }): string | undefined {
   const secret = findSecret(Object.values(request).join(" "));
   return secret && `this looks like a ${secret}: it was not sent; treat it as leaked and rotate it now`;

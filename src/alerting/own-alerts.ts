@@ -17,7 +17,7 @@ export type RaiseAlertsOptions = {
   readonly evaluation: Evaluation;
   /** The problems that may get a card. */
   readonly urgent: readonly FoundProblem[];
-  /** Leaves out the silenced ones. It is not called without a new alert. */
+  /** Filters out the silenced alerts. It is called only if there is a new alert. */
   readonly unsilenced: (alerts: readonly AlertFact[]) => Promise<readonly AlertFact[]>;
 };
 
@@ -110,7 +110,7 @@ function updateAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
  * Returns the rest of the notification, or undefined if nothing is left.
  */
 export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Promise<AlertGroup | undefined> {
-  // An alert that has a card of its own must also resolve there.
+  // An alert that is already on the card of its Alertmanager group stays there, so that this card resolves too.
   const shown = (await store.get(incoming.key))?.alerts.filter(({ status }) => status === "firing");
   const staying = new Set(shown?.map(({ fingerprint }) => fingerprint));
   const free = incoming.alerts.filter(({ fingerprint }) => !staying.has(fingerprint));
@@ -145,7 +145,7 @@ function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGro
 }
 
 function isSameOccurrence(left: AlertFact, right: AlertFact): boolean {
-  // A rule may have dropped either label.
+  // An alert rule may have dropped either label, so a missing label matches any value.
   const agrees = (label: string): boolean =>
     new Set([left.labels[label], right.labels[label]].filter(Boolean)).size < 2;
   return keyOf(left) === keyOf(right) && agrees("vault_node") && agrees("mount");

@@ -1,4 +1,7 @@
-/** A summary without its template. Of a choice among problems it keeps the fallback text; of another, all branches. */
+/**
+ * Removes the Go template from an alert's summary. Where the template chooses among problems, only the fallback text is
+ * kept. For any other condition, all branches are kept.
+ */
 export function stripTemplate(summary: string): string {
   return summary
     .replace(/^\{\{\/\* says \*\/\}\}.*\{\{ else -\}\}\s*/u, "")

@@ -18,9 +18,12 @@ import { coversOwnAlert } from "./silence.ts";
 
 /** The poll interval when no card depends on the result. */
 const QUIET_EVERY_MS = 15_000;
-/** Longer than Prometheus' default scrape interval. */
+/** A cluster counts as not scraped after this time, which is longer than Prometheus' default scrape interval. */
 const UNSCRAPED_MS = 70_000;
-/** Shorter than it takes to confirm a problem, so that a replica that dies with a node does not delay the card. */
+/**
+ * The lifetime of the writer's lock. It is shorter than the time to confirm a problem, so that a replica that dies
+ * together with a Vault node does not delay the card.
+ */
 const LOCK_MS = 15_000;
 
 export type WatchedCluster = {
@@ -33,7 +36,7 @@ export type WatchedCluster = {
 
 export type WatchOptions = {
   readonly clusters: () => readonly WatchedCluster[];
-  /** Without it, the alerts that were raised earlier are still resolved. */
+  /** Whether to raise new alerts. If false, the alerts that were raised earlier are still resolved. */
   readonly posts: boolean;
   readonly store: { readonly alerts: AlertStore; readonly timedLock: TimedLock };
   readonly silences?: Pick<AlertmanagerClient, "list" | "accepts"> | undefined;
@@ -45,7 +48,8 @@ export type WatchOptions = {
 
 /**
  * Diagnoses the clusters that nothing scrapes, and raises alerts for critical problems. Every replica polls, so that it
- * can take over at once. Only one writes: two with different views would resolve each other's alerts.
+ * can take over at once. Only one replica writes, because two replicas with different views would resolve each other's
+ * alerts.
  */
 export class Watch {
   readonly #options: WatchOptions;
@@ -129,7 +133,7 @@ export class Watch {
   async #isWriter(): Promise<boolean> {
     const { store, clock, timers } = this.#options;
     if (this.#lock?.lost.aborted === false) return true;
-    // Clusters share the attempt: a second one would find the lock held, by this very replica.
+    // All clusters share one attempt to take the lock. A second attempt would find the lock held by this same replica.
     this.#locking ??= holdLock({ lock: store.timedLock, name: "own-alerts", ttlMs: LOCK_MS, clock, timers });
     try {
       this.#lock = await this.#locking;
@@ -150,7 +154,10 @@ export class Watch {
     for (const group of changed) await onGroup(group);
   }
 
-  /** An Alertmanager that is down pages no one, so that is when the card matters most. */
+  /**
+   * Filters out the silenced alerts. If Alertmanager is down, all alerts are kept: it pages no one then, so the card
+   * matters most.
+   */
   async #unsilenced(alerts: readonly AlertFact[]): Promise<readonly AlertFact[]> {
     const { silences, logger } = this.#options;
     if (silences === undefined) return alerts;

@@ -16,7 +16,10 @@ export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
   readonly refreshMs: number;
 };
 
-/** `hides` has fingerprints. An alert stays in it when notifications stop listing it, which is what a silence does. */
+/**
+ * `hides` has the fingerprints of the silenced alerts. An alert stays in `hides` when notifications stop listing it,
+ * because Alertmanager leaves silenced alerts out.
+ */
 export type MatchedSilence = Silence & { readonly hides: readonly string[] };
 
 /** The silences of one alert group. */
@@ -53,7 +56,7 @@ export function writeTerminalAuthor(name: string): string {
   return `${name} (terminal, via sealwatch)`;
 }
 
-/** `isOurs`: a person made it through sealwatch, so the channel is notified. */
+/** `isOurs` means that a person made the silence through sealwatch, so the channel is notified. */
 export function readAuthor({ createdBy }: Silence): { readonly name: string; readonly isOurs: boolean } {
   const name = createdBy.replace(/ \((?:Slack \w+|terminal), via sealwatch\)$/u, "");
   return { name, isOurs: name !== createdBy };
@@ -74,7 +77,9 @@ export type SilenceStatus = {
 /** A notification that was in flight when a silence began arrives within this time. */
 const IN_FLIGHT_MS = 60_000;
 
-/** A notification outranks the copy of a silence: an alert that Alertmanager has just reported is not silenced. */
+/**
+ * A notification overrides our stored copy of a silence: an alert that Alertmanager has just reported is not silenced.
+ */
 export function silenceStatusOf(
   group: AlertOccurrence,
   { active, ended, isUnconfirmed }: GroupSilences = { active: [] },
