@@ -13,12 +13,12 @@ import { REDACTION } from "../lib/redaction-version.ts";
 import type { AlertFact, AlertGroup, RecordStore } from "../runs/runner/ports.ts";
 import type { Store } from "../runs/store/store.ts";
 
-/** Set once the alerts and diagnoses are clean, and the file holds no deleted text. */
+/** This record is set once the stored alerts and diagnoses are redacted, and the store's file holds no deleted text. */
 const DONE = { key: "redaction:store", value: String(REDACTION.redaction) } as const;
 
 /**
- * Reads records without the secrets that version 1.2.0 has stored, and with `put` also rewrites them. One of its
- * replicas may still be writing, so once at the start is not enough.
+ * Wraps `get` so that it removes the secrets that version 1.2.0 stored. If `put` is given, it also rewrites the record.
+ * A replica of 1.2.0 may still be writing, so cleaning once at startup is not enough.
  */
 export function cleaningGet(records: Pick<RecordStore, "get"> & Partial<RecordStore>): RecordStore["get"] {
   const lastClean = new Map<string, string>();
@@ -27,7 +27,7 @@ export function cleaningGet(records: Pick<RecordStore, "get"> & Partial<RecordSt
     if (text === undefined || lastClean.get(key) === text || !isLogRecord(key)) return text;
     const cleaned = await cleanRecord(key, text, records.get);
     lastClean.set(key, cleaned);
-    // A standby refuses this, and must still be read.
+    // A PostgreSQL standby refuses the write, and the read must still succeed.
     if (cleaned !== text) await records.put?.(key, cleaned).catch(() => undefined);
     return cleaned;
   };
@@ -39,7 +39,10 @@ function isLogRecord(key: string): boolean {
 
 const CLEAN_EVERY_MS = 600_000;
 
-/** Cleans at the first call, and again when that is due. It never throws, so that the store serves without it. */
+/**
+ * Returns a function that cleans the store at its first call, and again every `CLEAN_EVERY_MS`. The function never
+ * throws, so that the store stays usable if cleaning fails.
+ */
 export function createStoreCleaner(store: Store, clock: Clock, logger: Logger): () => Promise<void> {
   let cleanedAt = -Infinity;
   return async () => {
@@ -53,7 +56,7 @@ export function createStoreCleaner(store: Store, clock: Clock, logger: Logger): 
   };
 }
 
-/** Rewrites what version 1.2.0 has stored of any cluster, configured or not. It touches no run. */
+/** Redacts what version 1.2.0 stored about any cluster, whether it is still configured or not. Runs are not changed. */
 async function cleanStore(store: Store, logger: Logger): Promise<void> {
   const { records } = store;
   const changed: string[] = [];
@@ -94,7 +97,8 @@ async function cleanAlerts({ alerts, records }: Store): Promise<readonly string[
   );
   const dirty = groups.filter((group) => withoutSecrets(group, secrets) !== group);
   for (const group of dirty) await alerts.put(group, (known = group) => withoutSecrets(known, secrets));
-  // The ledger of Slack has only digests, but these name the mounts that a card has announced.
+  // The record of sent Slack messages has only digests, but the `announced:` records name the mounts that a card has
+  // announced.
   for (const [key, text] of await records.list("announced:")) {
     const cleaned = [...secrets].reduce(
       (rest, [before, after]) => rest.replaceAll(`|${before}|`, () => `|${after}|`),
@@ -105,7 +109,7 @@ async function cleanAlerts({ alerts, records }: Store): Promise<readonly string[
   return dirty.length > 0 ? ["alerts"] : [];
 }
 
-/** Those of earlier occurrences too. */
+/** The group's alerts, including those of its earlier occurrences. */
 function alertsOf(group: AlertGroup): readonly AlertFact[] {
   return [group, ...(group.earlier ?? [])].flatMap(({ alerts }) => alerts);
 }
@@ -128,7 +132,9 @@ function withoutSecrets(group: AlertGroup, secrets: ReadonlyMap<string, string>)
   return text === JSON.stringify(group) ? group : (JSON.parse(text) as AlertGroup);
 }
 
-/** A diagnosis has no log text, except for the mount in the key of a problem's start. */
+/**
+ * The only log text in a stored diagnosis is the mount in the keys of `since`, which records when each problem began.
+ */
 async function cleanDiagnoses({ diagnoses }: Store): Promise<readonly string[]> {
   const changed: string[] = [];
   for (const { cluster, memory } of await diagnoses.list()) {

@@ -55,7 +55,7 @@ export type CoreOptions = {
   readonly rereadConfig?: () => Promise<Config>;
   /** The name of this process in the store; default: a new one. */
   readonly holder?: string;
-  /** The watches of backups, if this process has them. */
+  /** The backup watches, if this process has them. */
   readonly watches?: readonly BackupWatch[];
   readonly observeRuns?: RunObserver;
 };
@@ -83,7 +83,8 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     clusters: clusters.byName,
     discover: async () => {
       await Promise.all([clusters.discover(), waitBriefly(memory.recall())]);
-      // The cluster lists no address of a node that is down.
+      // A cluster with one configured address does not list the address of a node that is down, so recall the stored
+      // list.
       for (const { name, oneAddress } of clusters.all)
         oneAddress?.recall((await memory.load(name))?.last.layout?.value.survey);
     },
@@ -161,7 +162,7 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
   return enabled ? role : undefined;
 }
 
-/** Without stored readings, counters must be polled twice. */
+/** Polls twice if the diagnosis has no earlier reading, because a counter needs two readings. */
 function createDiagnosisServices(diagnosis: Diagnosis, config: Pick<Config, "signIn" | "slack">): ActionServices {
   const services = diagnosisServices(diagnosis, systemClock);
   const diagnose = pollTwiceIf(

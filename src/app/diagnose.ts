@@ -100,11 +100,11 @@ export function createReadAnew(options: Omit<DiagnosisOptions, "memories">): Pol
 
 type PeekedClusters = Pick<TerminalDiagnosis, "identityMemory"> &
   Pick<DiagnosisStore, "list"> & {
-    /** Resolves when `identityMemory` has what the store knows, or the store has not responded in time. */
+    /** Resolves when `identityMemory` has loaded the stored cluster ids, or when reading the store has timed out. */
     readonly recalled: Promise<void>;
   };
 
-/** Begins to read the store at once, so that it is done when the nodes have responded. */
+/** Starts reading the store at once, so that the read has finished by the time the nodes have responded. */
 export function peekClusters(
   config: Pick<Config, "store" | "clusters" | "isImplicit">,
   env: DiagnosisOptions["env"],

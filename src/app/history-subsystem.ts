@@ -8,9 +8,12 @@ import type { MonitoringContext } from "./monitoring.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-/** Lets the scrape be served first, and the polls of several clusters be recorded together. */
+/**
+ * The delay before recording, so that the scrape is served first and the polls of several clusters are recorded
+ * together.
+ */
 const COLLECT_MS = 1000;
-/** A poll ends this pause. */
+/** The pause while there is nothing to record. A new poll ends the pause early. */
 const IDLE_MS = 3_600_000;
 const STOP_MS = 1000;
 

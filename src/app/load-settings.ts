@@ -38,8 +38,8 @@ export function catalogSource({ config, leftOut = [] }: RunbookSettings): Catalo
 }
 
 /**
- * Loads like `loadCatalog`, but takes the shipped runbooks as they were validated before. They use only built-in checks
- * and actions, so `declarations` must have those. Whoever needs all of them anyway fills the cache.
+ * Like `loadCatalog`, but takes the shipped runbooks from the cache of validated ones. They use only built-in checks
+ * and actions, so `declarations` must include those. A caller that loads all shipped runbooks fills an empty cache.
  */
 export async function loadWithShipped(source: CatalogSource): Promise<LoadedCatalog> {
   const needsAll = source.only === undefined && isShipped(join(source.directory, "*"));
@@ -47,7 +47,7 @@ export async function loadWithShipped(source: CatalogSource): Promise<LoadedCata
   return await loadCatalog({ ...source, shipped });
 }
 
-/** Without any group or call of a configuration, so that the result holds for every configuration. */
+/** Validates without any configured group or call, so that the result is valid for every configuration. */
 export async function validateShipped(): Promise<LoadedCatalog> {
   return await loadCatalog({ directory: builtinRunbooks, declarations: registryFor([]), groups: [] });
 }

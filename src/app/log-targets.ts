@@ -17,7 +17,7 @@ export function hasLogSource(cluster: ClusterConfig, config: Pick<Config, "serve
   return isPulled || config.serverLogs?.push !== undefined;
 }
 
-/** Only the records show whether a pod or a shipper has one. */
+/** The configuration cannot tell whether a pod or a log shipper delivers an audit log. Only their records show that. */
 export function mayHaveAuditLog(cluster: ClusterConfig, config: Pick<Config, "serverLogs">): boolean {
   return hasLogSource({ ...cluster, nodes: cluster.nodes.filter(({ auditLog }) => auditLog !== undefined) }, config);
 }

@@ -14,10 +14,15 @@ import { systemClock, systemTimers } from "./system.ts";
 
 const REFRESH_EVERY_MS = 1000;
 
-/** Another replica, or a restart, knows what this process had read this long ago. */
+/**
+ * How often the log summaries are synchronised with the store. Another replica, or this process after a restart, is at
+ * most this far behind.
+ */
 const SYNC_EVERY_MS = 5000;
 
-/** How long the first read waits for the store, which names the callers of tokens that were issued long ago. */
+/**
+ * How long the first read of the logs waits for the store, which knows the callers of tokens that were issued long ago.
+ */
 const FIRST_SYNC_MS = 2000;
 
 /** Starts the subsystem once a cluster has a log source, at the start or after a reload. It works without the store. */
@@ -75,7 +80,9 @@ async function sync(context: MonitoringContext, service: ServerLogs, onSynced: (
   }
 }
 
-/** Takes what shippers send, while `serverLogs.push` is set. Its code is loaded at the first request. */
+/**
+ * Receives logs from log shippers, while `serverLogs.push` is set. The router's code is loaded at the first request.
+ */
 export function logsRouter({ reloadable, env, clusters, logs }: MonitoringContext): Router {
   const push = () => reloadable.config.current().serverLogs?.push;
   const load = cacheFirstSuccess(async () =>

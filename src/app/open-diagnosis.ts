@@ -39,13 +39,13 @@ export type DiagnosisOptions = {
     readonly keys: readonly KeyWatch[];
     readonly logs?: { readonly service?: ServerLogs };
   };
-  /** For a command that queries the keys anyway. */
+  /** Reads the KMS keys, for a command that queries them anyway. */
   readonly readKeys?: KmsKeyReader["request"] | undefined;
 };
 
 /** One diagnosis with one memory, for three kinds of caller. */
 export type Diagnoses = {
-  /** Uses what the watches saw last, and hardly waits for the store. */
+  /** Uses the last results of the watches, and waits only briefly for the store. */
   readonly forScrapes: Diagnosis;
   /** Adds the firing alerts, and the settings for commands. */
   readonly forStatus: Diagnosis;
@@ -87,7 +87,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,
     }));
-  // Without their collector, the watches of keys do not run.
+  // The KMS key watches run only if the collector `kms-key` is enabled.
   const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
   const poll: Diagnosis["poll"] = async (reads) => {
     const [evaluation, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
@@ -122,7 +122,10 @@ function withListeners(diagnosis: Diagnosis): Diagnosis & Pick<Diagnoses, "subsc
   };
 }
 
-/** A poll that its caller gave up finds no node. One that ran out of time has found a node that hangs. */
+/**
+ * True if the caller cancelled the poll, whose result then says nothing about the nodes. A poll that timed out does
+ * count, because it has found a node that hangs.
+ */
 function isCancelled({ aborted, reason }: AbortSignal): boolean {
   return aborted && !(reason instanceof DOMException && reason.name === "TimeoutError");
 }
@@ -166,7 +169,10 @@ function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: numb
   };
 }
 
-/** The server follows the logs in the background. Any other process reads on at each poll, and keeps nothing open. */
+/**
+ * The server follows the logs in the background. Any other process reads the new lines at each poll, and keeps nothing
+ * open between polls.
+ */
 function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: VaultCluster) => Sources["logs"] {
   let opened: ServerLogs | undefined;
   return (cluster) => {
@@ -178,7 +184,7 @@ function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: 
       const logs = (opened ??= openServerLogs(config, env));
       const deadline = AbortSignal.any([signal, timeoutSignal(LOGS_MS)]);
       const stored = view(async ({ records }) => await logs.sync(name, { get: async (key) => await records.get(key) }));
-      // What the server has stored names the callers of tokens that were issued long ago.
+      // Wait briefly for the server's stored summaries, which know the callers of tokens that were issued long ago.
       await finishesInTime(Promise.allSettled([stored]), { signal: timeoutSignal(STORED_LOGS_MS) });
       await finishesInTime(Promise.allSettled([logs.refresh(cluster, deadline, AUDIT_LOGS_MS), stored]), {
         signal: deadline,

@@ -8,15 +8,19 @@ import { createPollCluster, createReadAnew } from "./diagnose.ts";
 import type { MonitoringContext } from "./monitoring.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-/** Listing the secrets may take one request for each, so viewers can keep Vault busy with it only this share of the time. */
+/**
+ * The share of the time in which viewers can keep Vault busy with expiry reports. Listing the secrets may take one
+ * request for each secret.
+ */
 const EXPIRY_DUTY_CYCLE = 0.1;
 
 /** The server's reports for terminals, from the diagnosis that Slack and the web UI show. */
 export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringContext): Reporter {
   const config = reloadable.config.current;
-  // A poll ends by itself. An aborted one would store that every node has timed out.
+  // This signal never aborts. A poll has its own timeout, and an aborted poll would store that every node has timed
+  // out.
   const { signal } = new AbortController();
-  // Unlike a page, a script that has just changed a node must not get a reading from before.
+  // Unlike the web UI, these reports share no earlier poll: a script that has just changed a node needs a new reading.
   const poll = createPollCluster(diagnosis.forStatus, systemClock);
   const waiting = { signal, clock: systemClock, timers: systemTimers };
   const readAnew = createReadAnew({ config, env, logger, view: async () => undefined, watches: NO_WATCHES });
@@ -41,5 +45,5 @@ export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringC
   };
 }
 
-/** Expiry dates need neither backups nor logs, and the keys are queried. */
+/** The expiry report needs neither backups nor logs, and it queries the KMS keys directly. */
 const NO_WATCHES = { backups: [], keys: [] };

@@ -137,7 +137,7 @@ function sourcesOf(context: WebContext): Sources {
   };
 }
 
-/** The protocol's library is loaded with the first request of an assistant. */
+/** The MCP endpoint. The MCP library is loaded at the first request. */
 function assistants(sources: Sources, signIn: SignIn): RequestHandler {
   const open = cacheFirstSuccess(async () => {
     const [{ createAssistantRouter }, { allMetrics }] = await Promise.all([

@@ -3,7 +3,7 @@ import type { Logger } from "../lib/logger.ts";
 import type { Store } from "../runs/store/store.ts";
 import type { Subsystem } from "./subsystems.ts";
 
-/** SQLite blocks the process while it deletes, so a backlog is spread over the subsystem's checks. */
+/** SQLite blocks the process while it deletes, so each check of the subsystem prunes at most this many runs. */
 const RUNS_AT_ONCE = 20;
 const EVERY_MS = 3_600_000;
 

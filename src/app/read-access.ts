@@ -50,7 +50,7 @@ function exporterRules(config: PolicyConfig): readonly PolicyRule[] {
   ];
 }
 
-/** With these, a denial is explained by its rule, and groups and entities are shown by name. */
+/** These optional rules let sealwatch explain a denial by its policy rule, and show groups and entities by name. */
 const EXPLAINING_POLICY: readonly PolicyRule[] = [
   ...withChildNamespaces([{ path: "sys/policies/acl/*", capabilities: ["read"], isOptional: true }]),
   { path: "identity/entity/id/*", capabilities: ["read"], isOptional: true },

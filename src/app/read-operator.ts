@@ -6,7 +6,7 @@ import type { KubernetesLogin } from "../lib/kubernetes.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { systemClock } from "./system.ts";
 
-/** The advice is right without the operator too, so it hardly waits for the API server. */
+/** The timeout is short, because the advice is also correct without knowing the Kubernetes operator. */
 const TIMEOUT_MS = 1500;
 const CACHE_MS = 60_000;
 

@@ -42,7 +42,7 @@ function schedulerDeps({ store: { store }, runs, logger }: ServerContext, signal
     locks: store.locks,
     store: store.runs,
     runs: async () => {
-      // An engine that began after the server stopped would keep the process alive.
+      // Do not start the engine after the server has stopped, because the engine would keep the process alive.
       signal.throwIfAborted();
       return await runs.begin();
     },

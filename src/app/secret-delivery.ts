@@ -17,13 +17,13 @@ type Reader = { readonly key: string; report?: DeliveryReport; reading?: Promise
 
 const TOOLS = ["injector", "externalSecrets", "secretsOperator"] as const;
 
-/** A minute by default. */
+/** The time between reads, as a multiple of `exporter.readInterval`. By default, that is one minute. */
 const READ_INTERVALS = 4;
 const MAX_INTERVAL_MS = 120_000;
 
 /**
- * Polls start the reads, one at a time, and do not wait for them. Only a command, which has no later poll, waits
- * `firstWaitMs` for its first.
+ * Each poll starts a read if none is running, and does not wait for it. A terminal command has no later poll, so it
+ * waits up to `firstWaitMs` for its first read.
  */
 export function createDeliverySources(
   config: () => Config,

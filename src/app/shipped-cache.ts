@@ -1,7 +1,8 @@
-/*
- * Validating the shipped runbooks takes seconds, and gives the same result until they or the program change. So the
- * build stores the result in `dist`, and a checkout beside Node's compile cache. Whoever can write there can change the
- * program's code as well. A file that is missing, damaged or outdated only costs the time to validate again.
+/**
+ * Validating the shipped runbooks takes seconds, and gives the same result until the runbooks or the program change. So
+ * the build stores the result in `dist`, and a checkout stores it beside Node's compile cache. Anyone who can write
+ * there can change the program's code as well. If the cache file is missing, damaged or outdated, the runbooks are
+ * validated again.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, statSync, type Stats } from "node:fs";
@@ -16,11 +17,13 @@ import type { CatalogEntry, LoadedCatalog } from "../runbook/catalog/load.ts";
 
 /** None of these throws, unless `validate` does. */
 type ShippedCache = {
-  /** Undefined unless the stored result is that of today's runbooks and program. */
+  /** Undefined unless the stored result matches the current runbooks and program. */
   readonly read: () => Promise<Validated | undefined>;
-  /** The same, as the catalog of a configuration that has no runbooks of its own. */
+  /** Like `read`, but returns the catalog for a configuration that has no runbooks of its own. */
   readonly catalog: () => Promise<LoadedCatalog | undefined>;
-  /** Returns the valid files, and stores them if all are. An installation is written only by the build. */
+  /**
+   * Returns the valid runbooks, and stores them if all are valid. For an installed package, only the build stores them.
+   */
   readonly fill: (validate: () => Promise<LoadedCatalog>, options?: { readonly isBuild: true }) => Promise<Validated>;
 };
 
@@ -95,7 +98,7 @@ function hashOfRunbooks(folder: string): string | undefined {
   }
 }
 
-/** A `.yml` file is not read, but reported. */
+/** A `.yml` file counts too, because the loader reports it, although it does not read it. */
 function isCandidate(name: string): boolean {
   return isRunbookFile(name) || name.endsWith(".yml");
 }
@@ -109,7 +112,7 @@ function versionOfCode({ program, checkout }: CacheLocation): string | undefined
   try {
     const files = readdirSync(program, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
     const paths = [checkout.packages, ...files.map(({ parentPath, name }) => join(parentPath, name)).sort()];
-    // Unlike the time of modification, that of the last change cannot be set back.
+    // Use ctime, because mtime can be set back.
     const changes = paths.map((path) => ({ path, at: statSync(path).ctimeMs }));
     return changes.every(({ at }) => at < checkout.loadedAt) ? JSON.stringify([process.version, changes]) : undefined;
   } catch {
@@ -120,7 +123,7 @@ function versionOfCode({ program, checkout }: CacheLocation): string | undefined
 /** An entry names its includes, so that each runbook is stored once. */
 type StoredEntry = Omit<LintedRunbook, "included"> & { readonly included: readonly string[] };
 
-/** The first line of the file. It covers the second too, so a damaged file counts as an outdated one. */
+/** The first line of the cache file. The hash also covers the body, so a damaged file is treated as an outdated one. */
 function headerOf(key: string, body: Uint8Array): string {
   return `"${createHash("sha256").update(key).update(body).digest("hex")}"\n`;
 }
@@ -161,7 +164,7 @@ async function load({ file, program }: CacheLocation, key: string): Promise<Vali
   }
 }
 
-/** True if no other user can write the file who cannot write the program too. */
+/** True if every user who can write the file can also write the program. */
 function isAsSafeAs(file: Stats, program: Stats): boolean {
   const isOwned = file.uid === program.uid || file.uid === process.getuid?.();
   const allowed = program.mode & (file.gid === program.gid ? 0o022 : 0o002);

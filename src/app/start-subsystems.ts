@@ -95,7 +95,7 @@ function storeSubsystem({ config, env, logger, store, diagnosis, holder }: Subsy
       store.use(opened);
       await diagnosis.memory.recall();
     },
-    // The check writes, because a full disk or a read-only database shows only then.
+    // The check writes to the store, because only a write reveals a full disk or a read-only database.
     check: async () => {
       await store.store.holders.beat(holder, systemClock.now());
       store.keepIdentities();
@@ -154,8 +154,8 @@ const CONNECT_MS = 10_000;
 const POLL_MS = 100;
 
 /**
- * How long the bot waits for the store before it connects. Clicks are refused until the store is open, but a bot that
- * says so is better than none.
+ * How long the bot waits for the store before it connects anyway. Until the store is open, the bot refuses clicks and
+ * says why, which is better than not responding.
  */
 const STORE_WAIT_MS = 5000;
 
