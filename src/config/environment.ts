@@ -35,7 +35,9 @@ type FromEnvironment = Pick<ClusterConfig, "namespace" | "token" | "tls">;
 
 export const IMPLICIT_CLUSTER = "default";
 
-/** Without a configuration, a report may call the cluster by its own name, but the store knows it as `default`. */
+/**
+ * Without a configuration file, a report may use the server's own cluster name, but the store always uses `default`.
+ */
 export function storedName({ isImplicit }: Pick<Config, "isImplicit">, cluster: string): string {
   return isImplicit === true ? IMPLICIT_CLUSTER : cluster;
 }
@@ -59,8 +61,8 @@ export function addressVariable(env: Environment): string | undefined {
 }
 
 /**
- * Without a token in the variables, takes the one that `vault login` or `bao login` saved. NEVER for a configuration
- * file: its people could then act with that token.
+ * If no variable has a token, uses the token that `vault login` or `bao login` saved. NEVER use this with a
+ * configuration file: the people listed in the file could then act with that token.
  */
 export async function withSavedToken(
   filled: CompletedConfig,

@@ -48,7 +48,7 @@ export const Postgres = z.strictObject({
 });
 export type Postgres = z.infer<typeof Postgres>;
 
-/** The minimum also catches `6m`, meant as months. */
+/** The minimum of one day also catches `6m` written for six months, which would mean six minutes. */
 export const RunAge = Duration.refine((ms) => ms >= 86_400_000, "at least 1d is wanted; write days, as in 180d");
 
 /** Holds runs, alerts and messages: a SQLite file for one instance, or PostgreSQL for several. */
