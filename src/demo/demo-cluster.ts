@@ -11,7 +11,7 @@ import { createLogFiles, logFilesIn, logServerEvent, simulateSecretAccess, type 
 /** The cluster's name, which approvers type. */
 export const CLUSTER = "prod";
 
-/** Always simulated, for the faults that need a KMS or a load. */
+/** The second cluster is always simulated. It is for the faults that need a KMS or client load. */
 export const SECOND_CLUSTER = "payments";
 
 /** A simulated or real cluster, with the faults that the demo can inject. */
@@ -30,14 +30,14 @@ export type DemoCluster = AsyncDisposable & {
   readonly kill: (node: string) => Promise<void>;
   /** The node comes back sealed; an empty one joins the cluster. Throws if it exits at startup. */
   readonly start: (node: string) => Promise<void>;
-  /** Removes or restores the file, without which the node exits at its next start. */
+  /** Removes or restores the node's TLS key file. Without that file, the node exits at its next start. */
   readonly setTlsKey: (node: string, exists: boolean) => Promise<void>;
   readonly secret: SecretAccess;
   /** Installs the newer version, which runs from the node's next start. */
   readonly install: (node: string) => void;
   readonly newVersion: string;
   readonly freeze: (node: string, isFrozen: boolean) => void;
-  /** From the other nodes; sealwatch still reaches it. */
+  /** Cuts the node off from the other nodes, or reconnects it. sealwatch can still reach the node. */
   readonly cutOff: (node: string, isCut: boolean) => void;
   /** Kills the node and deletes its data. */
   readonly destroy: (node: string) => Promise<void>;

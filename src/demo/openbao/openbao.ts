@@ -39,7 +39,7 @@ export type OpenBaoOptions = {
   readonly namePrefix?: string;
   /** Initialize, unseal, and wait until every node is a voter and one is the leader. Default true. */
   readonly initialize?: boolean;
-  /** As a server is when nothing else is configured: no telemetry, no audit device, and a made-up cluster name. */
+  /** Uses the server's defaults: no telemetry, no audit device, and a generated cluster name. */
   readonly bare?: boolean;
   /** Default `sandbox`. */
   readonly clusterName?: string;
@@ -62,7 +62,9 @@ export type OpenBaoOptions = {
   readonly audit?: readonly AuditDevice[];
   /** HCL at the end of every node's configuration, for instance `raw_storage_endpoint = true`. */
   readonly extraConfig?: string;
-  /** The nodes also listen as pods do, and advertise that address. `node.address` stays, like a port-forward. */
+  /**
+   * The nodes also listen on pod-like addresses, and advertise those. `node.address` still works, like a port-forward.
+   */
   readonly podNetwork?: PodNetwork;
 };
 

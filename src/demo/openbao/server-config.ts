@@ -17,9 +17,9 @@ export type ServerConfig = {
   /** The `seal` stanza, empty for Shamir. */
   readonly sealStanza: string;
   readonly isNonVoter?: boolean;
-  /** Replaces raft. */
+  /** A `storage` stanza to use instead of raft. */
   readonly storageStanza?: string | undefined;
-  /** Only OpenBao reads them from its configuration. */
+  /** Only OpenBao reads audit devices from its configuration file. */
   readonly audit: readonly AuditDevice[];
   readonly product: ServerProduct;
   readonly openMetrics: boolean;

@@ -32,8 +32,8 @@ type NodeOptions = {
 const LOG_TAIL_LINES = 15;
 
 /**
- * A node that is still joining accepts the shares and unseals later. Given them again too soon, it unseals twice and
- * then never steps down.
+ * A node that is still joining accepts the key shares and unseals later. If it gets the shares again too soon, it
+ * unseals twice and then never steps down.
  */
 const RESUBMIT_SHARES_MS = 10_000;
 
@@ -41,7 +41,7 @@ export function configFile(directory: string): string {
   return join(directory, "server.hcl");
 }
 
-/** The node is not started yet. */
+/** Creates the node without starting it. */
 export function createServerNode(parts: NodeOptions): OpenBaoNode {
   const { name, address, clusterAddress, directory, link } = parts;
   const life = createLifecycle(parts);
@@ -86,7 +86,7 @@ function createLifecycle(parts: NodeOptions): Lifecycle {
   const start = async (): Promise<void> => {
     if (current() !== undefined) throw refused(`start ${name}`, "it is running already", "kill it first");
     const args = ["server", `-config=${configFile(directory)}`];
-    // sys/host-info would list the mounts of process 1, which are others in a mount namespace.
+    // By default `sys/host-info` lists the mounts of process 1, which differ from the server's in a mount namespace.
     const env = { HOST_PROC_MOUNTINFO: "/proc/self/mountinfo" };
     const started = await startOwnedProcess({
       name,

@@ -18,7 +18,7 @@ export type NodesPlan = {
   readonly authority: CertificateAuthority | undefined;
   readonly sealStanza: string;
   readonly storageStanza?: string | undefined;
-  /** They always join by themselves. */
+  /** The permanent non-voters. They always join by themselves, whatever `retryJoin` says. */
   readonly nonVoters?: readonly string[];
   readonly product: ServerConfig["product"];
   readonly audit: ServerConfig["audit"];
@@ -146,7 +146,7 @@ async function writeConfigs(plan: NodesPlan, layouts: readonly NodeLayout[]): Pr
       peers,
       isNonVoter,
     };
-    // It may hold the token of a transit seal.
+    // The file may hold the token of a transit seal.
     await writeFile(configFile(directory), renderServerConfig(config), { mode: 0o600 });
   }
 }
