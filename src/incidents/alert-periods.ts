@@ -4,7 +4,9 @@ import { isAcuteAlert } from "../diagnosis/evaluation/acute.ts";
 import type { AlertGroup } from "../runs/runner/ports.ts";
 import { endOf, type RecordedAlert } from "./history.ts";
 
-/** The stored alerts by cluster. The store has only a group's last occurrences, so the history copies them. */
+/**
+ * The stored alerts by cluster. The store keeps only the last occurrences of each group, so the history copies them.
+ */
 export function alertPeriods(groups: readonly AlertGroup[]): ReadonlyMap<string | undefined, readonly RecordedAlert[]> {
   const periods = groups.flatMap((group) =>
     [...(group.earlier ?? []), group].flatMap((occurrence) =>
@@ -30,8 +32,8 @@ export function alertPeriods(groups: readonly AlertGroup[]): ReadonlyMap<string 
 }
 
 /**
- * Gives one period for an alert that was reported twice, as by sealwatch and by Alertmanager. Only the store says what
- * still fires: an alert that it has forgotten ends at its last report.
+ * Merges an alert that was reported twice, such as by sealwatch and by Alertmanager, into one period. Only the alert
+ * store knows what still fires, so a recorded alert that is no longer in the store ends at its last report.
  */
 export function mergeAlertPeriods(
   recorded: readonly RecordedAlert[],

@@ -20,7 +20,7 @@ export type ClusterReaderOptions = {
 /** A cluster's conditions over all time, and its incidents, oldest first. */
 export type ClusterIncidents = {
   readonly conditions: readonly ConditionPeriod[];
-  /** The last poll, if the cluster is not watched any more. */
+  /** The time of the last poll, if the cluster is not watched any more. */
   readonly watchedUntil: Timestamp | undefined;
   readonly incidents: readonly Incident[];
   readonly withoutLogs: readonly Incident[];
@@ -32,7 +32,7 @@ type CachedHistory = Pick<History, "problems" | "alerts"> & {
   readonly conditions: readonly ConditionPeriod[];
 };
 
-/** `key` stands for the runs and the stored alerts. */
+/** `key` changes when the cluster's runs or stored alerts change. */
 type CachedIncidents = ClusterIncidents & {
   readonly history: CachedHistory;
   readonly key: string;
@@ -40,13 +40,16 @@ type CachedIncidents = ClusterIncidents & {
   readonly expiresAt: Timestamp;
 };
 
-/** For each cluster. An older run belongs to no incident. */
+/** The number of runs that are read for each cluster. Older runs belong to no incident. */
 const MAX_RUNS = 1000;
 
-/** The key does not show that an old run was pruned. */
+/** Cached incidents expire after this time, because the cache key does not change when an old run is pruned. */
 const MAX_AGE_MS = 10 * 60_000;
 
-/** Derives a cluster's incidents again only if its history, runs or alerts have changed, or if time has changed them. */
+/**
+ * Caches a cluster's incidents until its history, runs or alerts change, or until the passing of time changes the
+ * result.
+ */
 export class ClusterReader {
   readonly #options: ClusterReaderOptions;
   readonly #histories = new Map<string, CachedHistory>();
@@ -66,7 +69,7 @@ export class ClusterReader {
   async incidents(cluster: string, alerts: readonly RecordedAlert[] = []): Promise<ClusterIncidents> {
     const { store, clock } = this.#options;
     const history = await this.#history(cluster);
-    // A finished run does not change, so the newest run and the open ones stand for all.
+    // A finished run does not change, so the cache key needs only the newest run and the open runs.
     const newest = await store.runs.list({ cluster, limit: 1 });
     const key = JSON.stringify([newest, await store.runs.list({ cluster, open: true, limit: MAX_RUNS }), alerts]);
     const cached = this.#incidents.get(cluster);
@@ -78,13 +81,13 @@ export class ClusterReader {
     return derived;
   }
 
-  /** Forgets the other clusters: a link can name any, and a reload can remove one. */
+  /** Drops all other clusters from the caches. A link can name any cluster, and a reload can remove one. */
   keepOnly(clusters: readonly string[]): void {
     for (const cache of [this.#histories, this.#incidents])
       for (const cluster of cache.keys()) if (!clusters.includes(cluster)) cache.delete(cluster);
   }
 
-  /** The result expires at the first future time that the derivation has asked about. */
+  /** The result expires at the earliest future time that the derivation passed to `hasPassed`. */
   async #derive(
     cluster: string,
     history: CachedHistory,
@@ -114,8 +117,8 @@ export class ClusterReader {
   }
 
   /**
-   * Lets scrapes through first: SQLite is synchronous, so many clusters would be read without a pause. Callers that
-   * arrive during that pause share the read.
+   * Yields to the event loop before it reads, so that scrapes are served: SQLite is synchronous, and reading many
+   * clusters would otherwise block them. Callers that arrive during that pause share the read.
    */
   async #history(cluster: string): Promise<CachedHistory> {
     const due =
@@ -150,7 +153,10 @@ export class ClusterReader {
     return runs;
   }
 
-  /** The summary shows a dry run only once it has reached its end. */
+  /**
+   * False for drills and dry runs. A run's summary reveals a dry run only after it has ended, so the first event is
+   * read.
+   */
   async #isReal({ id, summary: { drill, state } }: ListedRun): Promise<boolean> {
     if (drill || state === "planned") return false;
     if (state !== "resolved" && !this.#dryRuns.has(id))

@@ -7,7 +7,7 @@ export function watchedUntil(seenAt: Timestamp, now: Timestamp): Timestamp | und
   return now - seenAt > MAX_POLL_GAP_MS + STORE_EVERY_MS ? seenAt : undefined;
 }
 
-/** The recorded conditions over all time. What was not watched is Unknown. */
+/** Fills the gaps between the recorded conditions with Unknown, so that the result covers all time. */
 export function completeConditions({ conditions, seenAt }: History, now: Timestamp): readonly ConditionPeriod[] {
   const starts: ConditionPeriod[] = [{ from: 0, condition: "Unknown" }];
   const begin = (period: ConditionPeriod): void => {
@@ -16,13 +16,16 @@ export function completeConditions({ conditions, seenAt }: History, now: Timesta
   };
   for (const { from, to = watchedUntil(seenAt, now), condition } of conditions) {
     begin({ from, condition });
-    // A single poll counts too.
+    // A condition that only one poll saw lasts 1 ms, so that it is not dropped.
     if (to !== undefined) begin({ from: Math.max(to, from + 1), condition: "Unknown" });
   }
   return starts.map((period, index) => ({ ...period, to: starts[index + 1]?.from }));
 }
 
-/** The conditions must be in order and must not overlap, here and below. */
+/**
+ * The conditions within the period, clipped to it. This function and the ones below need conditions that are in order
+ * and do not overlap.
+ */
 export function conditionsDuring(conditions: readonly ConditionPeriod[], period: Period): readonly ConditionPeriod[] {
   return conditions
     .slice(indexAt(conditions, period.from), indexAt(conditions, endOf(period)) + 1)
@@ -34,7 +37,7 @@ export function conditionsDuring(conditions: readonly ConditionPeriod[], period:
     }));
 }
 
-/** The first time from then on at which the cluster was diagnosed as up. */
+/** The first time at or after `since` at which the cluster was Healthy or Degraded; Infinity if there is none. */
 export function firstSeenUp(conditions: readonly ConditionPeriod[], since: Timestamp): Timestamp {
   const up = conditions
     .slice(indexAt(conditions, since))
@@ -42,7 +45,9 @@ export function firstSeenUp(conditions: readonly ConditionPeriod[], since: Times
   return Math.max(since, up?.from ?? Infinity);
 }
 
-/** The first period that has not ended by then. A binary search, because each incident looks up its own. */
+/**
+ * The index of the first period that has not ended by `at`. It is a binary search, because it runs for every incident.
+ */
 function indexAt(periods: readonly Period[], at: Timestamp): number {
   let [low, high] = [0, periods.length];
   while (low < high) {

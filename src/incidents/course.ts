@@ -6,10 +6,10 @@ import type { ConditionPeriod, Course, Incident, NodeCourse, NodePeriod, Period,
 import { formatTotal } from "./listing.ts";
 
 type CourseSources = {
-  /** The cluster's, over all time. */
+  /** The cluster's conditions over all time. */
   readonly conditions: readonly ConditionPeriod[];
   readonly states: EventLog["states"];
-  /** The last poll, if the cluster is not watched any more. */
+  /** The time of the last poll, if the cluster is not watched any more. */
   readonly watchedUntil: Timestamp | undefined;
   readonly timeline: readonly TimelineEntry[];
   readonly now: Timestamp;
@@ -20,7 +20,7 @@ const MIN_MARGIN_MS = 20_000;
 /** A change this long before an incident may have caused it. */
 export const JUST_BEFORE_MS = 120_000;
 
-/** It has no nodes for a time before their states were recorded. */
+/** The result has no nodes if the incident is older than the recorded node states. */
 export function courseOf(incident: Incident, sources: CourseSources): Course {
   const range = rangeOf(incident, sources);
   const nodes = sources.states
@@ -34,7 +34,7 @@ function isNamed({ problems }: Incident, name: string): boolean {
   return problems.some(({ node }) => node === name);
 }
 
-/** The incident with a margin, the changes just before it, and what its runs did just after it. */
+/** The time range to show: the incident, the changes just before it, what its runs did just after it, and a margin. */
 function rangeOf({ startedAt, endedAt }: Incident, { timeline, now }: CourseSources): Pick<Course, "from" | "to"> {
   const end = endedAt ?? now;
   const near = timeline
@@ -45,7 +45,7 @@ function rangeOf({ startedAt, endedAt }: Incident, { timeline, now }: CourseSour
   return { from: from - margin, to: Math.max(startedAt + 1, Math.min(now, to + margin)) };
 }
 
-/** Without a gap: what was not recorded is unknown. */
+/** A node's states over the whole range. Any time without a record gets the state `unknown`. */
 function periodsOf(
   changes: EventLog["states"][number]["changes"],
   range: Pick<Course, "from" | "to">,
@@ -63,7 +63,7 @@ function periodsOf(
     .filter(({ from, to }) => from < to);
 }
 
-/** In the words of `status`. */
+/** The same labels that `sealwatch status` uses. */
 export const NODE_STATE_LABELS: Readonly<Record<NodePeriod["state"], string>> = {
   active: "active",
   standby: "standby",

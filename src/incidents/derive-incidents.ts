@@ -11,7 +11,8 @@ import type { Incident, Period, ProblemPeriod } from "./incident.ts";
 /** A cluster's incidents, oldest first, with their log text. Each problem, alert and run is in at most one. */
 export function deriveIncidents(cluster: string, record: ClusterRecord, hasPassed: HasPassed): readonly Incident[] {
   const spans = findSpans(record, hasPassed);
-  // A warning just before, or the upgrade during which a node died.
+  // A period also belongs to an incident that begins during it, within `leadMs` of its start. Examples are a warning
+  // just before the incident, and an upgrade run during which a node died.
   const spanOf = (period: Period, leadMs: number): Span | undefined =>
     spanAt(spans, period.from) ??
     spans.find(({ from }) => from > period.from && from <= Math.min(endOf(period), period.from + leadMs));

@@ -7,27 +7,36 @@ import { firstSeenUp } from "./conditions.ts";
 import { DAY_MS, endOf, type History, type RecordedAlert, type RecordedProblem } from "./history.ts";
 import type { Period } from "./incident.ts";
 
-/** A sign that comes sooner after the last one belongs to the same incident. */
+/**
+ * A sign is an acute problem, an acute alert, an outage or a related run. A sign that begins within this time after the
+ * previous one has ended belongs to the same incident.
+ */
 export const QUIET_MS = 5 * 60_000;
 
 /** A cluster's history with complete conditions, and its runs, oldest first, without drills and dry runs. */
 export type ClusterRecord = Omit<History, "seenAt"> & { readonly runs: readonly ListedRun[] };
 
-/** Whether that time has come. A derivation reads the clock only through this, so its caller knows how long it holds. */
+/**
+ * Whether the time `at` has come. The derivation reads the clock only through this function, so the caller can tell how
+ * long the result stays valid.
+ */
 export type HasPassed = (at: Timestamp) => boolean;
 
-/** The time of a sign, or of several that belong together. */
+/** The period of one sign, or of several signs that belong to the same incident. */
 export type Span = {
   readonly from: Timestamp;
-  /** Infinity while it lasts. */
+  /** Infinity while the span lasts. */
   readonly to: Timestamp;
-  /** Until when a new sign joins it. */
+  /** A new sign that begins by this time joins the span. */
   readonly joinsUntil: Timestamp;
-  /** It is an incident by itself. */
+  /** The span is enough to count as an incident without any other sign. */
   readonly isConfirmed: boolean;
 };
 
-/** People decide on a seal and its reopening, whatever the diagnosis says. Clients may be locked out until the run ends. */
+/**
+ * An emergency seal and its reopening are an incident whatever the diagnosis says, because people decide on them.
+ * Clients may be locked out until the run ends.
+ */
 const SEAL = "emergency-seal";
 
 /** The times of a cluster's incidents, oldest first. */
@@ -47,12 +56,17 @@ export function spanAt(spans: readonly Span[], at: Timestamp): Span | undefined 
   return spans.findLast(({ from, to }) => from <= at && at <= to + QUIET_MS);
 }
 
-/** What people have lived with for a day does not swallow the next outage. */
+/**
+ * By default a span accepts new signs only during its first day, so that an old problem does not absorb the next
+ * outage.
+ */
 function toSpan(from: Timestamp, to: Timestamp, joinsForMs = DAY_MS): Span {
   return { from, to, joinsUntil: Math.min(to + QUIET_MS, from + joinsForMs), isConfirmed: true };
 }
 
-/** An outage may pass through several problems, none of which lasts. */
+/**
+ * An outage counts by its own duration, because it may pass through several problems that are each too short to count.
+ */
 function outageSpan(down: Period, hasPassed: HasPassed): Span {
   return { ...toSpan(down.from, endOf(down), Infinity), isConfirmed: isLasting(down, hasPassed) };
 }
@@ -62,13 +76,16 @@ export function isLasting({ from, to }: Period, hasPassed: HasPassed): boolean {
 }
 
 function problemSpan(problem: RecordedProblem): Span {
-  // One slow request a minute earlier is not the start of an outage.
+  // An unconfirmed problem accepts no later sign: one slow request a minute earlier is not the start of an outage.
   if (!problem.isConfirmed)
     return { from: problem.from, to: endOf(problem), joinsUntil: endOf(problem), isConfirmed: false };
   return toSpan(problem.from, endOf(problem), problem.lead === "down" ? Infinity : DAY_MS);
 }
 
-/** Alertmanager sends no end for an alert that it has silenced or inhibited, but it repeats one that still fires. */
+/**
+ * Alertmanager sends no resolution for a silenced or inhibited alert, but it repeats an alert that still fires. So an
+ * alert that was not repeated for two days ends at its last report.
+ */
 function alertSpan(
   { name, from, to, reportedAt }: RecordedAlert,
   { conditions }: ClusterRecord,
@@ -78,7 +95,10 @@ function alertSpan(
   return toSpan(from, isDiagnosedAlert(name) ? Math.min(end, firstSeenUp(conditions, from)) : end);
 }
 
-/** A run that nobody ends does not keep an observed incident open. Where nothing acute was observed, it may be the only sign. */
+/**
+ * A run that is left open does not keep an observed incident open. If nothing acute was observed, the run may be the
+ * only sign of an incident.
+ */
 function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
   const { runbook, startedAt, finishedAt = Infinity } = run.summary;
   if (runbook === SEAL || runbook === REOPEN_RUNBOOK) return sealSpan(run, record);
@@ -94,14 +114,17 @@ function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefin
   return isAcuteRunbook(runbook) ? toSpan(startedAt, to) : undefined;
 }
 
-/** A later reopening replaces a run that was left open. */
+/** If a run was left open, its span ends when a later reopening run starts. */
 function sealSpan({ summary: { runbook, startedAt, finishedAt = Infinity } }: ListedRun, record: ClusterRecord): Span {
   const from = (runbook === REOPEN_RUNBOOK ? sealBefore(startedAt, record) : undefined) ?? startedAt;
   const next = record.runs.find(({ summary }) => summary.runbook === REOPEN_RUNBOOK && summary.startedAt > startedAt);
   return toSpan(from, Math.min(finishedAt, next?.summary.startedAt ?? Infinity), startedAt - from + DAY_MS);
 }
 
-/** When the seal that is being reopened began. No server may have watched meanwhile. */
+/**
+ * The start of the emergency seal that is being reopened at `at`. It is found from the runs, because no sealwatch
+ * server may have watched the cluster in between.
+ */
 function sealBefore(at: Timestamp, { runs, conditions }: ClusterRecord): Timestamp | undefined {
   const last = runs
     .map(({ summary }) => summary)

@@ -37,10 +37,13 @@ export function causeOf({ cause, to }: RecordedProblem): LogText | undefined {
   return cause === undefined || to === undefined ? cause : pastQuote(cause);
 }
 
-/** Every election passes through these. */
+/** These problems appear briefly during every election. */
 const ELECTION_PROBLEMS: ReadonlySet<string> = new Set(["no-leader", "hanging-takeover"]);
 
-/** The one that lasts, or else the longest. A brief one counts only if it was more than an election. */
+/**
+ * The ongoing outage, or else the longest. A brief outage counts only if it had a problem other than those of an
+ * election.
+ */
 function worstOutage({ conditions, problems }: ClusterRecord, hasPassed: HasPassed): Period | undefined {
   const faults = problems.filter(({ name }) => isOutageProblem(name) && !ELECTION_PROBLEMS.has(name));
   const outages = conditions.filter(
@@ -57,7 +60,10 @@ function outageProblem(problems: readonly RecordedProblem[], outage: Period): Re
   );
 }
 
-/** What is wrong now, or once all has ended, what hurt most. Of equals it takes the first. */
+/**
+ * Prefers a problem that `status` showed first, then one that is still open, then one that affects clients. If problems
+ * rank equally, the first is chosen.
+ */
 function worstProblem(problems: readonly RecordedProblem[]): RecordedProblem | undefined {
   return best(problems, (each) => [
     each.isConfirmed && each.lead !== undefined,
@@ -70,8 +76,9 @@ function worstProblem(problems: readonly RecordedProblem[]): RecordedProblem | u
 }
 
 /**
- * The problem whose cause explains the worst one: during an outage any that fell into it, and otherwise itself or the
- * one that its node had just before. The cause of another fault in the same incident explains nothing (P20).
+ * The problem whose cause explains the worst problem. During an outage, that can be any problem that overlaps the
+ * outage. Otherwise it is the worst problem itself, or an overlapping problem of the same node. The cause of another
+ * fault in the same incident explains nothing (P20).
  */
 function explanationOf(
   worst: RecordedProblem,
@@ -107,7 +114,7 @@ function describeState(
   return `${cluster} ${last === conditions.at(-1) ? "is" : "was last seen"} ${state}`;
 }
 
-/** For the place behind the cluster's name. */
+/** Turns a sentence into a clause that can follow the cluster's name, without repeating that name. */
 function asClause(sentence: string, cluster: string): string {
   const short = [" ", ",", "."].reduce(
     (text, next) => text.replace(` of ${cluster}${next}`, next).replace(` (${cluster})${next}`, next),
@@ -124,12 +131,12 @@ function titleWithoutProblem(cluster: string, own: ClusterRecord): string {
   return run === undefined ? `${cluster} was Down.` : `The runbook ${run.summary.runbook} was started on ${cluster}.`;
 }
 
-/** Also if one begins where the other ends. */
+/** Periods also overlap if one begins exactly when the other ends. */
 function overlaps(left: Period, right: Period): boolean {
   return left.from <= endOf(right) && right.from <= endOf(left);
 }
 
-/** The first with the highest scores, of which an earlier one outweighs all later ones. */
+/** The first item with the highest scores. Scores are compared in order, so a later score only breaks a tie. */
 function best<T>(items: readonly T[], score: (item: T) => readonly (number | boolean)[]): T | undefined {
   return items.toSorted((left, right) => {
     const ofLeft = score(left);

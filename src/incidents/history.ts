@@ -25,15 +25,15 @@ const RecordedProblem = z.object({
   mount: z.string().optional(),
   says: z.string(),
   isCritical: z.boolean(),
-  /** It has outlasted an election or a quick restart. */
+  /** The problem has lasted longer than an election or a quick restart. */
   isConfirmed: z.boolean(),
-  /** The last poll could not check it, so it may have ended. */
+  /** The last poll could not check the problem, so it may have ended. */
   isUnchecked: z.boolean().optional(),
-  /** At some time `status` led with it, while the cluster was up or while it was Down. */
+  /** Set if `status` ever showed this problem first. The value says whether the cluster was up or Down then. */
   lead: z.enum(["up", "down"]).optional(),
-  /** Log text. */
+  /** The log text that shows the cause. */
   cause: z.string().optional(),
-  /** What the diagnosis made of `cause`, in fixed words such as "a full disk". */
+  /** The diagnosis' interpretation of `cause`, as a fixed phrase such as "a full disk". */
   reason: z.string().optional(),
 });
 
@@ -55,7 +55,7 @@ const RecordedEvent = z.object({
   kind: z.enum(["restart", "leader", "version", "log", "write"]),
   text: z.string(),
   node: z.string().optional(),
-  /** The same for an event that is seen again in other words. */
+  /** Identifies the event, so that it is recognised when it is seen again with a different text. */
   key: z.string().optional(),
 });
 
@@ -87,7 +87,7 @@ const RecordedStates = z.object({
   changes: z.array(z.object({ at: z.number(), state: z.enum(NODE_STATES).catch("unknown") })).readonly(),
 });
 
-/** With the leader and the nodes as they were last seen, to find the next change. */
+/** A cluster's events. The last seen leader and nodes are stored with them, so that the next change can be detected. */
 const EventLog = z.object({
   events: z.array(RecordedEvent).readonly().default([]),
   leader: z.string().optional(),
@@ -104,7 +104,10 @@ export type EventLog = Readonly<z.infer<typeof EventLog>>;
 /** What the diagnosis and Alertmanager have said of one cluster, oldest first. `seenAt` is its last poll, or 0. */
 export type History = Readonly<z.infer<typeof Periods>> & { readonly seenAt: Timestamp };
 
-/** After a longer time between two polls, the cluster was not watched. sealwatch polls by itself after 85 s. */
+/**
+ * If two polls are further apart than this, the cluster counts as not watched in between. Without scrapes, sealwatch
+ * polls by itself after 85 s.
+ */
 export const MAX_POLL_GAP_MS = 100_000;
 
 /** While nothing changes, `seenAt` is stored this often. */
@@ -155,7 +158,7 @@ export async function readEventLog(records: Pick<RecordStore, "get">, cluster: s
   return parseOrEmpty(EventLog, await records.get(`history-events:${cluster}`));
 }
 
-/** The time of a corrupt record counts as not watched. */
+/** A corrupt record is read as empty, so the time that it covered counts as not watched. */
 function parseOrEmpty<T>(schema: z.ZodType<T>, text = "{}"): T {
   try {
     return schema.parse(JSON.parse(text));

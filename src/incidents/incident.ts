@@ -3,17 +3,23 @@ import type { NodeState } from "../diagnosis/observation/node-state.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { ListedRun } from "../runs/runner/ports.ts";
 
-/** One cluster's problems, alerts and runs, from the first sign until its acute signs have ended. Never stored. */
+/**
+ * One cluster's problems, alerts and runs, from the first sign of trouble until the acute ones have ended. Incidents
+ * are derived, and never stored.
+ */
 export type Incident = {
-  /** The cluster and the first sign, such as `prod-20270101T184005Z`. It still finds the incident if that grows. */
+  /**
+   * The cluster and the start time, such as `prod-20270101T184005Z`. An id still finds its incident after the incident
+   * has grown.
+   */
   readonly id: string;
   readonly cluster: string;
   readonly startedAt: Timestamp;
   /** When its last problem, alert or run ended. Undefined while it is `open`. */
   readonly endedAt: Timestamp | undefined;
   /**
-   * - `monitoring`: all has ended, but a new sign would still belong to it.
-   * - `unconfirmed`: it is over, but the cluster was not seen up afterwards.
+   * `monitoring` means that everything has ended, but a new problem would still join this incident. `unconfirmed` means
+   * that the incident is over, but the cluster was not seen up afterwards.
    */
   readonly state: "open" | "monitoring" | "resolved" | "unconfirmed";
   /** Its worst state and what caused that, in one sentence without log text or a person's name. */
@@ -22,9 +28,9 @@ export type Incident = {
   readonly worst: Condition;
   /** The evidence from Vault's logs for what the title says. */
   readonly cause: LogText | undefined;
-  /** What the diagnosis made of `cause`, in one sentence without log text. */
+  /** The diagnosis' interpretation of `cause`, in one sentence without log text. */
   readonly diagnosis?: string | undefined;
-  /** Oldest first, as are the other lists. They cover the incident without a gap: unwatched time is Unknown. */
+  /** Oldest first, like the other lists. The conditions cover the whole incident, and time without polls is Unknown. */
   readonly conditions: readonly ConditionPeriod[];
   readonly problems: readonly ProblemPeriod[];
   readonly alerts: readonly AlertPeriod[];
@@ -41,12 +47,12 @@ export type ProblemPeriod = Period & {
   readonly node?: string | undefined;
   readonly mount?: string | undefined;
   readonly isCritical: boolean;
-  /** The last poll could not check it, so it may have ended. */
+  /** The last poll could not check the problem, so it may have ended. */
   readonly isUnchecked?: boolean | undefined;
-  /** As the diagnosis said it then. */
+  /** The problem's sentence, as the diagnosis worded it at the time. */
   readonly says: string;
   readonly cause?: LogText | undefined;
-  /** What the diagnosis made of `cause`, in fixed words such as "a full disk". */
+  /** The diagnosis' interpretation of `cause`, as a fixed phrase such as "a full disk". */
   readonly reason?: string | undefined;
   /** False for a warning that only lasted at the same time. */
   readonly isRelated: boolean;
@@ -68,7 +74,7 @@ export type Course = {
   readonly nodes: readonly NodeCourse[];
 };
 
-/** Its texts are untrusted. */
+/** The period in which an alert fired. Its texts are untrusted. */
 export type AlertPeriod = Period & {
   readonly name: string;
   readonly node?: string | undefined;
@@ -110,7 +116,7 @@ export type IncidentDetails = Incident & {
   readonly course: Course;
   /** Oldest first. */
   readonly notes: readonly IncidentNote[];
-  /** Oldest first. It begins with what happened shortly before the first sign. */
+  /** Oldest first. The timeline begins with what happened shortly before the incident. */
   readonly timeline: readonly TimelineEntry[];
 };
 
@@ -121,7 +127,7 @@ export type Audience = { readonly withLogs: boolean };
 export type Incidents = {
   /** Newest first. */
   readonly list: (filter: Audience & { readonly cluster?: string | undefined }) => Promise<readonly Incident[]>;
-  /** By its own id, or by the id of one of its runs. */
+  /** Finds an incident by its own id, or by the id of one of its runs. */
   readonly get: (id: string, audience: Audience) => Promise<IncidentDetails | undefined>;
   /** The recorded conditions since that time, without a gap. */
   readonly conditions: (cluster: string, since: Timestamp) => Promise<readonly ConditionPeriod[]>;

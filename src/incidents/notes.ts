@@ -35,7 +35,7 @@ export async function storeNote(
   await records.put(`${PREFIX}${cluster}:${note.at}:${id}`, JSON.stringify(stored));
 }
 
-/** `incidents` are all of its cluster, so that each note belongs to only one. */
+/** `incidents` must be all incidents of the cluster, so that each note is assigned to only one. */
 export async function readNotes(
   records: Pick<RecordStore, "list">,
   incident: Incident,
@@ -58,14 +58,17 @@ export async function pruneNotes(
   return due.length;
 }
 
-/** Two incidents can overlap, and one can split. The note stays with the one that began closest to its own. */
+/**
+ * Incidents can overlap or split after a note was written. The note goes to the incident whose start is closest to the
+ * start that the note stored.
+ */
 function incidentOf({ from, to }: StoredNote, incidents: readonly Incident[]): Incident | undefined {
   return incidents
     .filter(({ startedAt, endedAt = Infinity }) => startedAt <= to + QUIET_MS && endedAt >= from - QUIET_MS)
     .toSorted((left, right) => Math.abs(left.startedAt - from) - Math.abs(right.startedAt - from))[0];
 }
 
-/** By key. A corrupt record is left out, so that it hides no other note. */
+/** The notes by their record key. A corrupt record is skipped, so that the other notes are still shown. */
 async function listNotes(records: Pick<RecordStore, "list">, prefix: string): Promise<ReadonlyMap<string, StoredNote>> {
   return new Map(
     [...(await records.list(prefix))].flatMap(([key, text]) => {

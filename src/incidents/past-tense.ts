@@ -20,7 +20,7 @@ const PAST: ReadonlyMap<string, string> = new Map(
   ),
 );
 
-/** These were about the future. Word by word, they would say that it has happened. */
+/** Phrases about the future. Converting them word by word would claim that the event has happened. */
 const FORECASTS = [
   ["takes it down", "would have taken it down"],
   ["expires soon", "was about to expire"],
@@ -29,7 +29,9 @@ const FORECASTS = [
   ["fail now or within", "failed, or were to fail within"],
 ] as const;
 
-/** After these, the word is an infinitive or a noun: "cannot ask", "the writes", "each time". */
+/**
+ * The word after one of these is an infinitive or a noun, and keeps its form: "cannot ask", "the writes", "each time".
+ */
 const BEFORE_NO_VERB: ReadonlySet<string> = new Set(["to", "would", "not", "can", "cannot", "may", "the", "each"]);
 
 type DescribedProblem = Pick<ProblemPeriod, "says" | "to" | "isUnchecked" | "reason">;
@@ -45,12 +47,15 @@ export function describeWithReason(problem: DescribedProblem): string {
   return problem.reason === undefined ? sentence : `${sentence.replace(/\.$/u, "")} because of ${problem.reason}.`;
 }
 
-/** For a quote whose failure has ended. Only a caption with "since" says that the failure goes on. */
+/**
+ * Puts the caption of a log quote into the past tense after its failure has ended. Only a caption with "since" needs
+ * that, because only such a caption says that the failure continues.
+ */
 export function pastQuote(text: LogText): LogText {
   return text.replace(/^((?:[^`:]|`[^`]*`)*?) since (?=\d)/u, (_all, head: string) => `${pastTense(head)} from `);
 }
 
-/** What is in backticks stays as it is. */
+/** Text in backticks is not changed. */
 function pastTense(text: string): string {
   let previous = "";
   return FORECASTS.reduce((rest, [present, past]) => rest.replace(present, past), text).replaceAll(

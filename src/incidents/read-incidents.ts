@@ -16,7 +16,7 @@ import { buildTimeline } from "./timeline.ts";
 type IncidentsOptions = ClusterReaderOptions & {
   /** The names of the clusters that `list` covers. */
   readonly clusters: () => readonly string[];
-  /** No audience gets log text. */
+  /** If true, log text is hidden from every audience. */
   readonly hidesLogs?: boolean;
 };
 
@@ -73,7 +73,7 @@ export function createNoteWriter(
 
 type FoundIncident = Found & { readonly incident: Incident };
 
-/** By its own id, or by the id of one of its runs. */
+/** Finds an incident by its own id, or by the id of one of its runs. */
 async function findIncident(
   { store, clock }: ClusterReaderOptions,
   id: string,

@@ -12,7 +12,10 @@ import { writtenNotes } from "../runs/screen/catch-up.ts";
 import type { AnyRun } from "../runs/screen/remarks.ts";
 import type { IncidentNote, TimelineEntry } from "./incident.ts";
 
-/** An event with the step that it is about, or else the one that began last. `title` is as people saw it then. */
+/**
+ * An event with the step that it is about, or else with the step that began last. `title` is the step's title as people
+ * saw it at the time.
+ */
 type EventAtStep = {
   readonly event: RunEvent;
   readonly step: Step | undefined;
@@ -31,7 +34,10 @@ function withSteps(run: AnyRun, events: readonly RunEvent[]): readonly EventAtSt
   });
 }
 
-/** A recovery withdraws a task whose effect its own reading sees first. That task was done. */
+/**
+ * Counts a withdrawn task as done if the next reading reports its effect. A recovery withdraws a task when that reading
+ * sees the effect before the task has ended.
+ */
 export function withSeenEffects(events: readonly RunEvent[]): readonly RunEvent[] {
   return events.map((event, index) => {
     if (event.type !== "StepSkipped" || event.withdrawn !== true) return event;
@@ -56,7 +62,7 @@ export function noteEntry({ at, by, text }: IncidentNote): TimelineEntry {
   return { at, kind: "note", by, text: toSentence(`${by} noted${because(text)}`) };
 }
 
-/** They quote titles and people, but no result or error: those may have log text. */
+/** The entries quote titles and people's words, but no result or error, because those may contain log text. */
 function entriesOf(run: AnyRun, events: readonly RunEvent[]): readonly TimelineEntry[] {
   return withSteps(run, withSeenEffects(events)).flatMap(({ event, step, title }, index) => {
     // TypeScript cannot see that the describer and the event have the same type.
@@ -173,7 +179,9 @@ function describeSkip({ by, text, withdrawn }: EventOf<"StepSkipped">, { step, t
     : ["decision", `${by.name} skipped ${title}${because(reason)}`];
 }
 
-/** Events store it only behind the person's name: "skipped by alice: no time". */
+/**
+ * Extracts the reason that a person typed. Events store it only after the person's name: "skipped by alice: no time".
+ */
 function typedReason(text: string, name: string): string {
   return text.split(`${name}: `).slice(1).join(`${name}: `);
 }

@@ -65,7 +65,8 @@ function ended(incident: Incident, time: FormatTime, now: Timestamp): Update {
 function pastImpact({ conditions, problems, runs }: Incident, end: Timestamp): readonly string[] {
   const outages = conditions.filter(({ condition }) => condition === "Down");
   const hasGap = conditions.some(({ condition }) => condition === "Unknown");
-  // A reopening keeps clients out of a cluster that is up.
+  // The duration is only a minimum after a gap in the polls, or after a reopening, which keeps clients out of a cluster
+  // that is up.
   const isMinimum = hasGap || runs.some(({ summary }) => summary.runbook === REOPEN_RUNBOOK);
   if (outages.length > 0)
     return [`Vault was unavailable for ${isMinimum ? "at least" : "about"} ${formatTotal(outages, end)}.`];
@@ -85,7 +86,7 @@ function isClusterSeal({ name, node }: ProblemPeriod): boolean {
   return name === SEALED_ON_PURPOSE && node === undefined;
 }
 
-/** A reopening lets clients in only at its end, and no diagnosis sees the firewall. */
+/** A reopening run lets clients in only at its end, and the diagnosis cannot see the firewall that keeps them out. */
 function mayBlockClients({ runs }: Incident): boolean {
   const last = runs.findLast(({ summary }) => summary.runbook === REOPEN_RUNBOOK);
   return last !== undefined && last.summary.state !== "resolved";

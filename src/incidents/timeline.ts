@@ -7,12 +7,12 @@ import { formatTotal } from "./listing.ts";
 import { describeWithReason, pastQuote } from "./past-tense.ts";
 
 type TimelineSources = {
-  /** The cluster's, over all time. */
+  /** The cluster's events over all time. */
   readonly events: readonly ClusterEvent[];
   readonly conditions: readonly ConditionPeriod[];
-  /** The entries of its runs and notes. */
+  /** The entries from the incident's runs and notes. */
   readonly ofPeople: readonly TimelineEntry[];
-  /** The end of the incident before, whose events are not this one's. */
+  /** The end of the previous incident. Events before that time do not belong to this incident. */
   readonly previousEnd: Timestamp;
 };
 

@@ -13,7 +13,7 @@ const MAX_FINDINGS = 5;
 
 export function causeSection({ incident, runs, withLogs }: CauseFacts): readonly string[] {
   const related = (incident?.problems ?? []).filter(({ isRelated }) => isRelated);
-  // The sentence of a seal is an order, which no longer holds.
+  // The sentence of an intentional seal is an instruction that no longer applies, so it is replaced.
   const problems = related.map((each) =>
     each.name === SEALED_ON_PURPOSE ? "The seal was intentional." : describeWithReason(each),
   );
@@ -34,7 +34,10 @@ export function causeSection({ incident, runs, withLogs }: CauseFacts): readonly
   ];
 }
 
-/** Writes are left out: most are harmless, and the audit log's evidence names one that is not. */
+/**
+ * The restarts, leader changes and version changes just before the incident. Writes are left out: most are harmless,
+ * and the evidence from the audit log already names a harmful one.
+ */
 function changesBefore(incident: IncidentDetails | undefined): readonly string[] {
   const { timeline = [], startedAt = 0 } = incident ?? {};
   return timeline
@@ -45,7 +48,10 @@ function changesBefore(incident: IncidentDetails | undefined): readonly string[]
     .map(({ text }) => text);
 }
 
-/** A run's first verdict. Where nothing was diagnosed, the state in which it found the cluster will do. */
+/**
+ * A run's first verdict. With `takesState`, a run without a verdict gives the degraded state in which it found the
+ * cluster.
+ */
 function runFinding(run: AnyRun, takesState: boolean): readonly string[] {
   const ended = run.steps.filter(({ status }) => status === "done" || status === "unexpected");
   const step =

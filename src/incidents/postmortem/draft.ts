@@ -31,7 +31,7 @@ type VerifiedRun = RunRecord & { readonly head: string; readonly firstBreak: num
 type PostmortemFacts = PostmortemSubject &
   Audience & {
     readonly runs: readonly VerifiedRun[];
-    /** From the beginning until now. */
+    /** The cluster's conditions from the subject's start until now. */
     readonly conditions: readonly ConditionPeriod[];
     readonly impact: Impact;
     readonly now: Timestamp;
@@ -44,7 +44,10 @@ export function subjectOf(source: IncidentDetails | AnyRun): PostmortemSubject {
   return { cluster, from, to, title: `${source.runbook.title} on ${cluster}` };
 }
 
-/** A counter needs a scrape on each side. Two incidents are further apart than this. */
+/**
+ * The margin around an incident, because a counter's increase needs a scrape before and after it. Two incidents are
+ * always further apart than this.
+ */
 const SCRAPE_MS = 60_000;
 
 export function windowOf({ from, to = Infinity, incident }: PostmortemSubject, now: Timestamp): Window {
@@ -220,7 +223,10 @@ function chartSection({ runs, impact }: PostmortemFacts): readonly string[] {
   ];
 }
 
-/** The last message of an earlier or unresolved run has orders for a state that has passed. */
+/**
+ * Only the last run's final message is quoted, and only if that run is resolved. Other final messages have instructions
+ * for a state that has passed.
+ */
 function runSection({ run, head }: VerifiedRun, day: Timestamp, isLast: boolean): readonly string[] {
   const isResolved = run.status === "finished" && run.result === "resolved";
   const state = run.status === "open" ? "still open" : `${shownState(run)} at ${clock(run.finishedAt, day)}`;

@@ -19,7 +19,7 @@ type FollowUpSources = {
   readonly cluster: string;
   /** Oldest first. */
   readonly runs: readonly RunRecord[];
-  /** From the beginning until now. */
+  /** The cluster's conditions from the subject's start until now. */
   readonly conditions: readonly ConditionPeriod[];
   readonly now: Timestamp;
 };
@@ -28,7 +28,7 @@ type Milestone = {
   readonly at: Timestamp;
   readonly name: string;
   readonly input?: Values | undefined;
-  /** It may have happened. That begins a follow-up, but ends none. */
+  /** The call may or may not have happened. Such a milestone can open a follow-up, but never closes one. */
   readonly isUncertain?: boolean;
 };
 
@@ -38,7 +38,7 @@ export function findFollowUps({ cluster, runs: all, conditions, now }: FollowUpS
   const runs = records.map(({ run }) => run);
   const healthy = conditions
     .filter(({ condition }) => condition === "Healthy")
-    // The record of a condition outlasts it by one poll.
+    // A recorded condition can end up to one poll later than the real one, so take an earlier time.
     .map(({ from, to = now }) => ({ name: "healthy", at: Math.max(from, to - MAX_POLL_GAP_MS - STORE_EVERY_MS) }));
   const milestones: readonly Milestone[] = [...healthy, ...records.flatMap(milestonesOf)].toSorted(
     (left, right) => left.at - right.at,
@@ -56,7 +56,7 @@ export function findFollowUps({ cluster, runs: all, conditions, now }: FollowUpS
   return [...unfinished, ...due, ...new Set(runs.flatMap((run, index) => omittedSteps(run, runs.slice(index + 1))))];
 }
 
-/** While a reopening kept clients out, which no condition shows. */
+/** The period in which a reopening run kept clients out. The cluster's conditions do not show that. */
 export function findLockout(runs: readonly RunRecord[]): Period | undefined {
   const marks = runs.flatMap(milestonesOf).filter(({ name }) => name === CLIENTS_OUT || name === CLIENTS_IN);
   const [first, last] = [marks.find(({ name }) => name === CLIENTS_OUT), marks.at(-1)];
@@ -89,7 +89,7 @@ function namesOf(run: AnyRun, path: string, result: Values): readonly string[] {
     `${runbookAt(run, path).id}/${step.id}`,
     remedyAt(run, path),
     call?.kind === "check" ? milestoneOfReading(call.name, result) : call?.name,
-    // The task of the part manual-snapshot, under any prefix.
+    // This is the task of the runbook part `manual-snapshot`, whose step id can have any prefix.
     step.id.endsWith("saved_by_hand") ? "snapshot-by-hand" : undefined,
   ].filter((name) => name !== undefined);
 }
@@ -116,10 +116,14 @@ function wasOmitted(run: AnyRun, { status, by }: StepRecord): boolean {
   return status === "failed" || (status === "skipped" && by !== undefined);
 }
 
-/** The calls that only suit the state in which they were planned. */
+/** The actions that make sense only in the state for which they were planned. */
 const SITUATIONAL = /^(?:kubernetes\.|vault\.(?:seal-|step-down|raft-|rate-limit-|audit-|snapshot-))/u;
 
-/** A skip with a label is an answer. What a watch or a recovery is about, the diagnosis reports. */
+/**
+ * Whether a skipped or failed step is still worth doing. Skipping a task that has its own skip label is a valid answer.
+ * Tasks with a watch or a remedy, and the steps of acute runbooks, are left out because the diagnosis reports what they
+ * are about.
+ */
 function staysUseful(step: Step | undefined, runbook: string): boolean {
   if (step === undefined || isAcuteRunbook(runbook)) return false;
   if (FOLLOW_UP_RULES.some(({ after, until }) => [...after, ...until].includes(`${runbook}/${step.id}`))) return false;

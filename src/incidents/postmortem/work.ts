@@ -4,7 +4,7 @@ import { bulletList, clock } from "./text.ts";
 
 type Work = Pick<TimelineEntry, "at" | "text">;
 
-/** The runs' tasks and calls that were carried out, and what sealwatch saw people do to the nodes without one. */
+/** The tasks and calls that the runs carried out, and what sealwatch saw people do to the nodes outside of a run. */
 export function workSection(
   timeline: readonly TimelineEntry[],
   { from, to = Infinity, incident }: Period & { readonly incident?: IncidentDetails },
@@ -19,7 +19,10 @@ export function workSection(
   return lines.length === 0 ? [] : [bulletList(lines)];
 }
 
-/** A problem also ends when its node is removed or fails in another way, so the node must have come back. */
+/**
+ * The faults that were repaired. A problem also ends when its node is removed or fails in another way, so a repair
+ * counts only if the node came back.
+ */
 function repairs({ problems, course }: IncidentDetails): readonly Work[] {
   const repaired = problems.flatMap(({ name, node, reason, to }) => {
     if (reason === undefined || to === undefined) return [];

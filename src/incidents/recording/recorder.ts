@@ -42,12 +42,15 @@ type Recorded = {
 const RETENTION_MS = 90 * DAY_MS;
 const LOCK_MS = 15_000;
 
-/** For each cluster, while the store fails. The newest are kept. */
+/** The number of samples that are kept for each cluster while the store fails. The oldest are dropped. */
 const MAX_PENDING = 240;
 
 const MAX_OPEN_RUNS = 1000;
 
-/** Writes the clusters' histories. One replica writes; the others keep their last samples, so a takeover loses none. */
+/**
+ * Writes the clusters' histories. Only one replica writes. The others keep their last samples, so that no sample is
+ * lost when one of them takes over.
+ */
 export class HistoryRecorder {
   readonly #options: RecorderOptions;
   readonly #pending = new Map<string, readonly Sample[]>();
@@ -97,7 +100,7 @@ export class HistoryRecorder {
     return this.#lock !== undefined;
   }
 
-  /** False if the samples can wait. */
+  /** Returns false without writing if the samples are not due yet. */
   async #write(
     cluster: string,
     samples: readonly Sample[],
@@ -142,7 +145,7 @@ export class HistoryRecorder {
   }
 }
 
-/** Turning a long history into text is most of the cost of a write, so an unchanged one keeps its text. */
+/** Serialising a long history is most of the cost of a write, so an unchanged history reuses its JSON text. */
 function updateRecords(
   cluster: string,
   before: Recorded,

@@ -21,15 +21,15 @@ export type Sample = {
   /** The problems that could not be ruled out. */
   readonly unknown: readonly string[];
   readonly leader: string | undefined;
-  /** Those that respond, or are known to be stopped. */
+  /** The nodes that respond, or are known to be stopped. */
   readonly nodes: readonly RecordedNode[];
-  /** Of all nodes, by name. */
+  /** The state of every node, by node name. */
   readonly states: ReadonlyMap<string, NodePeriod["state"]>;
   /** Log lines and recent writes. */
   readonly evidence: readonly RecordedEvent[];
 };
 
-/** Any other line is an observation, and only in the timeline. */
+/** The kinds of log line that can be a problem's cause. Any other line appears only in the timeline. */
 const CAUSAL: ReadonlySet<Relevance> = new Set(["client", "exit", "shared", "known"]);
 
 const MAX_WRITES = 15;
@@ -41,7 +41,7 @@ export function toSample(evaluation: Evaluation): Sample {
   return {
     at,
     condition: view.condition,
-    // Of what follows from an outage, only the nodes' states add anything.
+    // While the cluster is Down, a consequence of the outage is recorded only if it concerns one node.
     problems: [...problems, ...consequences.filter(({ node }) => node !== undefined || view.condition !== "Down")]
       .filter(({ traits }) => traits?.impact !== "advisory")
       .map((found) => ({ ...toProblem(found, evaluation), ...(found === lead && asLead(view)) }))
@@ -63,7 +63,7 @@ function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem
     node,
     mount,
     runbook,
-    // Its own sentence may name a person, except where the audit log has reworded it.
+    // Prefer the general sentence, because the specific one may name a person, unless the audit log has reworded it.
     says: (found.isConfirmed ? found : (found.general ?? found)).says,
     isAcute: isAcuteProblem(found, evaluation),
     isCritical: severity === "critical",
@@ -71,7 +71,7 @@ function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem
   };
 }
 
-/** The lines on the next step's nodes, and why any other node has exited. */
+/** The log lines about the nodes of the next step, and the lines that say why any other node has exited. */
 function mainQuotes({ next, logQuotes = [] }: ClusterStatusView): readonly LogQuote[] {
   return [...new Set([...(next?.logQuotes ?? []), ...logQuotes.filter(({ relevance }) => relevance === "exit")])];
 }
@@ -81,7 +81,10 @@ function asLead(view: ClusterStatusView): Pick<RecordedProblem, "lead" | "cause"
   return { lead: view.condition === "Down" ? "down" : "up", cause: quotes.map(withoutHint).join(" ") || undefined };
 }
 
-/** Only a standing error or the message of an exit explains a node. A problem of the whole cluster takes any node's. */
+/**
+ * Adds the cause from the logs. Only a standing error or an exit message explains a node's problem. A problem of the
+ * whole cluster can take its cause from any node.
+ */
 function withReason(problem: RecordedProblem, { logs }: Evaluation): RecordedProblem {
   const { node, name, lead } = problem;
   if (logs === undefined || !mayBeCausedByError(name) || (node === undefined && lead === undefined)) return problem;
@@ -130,7 +133,10 @@ function nodesOf(evaluation: Evaluation): readonly RecordedNode[] {
     }));
 }
 
-/** The main lines, and the first one on each failing client. Its write is an event anyway. */
+/**
+ * The main log lines, and the first line about each failing client. The write behind a client's failure is recorded
+ * separately, by `writeEvents`.
+ */
 function logEvents(view: ClusterStatusView, problemSince: Timestamp | undefined): readonly RecordedEvent[] {
   const ofNodes = mainQuotes(view)
     .filter(({ relevance }) => relevance !== "client")
@@ -146,7 +152,10 @@ function logEvents(view: ClusterStatusView, problemSince: Timestamp | undefined)
   }));
 }
 
-/** A read is listed for its security event, such as the use of a root token. The first of each caller is enough. */
+/**
+ * A read is listed only because of its security event, such as the use of a root token. So one read for each caller and
+ * event is enough.
+ */
 function writeEvents({ audit, at: now }: ClusterStatusView): readonly RecordedEvent[] {
   return (audit?.changes ?? [])
     .filter(({ at, isPinned }, index) => now - at < LEAD_TIME_MS && (index < MAX_WRITES || isPinned))

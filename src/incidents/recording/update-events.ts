@@ -3,10 +3,16 @@ import { LEAD_TIME_MS, type EventLog, type RecordedEvent, type RecordedNode } fr
 import type { Sample } from "./sample.ts";
 import { pruneStates } from "./update-states.ts";
 
-/** A node's log, its metrics and our first contact date one start differently. */
+/**
+ * Start times this close are the same start. A node's log, its metrics and our first contact each give a different
+ * time.
+ */
 const SAME_START_MS = 10_000;
 
-/** For each kind, so that a flood of writes pushes out no restart, and a busy hour no earlier incident. */
+/**
+ * Both limits apply to each kind of event. So a flood of writes does not evict a restart, and a busy hour does not
+ * evict the events of an earlier incident.
+ */
 const MAX_EVENTS = 300;
 const MAX_PER_LEAD_TIME = 40;
 

@@ -3,15 +3,22 @@ import { endOf, MAX_POLL_GAP_MS, type History, type RecordedProblem } from "../h
 import type { ConditionPeriod, Period } from "../incident.ts";
 import type { Sample } from "./sample.ts";
 
-/** A problem that is gone after a longer time without a poll ends where it was last seen. */
+/**
+ * If a problem is gone after a gap between polls that is longer than this, it ends at the time when it was last seen.
+ */
 const MAX_UNSEEN_MS = 15 * 60_000;
 
-/** At first the evidence still improves, as when a hashed error is recovered. Later lines are about the repair. */
+/**
+ * A problem's cause may be replaced during this time, because the evidence still improves, as when a hashed error is
+ * recovered. Later log lines are about the repair.
+ */
 const CAUSE_SETTLES_MS = 120_000;
 
 const MAX_CONDITIONS = 1000;
 
-/** For the acute ones and the others each, so that a flapping warning pushes out no outage. */
+/**
+ * The limit applies separately to acute entries and to the others, so that a flapping warning does not evict an outage.
+ */
 const MAX_SIGNS = 400;
 
 /** Adds a sample that is newer than the history. */
@@ -32,7 +39,7 @@ function updateConditions(
   const isWatched = at - seenAt <= MAX_POLL_GAP_MS;
   if (isWatched && last?.condition === condition) return conditions;
   if (last === undefined) return [{ from: at, condition }];
-  // Clients have failed for a while before that is certain.
+  // Date Degraded from the start of the problem, because clients fail for a while before the diagnosis is certain.
   const onsets = problems
     .filter(({ isAcute }) => isAcute)
     .map(({ from }) => Math.max(from, last.from, at - MAX_UNSEEN_MS));
@@ -76,7 +83,7 @@ function merge(known: RecordedProblem, found: RecordedProblem, at: Timestamp): R
   };
 }
 
-/** A cause that the diagnosis has explained replaces one that it has not, and never the other way round. */
+/** A cause with a `reason` replaces a cause without one, and never the other way round. */
 function betterCause(
   known: RecordedProblem,
   found: RecordedProblem,
@@ -88,7 +95,7 @@ function betterCause(
   return { cause, reason };
 }
 
-/** Drops what ended before that time, and the oldest of a list that is full. */
+/** Drops what ended before `before`, and the oldest entries of a list that exceeds its limit. */
 export function pruneHistory({ conditions, problems, alerts, seenAt }: History, before: Timestamp): History {
   return {
     conditions: conditions.filter((each) => endOf(each) >= before).slice(-MAX_CONDITIONS),

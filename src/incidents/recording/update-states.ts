@@ -5,11 +5,14 @@ import type { Sample } from "./sample.ts";
 type States = EventLog["states"];
 type Change = States[number]["changes"][number];
 
-/** For each node. The time before its oldest change is unknown. */
+/** The number of state changes that are kept for each node. Before the oldest kept change, the state is unknown. */
 const MAX_CHANGES = 300;
 const MAX_NODES = 100;
 
-/** Adds the changes since the poll at `seenAt`. A node that this poll lacks, and any time without polls, is unknown. */
+/**
+ * Adds the state changes since the poll at `seenAt`. A node's state is `unknown` if this poll lacks the node, and
+ * during any gap between polls.
+ */
 export function updateStates(states: States, sample: Sample, seenAt: Timestamp): States {
   const { at } = sample;
   const gap: readonly Change[] = at - seenAt > MAX_POLL_GAP_MS ? [{ at: seenAt + 1, state: "unknown" }] : [];
