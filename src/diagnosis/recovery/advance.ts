@@ -5,7 +5,9 @@ import { hasEffect, isReplaced, memberNames, remainingNodes } from "./effects.ts
 import { isDown, namesOf, unsealedVoters, type RecoveryState } from "./state.ts";
 import { fixesCause, isQuestion, type RecoveryStep, type StepKind } from "./step.ts";
 
-/** How a step ended. `yes` is also a task that was done, and `skipped` one that timed out or that people gave up. */
+/**
+ * How a step ended. `yes` also stands for a completed task, and `skipped` for a task that timed out or was given up.
+ */
 export const OUTCOMES = ["yes", "no", "skipped", "withdrawn"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
@@ -17,7 +19,7 @@ type Ended = {
 type ErrorVerdict = History["errors"][number]["verdict"];
 type Update = (ended: Ended) => Partial<History>;
 
-/** Records how the pending step ended, and makes the next one pending. */
+/** Records how the pending step ended, and makes the next step pending. */
 export function advanceRecovery(
   state: RecoveryState,
   intent: Intent,
@@ -34,7 +36,7 @@ function recordOutcome(state: RecoveryState, history: History, outcome: Outcome)
   const { pending: step } = history;
   if (step === undefined) return history;
   const isDone = outcome === "yes" || hasEffect(state, step);
-  // Whoever fixes a node may restart it, which is no relapse.
+  // Whoever fixes a node may restart it. That must not look like a relapse of an earlier start or unseal.
   const isOwnWork = ({ node, hasFailed }: History["attempts"][number]): boolean =>
     step.kind === "fix" && step.nodes.includes(node) && !hasFailed;
   const attempts = history.attempts.filter((attempt) => !isOwnWork(attempt));
@@ -46,13 +48,19 @@ function recordOutcome(state: RecoveryState, history: History, outcome: Outcome)
   return { ...tried, suspected, isUnverified: isDone, ...update?.({ state, history: tried, step }) };
 }
 
-/** A node may log a fixed error until its restart. If it still does after the next step, the fix has failed. */
+/**
+ * Whether this step tests people's claim that an error is fixed. A node may keep logging a fixed error until it
+ * restarts. If the node still logs the error after the next step, the fix has failed.
+ */
 function isTestedBy(step: RecoveryStep, { node, verdict }: History["errors"][number]): boolean {
   const isClaim = verdict === "fixed" || verdict === "reconfigured";
   return isClaim && !isQuestion(step) && (step.nodes.length === 0 || step.nodes.includes(node));
 }
 
-/** It holds for every node that reports the same cause by now. But only those that people saw are restarted. */
+/**
+ * Applies the verdict to every node that now reports the same cause. Only the nodes that the step named become
+ * `reconfigured`, so that no node is restarted that people did not see.
+ */
 function withVerdict({ state, history, step }: Ended, verdict: ErrorVerdict): History["errors"] {
   const cause = state.nodes.find(({ name }) => name === step.nodes[0])?.error?.cause;
   const added = state.nodes.flatMap(({ name: node, error }) => {
@@ -63,7 +71,7 @@ function withVerdict({ state, history, step }: Ended, verdict: ErrorVerdict): Hi
   return [...history.errors.filter(({ node }) => added.every((each) => each.node !== node)), ...added];
 }
 
-/** What has failed before the fix deserves another try. */
+/** Steps that failed before the fix may be tried again. */
 function confirmFix(ended: Ended, verdict: "fixed" | "reconfigured" = "fixed"): Partial<History> {
   const { history, step } = ended;
   if (!fixesCause(step)) return { attempts: withoutWaits(history) };
@@ -92,7 +100,7 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   fix: confirmFix,
   stop: ({ history: { peers } }) => ({ peers: peers && { ...peers, decision: undefined } }),
   "test-kms": () => ({ kms: "works" }),
-  // What failed without the KMS deserves another try.
+  // Steps that failed while the KMS was unavailable may be tried again.
   "fix-kms": ({ state }) => ({ kms: "restored", attempts: [], gone: [], starting: namesOf(state.nodes) }),
   "ask-lost": giveUpData,
   "ask-rejoin": () => ({ wantsRejoin: true }),
@@ -177,12 +185,12 @@ function withAttempt({ state, history, step }: Ended, hasFailed: boolean): Histo
   return [...history.attempts, ...nodes.map((node) => ({ kind: step.kind, node, hasFailed }))];
 }
 
-/** After a change, what was waited for in vain may happen. */
+/** Forgets the waits that timed out, because waiting may succeed after a change. */
 function withoutWaits({ attempts }: Pick<History, "attempts">): History["attempts"] {
   return attempts.filter(({ kind }) => kind !== "wait");
 }
 
-/** A new process needs its own unseal, whatever became of the last one's. */
+/** A new process needs its own unseal, so a start or restart forgets the successful unseal of the previous process. */
 function succeed(ended: Ended): Partial<History> {
   const { history, step } = ended;
   const isOutdated = ({ kind, node, hasFailed }: History["attempts"][number]): boolean =>
@@ -194,7 +202,7 @@ function succeed(ended: Ended): Partial<History> {
   };
 }
 
-/** The KMS may be the reason, even if it worked before. */
+/** Records a failed step. The KMS test is forgotten, because the KMS may be the reason even if it worked before. */
 function fail(ended: Ended): Partial<History> {
   const { state, step } = ended;
   return {

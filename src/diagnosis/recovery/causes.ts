@@ -1,11 +1,16 @@
-/* What people must fix before a step can help. A log decides only that, and on which node: never a command (P18). */
+/*
+ * Finds the causes that people must fix before a step can help. A node's log decides only whether a fix is needed, and
+ * on which node. Log text never chooses a command.
+ */
 import type { RecoveryContext } from "./context.ts";
 import { isNewProcess } from "./effects.ts";
 import { needsAgain, type History } from "./history.ts";
 import { isDown, type RecoveryNode, type ReportedError } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
-/** The steps that leave a node's configuration, disk and services as they are, and so meet its error again. */
+/**
+ * The steps that change nothing about a node's configuration, disk or services, and so would run into its error again.
+ */
 const MECHANICAL: ReadonlySet<StepKind> = new Set(["wait", "fix", "start", "unseal", "restart", "ask-continue"]);
 
 function verdictOn(
@@ -15,13 +20,19 @@ function verdictOn(
   return errors.find(({ node, since }) => node === name && since === error?.since)?.verdict;
 }
 
-/** The node's standing error, until people have answered it. One about the KMS may be from before they restored that. */
+/**
+ * The node's standing error, until people have given a verdict on it. An error about the KMS is ignored once people
+ * have restored the KMS, because the error may be older than that.
+ */
 export function openError({ history }: RecoveryContext, node: RecoveryNode): ReportedError | undefined {
   const isOutdated = node.error?.isOfKms === true && history.kms === "restored";
   return isOutdated || verdictOn(history, node) !== undefined ? undefined : node.error;
 }
 
-/** The fix that comes before `step`, which is the member's own. Old data and a foreign node have their own advice. */
+/**
+ * The fix that must come before `step`, the usual step for this member. Nodes with old data and nodes of another
+ * cluster have their own advice.
+ */
 export function fixCause(
   context: RecoveryContext,
   node: RecoveryNode,
@@ -35,7 +46,8 @@ export function fixCause(
   );
   const usual = undone?.kind ?? step?.kind;
   if (usual === undefined || !MECHANICAL.has(usual)) return undefined;
-  // SAFETY: a node that times out may still vote and have the key, so its restart is never promised without the checks.
+  // SAFETY: a node that times out may still vote and hold the key, so people are never promised its restart before the
+  // checks for a restart have passed.
   const following = node.state === "hanging" ? "fix" : usual;
   const nodes = [node.name];
   return (
@@ -44,7 +56,10 @@ export function fixCause(
   );
 }
 
-/** Has people fix the error of the first suspect that reports one, on all that share it. `step` comes after that. */
+/**
+ * A step to fix the error of the first suspect that reports one, on all suspects with the same cause. `step` follows
+ * that fix.
+ */
 export function fixError(
   context: RecoveryContext,
   step: RecoveryStep,
@@ -61,7 +76,10 @@ export function fixError(
     : { kind: "fix", nodes, subject: "error", problem: step.problem, following: step.kind, errorSince };
 }
 
-/** A server reads most of its configuration only at startup. One node at a time, and never against a prohibition. */
+/**
+ * Restarts a reconfigured node, because a server reads most of its configuration only at startup. Restarts one node at
+ * a time, and never against a prohibition.
+ */
 export function applyConfiguration(context: RecoveryContext): RecoveryStep | undefined {
   const { members, history, untouchable, leader } = context;
   const isReconfigured = (name: string): boolean =>
@@ -80,7 +98,10 @@ export function withSameCause({ nodes }: RecoveryContext, names: readonly string
   return names.filter((name) => causeOf(name) === causeOf(names[0]));
 }
 
-/** Whether a node that has no key in its memory reports a reason other than its KMS, and nobody has doubted that. */
+/**
+ * Whether a node without a key in memory reports a cause other than its KMS, and nobody has called that error
+ * unrelated.
+ */
 export function failsElsewhere({ nodes, history }: RecoveryContext, name: string): boolean {
   const node = nodes.find((each) => each.name === name);
   if (node?.error === undefined || node.error.isOfKms || verdictOn(history, node) === "unrelated") return false;

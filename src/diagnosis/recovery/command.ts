@@ -11,7 +11,7 @@ type StepCommand = { readonly where: string; readonly command: string };
 
 const NONE: StepCommand = { where: "", command: "" };
 
-/** The command of a step, or of the one that follows its fix. */
+/** The command of a step. If the step fixes a cause, this is the command of the step that follows the fix. */
 export function commandOf(evaluation: Evaluation, step: DescribedStep): StepCommand {
   const { setup = {}, site } = evaluation;
   const { nodes, version } = step;
@@ -26,18 +26,18 @@ export function commandOf(evaluation: Evaluation, step: DescribedStep): StepComm
   return { where: introduce(name, inPods ? [] : nodes, site), command };
 }
 
-/** Kubernetes starts a pod by itself, so a command only helps to find out why it has not. */
+/** Kubernetes starts a pod by itself, so the command only helps to find out why the pod has not started. */
 function podStartCommand(namespace: string, step: DescribedStep): StepCommand {
   return fixesCause(step) ? NONE : { where: "Run:", command: `kubectl get pods -n ${namespace} -o wide` };
 }
 
-/** A certificate or proxy that keeps sealwatch out needs no command on the node, and a quoted log need not be read. */
+/** No command is needed if a certificate or proxy only keeps sealwatch out, or to read a log that is already quoted. */
 function isNeedless({ nodes: views, logs }: Evaluation, name: NodeCommand, nodes: readonly string[]): boolean {
   const keepsUsOut = nodes.every((node) => viewOf(views, node)?.contact === "refuses-us");
   return keepsUsOut || (name === "log" && isLogQuoted(logs, nodes));
 }
 
-/** A team's command that names its node reaches it from anywhere. */
+/** The text before a command. A team's command that contains the node's name can be run from any machine. */
 function introduce(name: NodeCommand, hosts: readonly string[], site: Evaluation["site"]): string {
   if (name === "unseal" || name === "migrate")
     return `Each key holder${site?.keyHolders ? ` (${site.keyHolders.join(", ")})` : ""} runs, in their own terminal:`;

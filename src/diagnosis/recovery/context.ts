@@ -2,7 +2,7 @@ import { tally } from "../observation/topology.ts";
 import { refreshHistory, without, type History, type Intent } from "./history.ts";
 import { isMissing, namesOf, type RecoveryNode, type RecoveryState } from "./state.ts";
 
-/** A cluster's state, corrected by what only the history knows. */
+/** A cluster's state, corrected by what only the recovery's history knows. */
 export type RecoveryContext = RecoveryState & {
   readonly intent: Intent;
   readonly history: History;
@@ -11,9 +11,12 @@ export type RecoveryContext = RecoveryState & {
   readonly untouchable: readonly string[];
   /** How many voters a leader needs. */
   readonly needed: number;
-  /** The voters that are not missing are too few for a leader. */
+  /** Too few voters are left to elect a leader, once the missing ones are subtracted. */
   readonly isQuorumLost: boolean;
-  /** The quorum counts as lost only because the election has failed. A removal that nobody saw looks like that. */
+  /**
+   * The quorum counts as lost only because the election has failed. That happens if a voter was removed from raft
+   * without sealwatch seeing it.
+   */
   readonly isDeadlocked: boolean;
 };
 
@@ -57,7 +60,10 @@ function withRole(node: RecoveryNode, { excluded, peers }: History): RecoveryNod
   return peers?.stage === "started" && peers.survivors.includes(node.name) ? { ...node, role: "voter" } : node;
 }
 
-/** The node that people came for changes no step unless it is suspected, or each entrance would begin with another. */
+/**
+ * The node that the run was started for goes first only if people suspect that it is lost. Otherwise the first step
+ * would depend on which runbook or alert led to the recovery.
+ */
 function rankOf({ name, role }: RecoveryNode, intent: Intent): number {
   return name === intent.node && intent.suspects === "node" ? 0 : role === "voter" ? 1 : 2;
 }

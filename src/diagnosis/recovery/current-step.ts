@@ -12,7 +12,7 @@ import { isFinal } from "./step.ts";
 /** `run` is the open run that is at this step. */
 export type CurrentStep = DescribedStep & { readonly run: string | undefined };
 
-/** The next step for `status`, cards and pages. While a run leads the recovery, it is that run's step. */
+/** The next step for `status`, cards and pages. While a run leads the recovery, this is that run's step. */
 export function currentStep(evaluation: Evaluation): CurrentStep {
   const state = recoveryStateOf(evaluation);
   const { recovery, upgrade } = evaluation.operations ?? {};

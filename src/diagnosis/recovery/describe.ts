@@ -9,23 +9,23 @@ import { namesOf, problemOf, raftMemberOf, type RecoveryNode, type RecoveryNodeS
 import { fixesCause, type RecoveryStep } from "./step.ts";
 import { describeFollowing, errorTitle, titleOf } from "./wording.ts";
 
-/** A step in the words that every surface uses. */
+/** A step with the texts that every surface shows. */
 export type DescribedStep = RecoveryStep & {
-  /** An order or a question, without a full stop. */
+  /** An instruction or a question, without a full stop. */
   readonly title: string;
   /** What was observed. */
   readonly reason: string;
-  /** How to do it, where no command says that. Otherwise empty. */
+  /** How to do the step, if no command says that. Otherwise empty. */
   readonly advice: string;
   /** For the fix of a cause, a sentence that begins with "Only then". Otherwise empty. */
   readonly afterwards: string;
   /** The one prohibition that matters most; may be empty. */
   readonly warning: string;
-  /** The version to install before a start, because an older one must not run again. */
+  /** The version to install before a start, because an older version must not run again. */
   readonly version: string | undefined;
 };
 
-/** Each follows "is" or "are". */
+/** Each phrase follows "is" or "are". */
 const STATES: Readonly<Record<RecoveryNodeState, string>> = {
   unsealed: "unsealed",
   sealed: "sealed",
@@ -62,7 +62,10 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
   return fixesCause(step) ? describeCause(evaluation, context, step, described) : described;
 }
 
-/** The hint replaces a node's usual advice, which lists suspects. A problem of the cluster has more to say. */
+/**
+ * The hint for the logged error replaces a node's usual advice, which only lists possible causes. The advice of a
+ * problem of the cluster says more, and is kept.
+ */
 function describeCause(
   { logs, cluster }: Evaluation,
   { history }: RecoveryContext,
@@ -84,7 +87,8 @@ function describeCause(
 
 function isRequired({ layout, operations }: Evaluation, { kind }: RecoveryStep, version: string | undefined): boolean {
   const { upgrade } = operations ?? {};
-  // SAFETY: the old version may misread what the new one wrote, so a rollback installs it only on an empty node.
+  // SAFETY: the old version may misread data that the new version wrote, so a rollback installs the old version only on
+  // an empty node.
   if (upgrade?.isRollback === true) return kind === "rejoin" && version === layout?.activeVersion;
   return version === layout?.activeVersion || (upgrade?.isVersionRequired === true && version === upgrade.version);
 }
@@ -97,7 +101,7 @@ function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem |
   return evaluation.problems.find(({ name }) => name === (kind === "stay-sealed" ? SEALED_ON_PURPOSE : problem));
 }
 
-/** "vault-1, vault-2 are not listening. vault-0 is sealed." */
+/** Returns sentences such as "vault-1, vault-2 are not listening. vault-0 is sealed." */
 export function describeNodes({ leader }: RecoveryContext, nodes: readonly RecoveryNode[]): string {
   const phraseOf = ({ state, role, isHealthy }: RecoveryNode): string => {
     if (role === "non-member" && state !== "removed") return `${STATES[state]}, and outside raft`;

@@ -8,12 +8,14 @@ type NodeTest = (node: RecoveryNode, state: RecoveryState, step: RecoveryStep) =
 const isUnsealed: NodeTest = ({ state }) => state === "unsealed";
 const hasStarted: NodeTest = (node) => runsWithData(node) || (isMissing(node) && !isDown(node));
 
-/** If the log shows no start, only the end of the error does. */
+/** Whether the node has restarted. If its log shows no start time, the only evidence is that its error has ended. */
 export function isNewProcess({ startedAt = 0, error }: RecoveryNode, before: number | undefined): boolean {
   return startedAt !== before || (startedAt === 0 && error === undefined);
 }
 
-/** What each step does to its node. A start may also reveal that the node has no data. */
+/**
+ * Tests whether a node shows the effect of a step. A start also counts as done if it reveals that the node has no data.
+ */
 const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
   start: (node, state, step) => (step.subject === "quorum" ? runsWithData(node) : hasStarted(node, state, step)),
   unseal: isUnsealed,
@@ -35,7 +37,7 @@ const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
 /** Steps after which discovery may no longer list the node. */
 const HIDING: ReadonlySet<StepKind> = new Set(["stop", "stop-survivors", "remove"]);
 
-/** The step's nodes that do not show its effect. */
+/** The step's nodes that do not show the step's effect yet. */
 export function remainingNodes(state: RecoveryState, step: RecoveryStep): readonly string[] {
   return step.nodes.filter((name) => {
     const node = state.nodes.find((each) => each.name === name);
@@ -45,16 +47,17 @@ export function remainingNodes(state: RecoveryState, step: RecoveryStep): readon
 
 export function hasEffect(state: RecoveryState, step: PendingStep): boolean {
   const { kind, nodes, problem } = step;
-  // SAFETY: survivors that merely crashed are no confirmation of a loss.
+  // SAFETY: this step confirms that the other nodes are lost, so only a person can complete it. Survivors that are down
+  // may merely have crashed.
   if (kind === "stop-survivors") return false;
   if (kind === "fix" && problem !== undefined) return state.problems.every(({ name }) => name !== problem);
   if (nodes.length === 0) return (kind === "fix" || kind === "inspect") && state.leader !== undefined;
   const remaining = remainingNodes(state, step).length;
-  // The first node that starts may be enough for a quorum, and the others may never come.
+  // The first node that starts may be enough for a quorum, and the other nodes may never start.
   return remaining === 0 || (kind === "start" && remaining < nodes.length) || isReplaced(state, step);
 }
 
-/** A new machine has joined under another name. */
+/** Whether a new machine has joined under another name, in place of the step's node. */
 export function isReplaced(state: RecoveryState, { kind, nodes, members }: PendingStep): boolean {
   const listed = memberNames(state);
   return kind === "rejoin" && listed.length > members && without(nodes, listed).length > 0;

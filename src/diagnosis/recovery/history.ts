@@ -12,15 +12,18 @@ import { RecoveryStep } from "./step.ts";
 
 const Names = z.array(z.string()).readonly().default([]);
 
-/** What people want, beyond a cluster at full strength. */
+/** What people want from the recovery. The default is a cluster at full strength. */
 export const Intent = z.object({
-  /** `leader` is content with an active node. */
+  /** With `leader`, the recovery ends as soon as a node is active. */
   goal: z.enum(["full-strength", "leader"]).optional(),
-  /** The node that people came for. It goes first among the nodes of a step. */
+  /** The node that the run was started for. It is listed first among the nodes of a step. */
   node: z.string().optional(),
-  /** People came because `node`, or the quorum, may be lost for good. So they are asked that before a start. */
+  /**
+   * People suspect that `node`, or the quorum, is lost for good. They are asked about that before they are told to
+   * start a node.
+   */
   suspects: z.enum(["node", "quorum"]).optional(),
-  /** A node that other work has taken down. It stays so while there is a leader. */
+  /** A node that other work has taken down. The recovery leaves it down while there is a leader. */
   spare: z.string().optional(),
   /** The version that an upgrade or its rollback installs. */
   version: z.string().optional(),
@@ -30,21 +33,24 @@ export const Intent = z.object({
 
 export type Intent = Readonly<z.infer<typeof Intent>>;
 
-/** A step as it began: with the number of members, and those of its nodes that were configured. */
+/** A step with the state at its start: the number of members, and which of the step's nodes were configured. */
 const BegunStep = RecoveryStep.extend({ members: z.number(), configured: Names });
 
 const Attempt = z.object({
   kind: RecoveryStep.shape.kind,
-  /** Empty for the whole cluster. */
+  /** Empty for a step on the whole cluster. */
   node: z.string(),
   hasFailed: z.boolean(),
-  /** It has failed because its effect did not last, and people have not yet looked for the reason. */
+  /** The step failed because its effect did not last, and people have not yet looked for the reason. */
   isUndone: z.boolean().optional(),
 });
 
 /**
- * - `fixed` holds until the next step has shown whether that is true. So does `reconfigured`, whose step is a restart.
- * - `stays`: it is the cause, but people cannot fix it.
+ * What people have said about a node's error:
+ * - `fixed`: they have fixed it. This holds until the next step has shown whether it is true.
+ * - `reconfigured`: like `fixed`, but the next step is a restart.
+ * - `unrelated`: the error is not the cause.
+ * - `stays`: the error is the cause, but people cannot fix it.
  */
 const ErrorVerdict = z.object({
   node: z.string(),
@@ -56,7 +62,7 @@ const PeersRecovery = z.object({
   survivors: Names,
   lost: Names,
   stage: z.enum(["copied", "stopped", "started"]),
-  /** `doubted`: people may have undone it. `confirmed`: they go on although a lost node has returned. */
+  /** `doubted`: people may have undone the recovery. `confirmed`: they go on although a lost node has returned. */
   decision: z.enum(["doubted", "confirmed"]).optional(),
 });
 
@@ -66,11 +72,14 @@ const History = z.object({
   pending: BegunStep.optional(),
   /** The last step, if it had no effect. */
   failed: BegunStep.optional(),
-  /** A node's failures go once it is healthy. */
+  /** The steps that were tried. A node's failed attempts are dropped once the node is healthy. */
   attempts: z.array(Attempt).readonly().default([]),
-  /** What people have said of the errors that nodes report. A node's entry goes once it is healthy, unless it awaits a restart. */
+  /**
+   * What people have said about the errors that nodes report. A node's entry is dropped once the node is healthy,
+   * unless it awaits a restart.
+   */
   errors: z.array(ErrorVerdict).readonly().default([]),
-  /** The result of a person's own test. `restored` outranks a leader's report, which is up to a minute old. */
+  /** The result of a person's own KMS test. `restored` overrides the leader's report, which is up to a minute old. */
   kms: z.enum(["works", "fails", "restored"]).optional(),
   /** Nodes that should unseal or join by themselves in a moment. */
   starting: Names,
@@ -78,15 +87,15 @@ const History = z.object({
   returning: Names,
   /** The unsealed voters, if they should have a quorum but elect no leader, and people have found no cause. */
   deadlocked: Names,
-  /** Nodes that a person believes lost, and therefore does not start. The question about their data comes next. */
+  /** Nodes that a person believes lost, and therefore does not start. The next step asks about their data. */
   suspected: Names,
   /** Nodes whose data a person has given up. */
   gone: Names,
   /** Nodes that were removed or left out, whatever the last list of members says. */
   excluded: Names,
-  /** Nodes in whose place another one has joined. */
+  /** Nodes that another node has replaced. */
   replaced: Names,
-  /** Nodes that a person leaves as they are. */
+  /** Nodes that a person has chosen to leave as they are. */
   left: Names,
   isAbandoned: z.boolean().optional(),
   /** The last step has changed the cluster, so only a new list of members can prove it healthy. */
@@ -95,7 +104,7 @@ const History = z.object({
   needsSnapshot: z.boolean().optional(),
   /** A recovery with `peers.json`, until a survivor is active. */
   peers: PeersRecovery.optional(),
-  /** The unfinished one that `peers` corrects. It applies again if that is given up. */
+  /** The unfinished recovery that `peers` corrects. It applies again if people give up `peers`. */
   earlierPeers: PeersRecovery.optional(),
 });
 
@@ -117,7 +126,7 @@ export function parseSession(text: string): Session | undefined {
   }
 }
 
-/** What others must know of a run's history: a `peers.json` that it may have left behind. */
+/** The part of a run's history that later recoveries must know: a `peers.json` that the run may have left behind. */
 export function inheritHistory(history: History): History {
   const { peers, earlierPeers } = history.peers?.stage === "copied" ? dropPeers(history) : history;
   if (peers === undefined) return NO_HISTORY;
@@ -132,7 +141,7 @@ export function hasFailed({ attempts }: History, kind: RecoveryStep["kind"], nod
   return attempts.some((attempt) => attempt.kind === kind && attempt.node === node && attempt.hasFailed);
 }
 
-/** Whether the node is again in the state that a step of this kind ends. */
+/** Whether the node is back in the state that a step of this kind should have ended. */
 export function needsAgain(kind: RecoveryStep["kind"], node: RecoveryNode): boolean {
   if (kind === "start") return isDown(node);
   return (kind === "unseal" && node.state === "sealed") || (kind === "restart" && RESTARTED.includes(node.state));
@@ -148,7 +157,7 @@ function isSameSet(names: readonly string[], others: readonly string[]): boolean
   return names.length === others.length && without(names, others).length === 0;
 }
 
-/** Forgets what the cluster's state has disproved. */
+/** Drops the entries of the history that the cluster's state has disproved. */
 export function refreshHistory(state: RecoveryState, before: History): History {
   const history = { ...before, ...refreshPeers(state, before), ...findRelapses(state, before) };
   const { attempts } = history;
@@ -160,7 +169,7 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   return {
     ...history,
     attempts: attempts.filter((attempt) => !attempt.hasFailed || !healthy.includes(attempt.node)),
-    // With its old configuration, a node may look healthy for a moment.
+    // A reconfigured node keeps its entry, because it may look healthy for a moment with its old configuration.
     errors: history.errors.filter(({ node, verdict }) => verdict === "reconfigured" || !healthy.includes(node)),
     // An empty node is sealed for a moment while it joins, and a restart would interrupt that.
     starting: namesOf(
@@ -179,7 +188,10 @@ export function refreshHistory(state: RecoveryState, before: History): History {
   };
 }
 
-/** A step whose effect has not lasted has failed. The KMS may be the reason, even if it worked before. */
+/**
+ * Marks steps whose effect has not lasted as failed. The KMS test is forgotten, because the KMS may be the reason even
+ * if it worked before.
+ */
 function findRelapses({ nodes }: RecoveryState, { attempts }: History): Partial<History> {
   const isUndone = (attempt: History["attempts"][number]): boolean =>
     !attempt.hasFailed && nodes.some((node) => node.name === attempt.node && needsAgain(attempt.kind, node));
@@ -200,7 +212,7 @@ function refreshPeers({ leader, nodes }: RecoveryState, history: History): Parti
   const survivors = nodes.filter(({ name }) => peers.survivors.includes(name));
   const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && !isMissing(node));
   const voters = nodes.filter(({ role }) => role === "voter");
-  // A sealed survivor is unsealed first if that may give a quorum. A node that is merely unreachable may still vote.
+  // If unsealing a survivor may give a quorum, that is tried first. A node that is merely unreachable may still vote.
   const maySuffice =
     survivors.some(({ state }) => state === "sealed") &&
     (voters.filter(runsWithData).length > voters.length / 2 || nodes.some(({ state }) => state === "unreachable"));

@@ -10,10 +10,13 @@ type MemberStep = Pick<RecoveryStep, "kind" | "subject" | "errorSince">;
 const RETRY: MemberStep = { kind: "ask-continue", subject: "retry" };
 const FIX: MemberStep = { kind: "fix", subject: "health" };
 
-/** The mildest step that has not failed on this member. Undefined if it needs none, or must wait for a leader. */
+/**
+ * The least drastic step that has not failed on this member. Undefined if the member needs no step, or must wait for a
+ * leader.
+ */
 // oxlint-disable-next-line complexity -- one line a state
 export function memberStep(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
-  // Rejoining empty is safe whether or not it is a member.
+  // Rejoining with empty data is safe whether or not the node is a member.
   if (node.mayBeStale && context.membership === "assumed" && hasFailed(context.history, "fix", node.name))
     return { kind: "rejoin" };
   if (node.mayBeStale) return waitThenFix(context, node);
@@ -54,13 +57,16 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
   }
 }
 
-/** The leader has accepted the node, but its data has not arrived. Neither key shares nor a restart can replace that. */
+/**
+ * The leader has accepted the node, but the leader's data has not arrived there. Neither key shares nor a restart can
+ * help then.
+ */
 function isHalfJoined(context: RecoveryContext, node: RecoveryNode): boolean {
   const isClosed = node.state === "sealed" || node.state === "hanging";
   return isClosed && isDispensable(context, node) && hasFailed(context.history, "rejoin", node.name);
 }
 
-/** No write depends on a node without a vote, so it can start afresh. */
+/** No write depends on a non-voter, so it can rejoin with empty data. */
 function isDispensable({ leader, membership }: RecoveryContext, { role }: RecoveryNode): boolean {
   return role === "non-voter" && leader !== undefined && membership === "current";
 }
@@ -75,7 +81,10 @@ function isStarting({ history, seal, isOnKubernetes }: RecoveryContext, node: Re
   return isOnItsWay && history.starting.includes(node.name);
 }
 
-/** Autopilot still reports a node as lost for some seconds after its repair. After any repair, others may need minutes. */
+/**
+ * Waits before it asks for a fix. Autopilot still reports a node as lost for some seconds after its repair, and after
+ * any repair the other nodes may need minutes to recover.
+ */
 function waitThenFix(
   { history }: RecoveryContext,
   { name, isStuck = false, hasLasted = false }: RecoveryNode,
@@ -86,8 +95,9 @@ function waitThenFix(
 }
 
 /**
- * Broken raft data can keep a node from ever following. `RETRY` tells people how to have it replaced, by a stop.
- * An OpenBao standby that looked for a new leader's address before it was stored does not look again until a restart.
+ * The step for an unsealed node that does not follow the leader. Broken raft data can keep a node from ever following,
+ * so `RETRY` tells people to stop the node to have it replaced. An OpenBao standby needs a restart if it looked for a
+ * new leader's address before that address was stored, because it does not look again.
  */
 function reconnect(context: RecoveryContext, node: RecoveryNode): MemberStep {
   if (node.lacksLeaderAddress === true && node.hasLasted === true && node.mayStop) return restart(context, node);
@@ -118,12 +128,15 @@ function start(context: RecoveryContext, node: RecoveryNode): MemberStep | undef
   const isReplacedMachine = !node.isConfigured && leader !== undefined && !isOnKubernetes;
   if (history.gone.includes(node.name) || isReplacedMachine || isSuspected(context, node)) return giveUp(context, node);
   const error = openError(context, node);
-  // Only a start shows whether an exit is fixed.
+  // Only another start shows whether the cause of an exit is fixed.
   if (error?.isExit === true) return { kind: "start", subject: "exit", errorSince: error.since };
   return hasFailed(history, "start", node.name) ? giveUp(context, node) : { kind: "start" };
 }
 
-/** An empty member joins again by itself if its `retry_join` finds a leader. Or its volume is merely not mounted. */
+/**
+ * An empty member joins again by itself if its `retry_join` finds a leader. It may also look empty only because its
+ * volume is not mounted.
+ */
 function refill(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
   const { ha, leader, history } = context;
   if (ha !== "raft") return FIX;
@@ -150,7 +163,7 @@ function giveUp(
 ): MemberStep | undefined {
   if (ha !== "raft") return RETRY;
   if (leader === undefined) return undefined;
-  // After an interrupted join, a node keeps trying in vain. Each try would undo its removal.
+  // After an interrupted join, a node keeps trying to join. Each attempt would undo its removal, so it rejoins instead.
   if (history.gone.includes(name))
     return { kind: state === "uninitialized" && isInContact === true ? "rejoin" : "remove" };
   if (hasFailed(history, "ask-lost", name)) return RETRY;

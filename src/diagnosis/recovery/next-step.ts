@@ -10,7 +10,7 @@ type Rule = (context: RecoveryContext) => RecoveryStep | undefined;
 
 const DONE: RecoveryStep = { kind: "done", nodes: [] };
 
-/** The first rule that has a step decides. What protects data comes first, and then the mildest step. */
+/** The first rule that returns a step decides. Rules that protect data come first, and then the least drastic steps. */
 const RULES: readonly Rule[] = [
   respectDecisions,
   fixProblem("first"),
@@ -28,7 +28,7 @@ const RULES: readonly Rule[] = [
   finish,
 ];
 
-/** The one thing to do next, from any state of a cluster. Callers observe again after each step. */
+/** The one thing to do next, for any state of a cluster. Callers observe the cluster again after each step. */
 export function nextStep(state: RecoveryState, intent: Intent, history: History): RecoveryStep {
   const context = buildContext(state, intent, history);
   const step = RULES.values()
@@ -43,9 +43,9 @@ export function nextStep(state: RecoveryState, intent: Intent, history: History)
 }
 
 /**
- * SAFETY: without its KMS a node exits at startup and only looks lost, and one that is stopped loses the key in its
- * memory. Vault tests the KMS only every 10 minutes, and only on a leader, so a person has to. A node that reports another
- * reason does not merely look lost.
+ * SAFETY: without its KMS a node exits at startup, and then looks lost although it is not. A running node that is
+ * stopped loses the key in its memory. Vault tests the KMS only every 10 minutes, and only on the leader, so a person
+ * has to test it. No test is needed for nodes that report a different cause.
  */
 function needsKmsTest(context: RecoveryContext, { kind, nodes, subject }: RecoveryStep): boolean {
   const { seal, history } = context;
@@ -59,7 +59,7 @@ function needsKmsTest(context: RecoveryContext, { kind, nodes, subject }: Recove
   );
 }
 
-/** The same guard for a restart that other work plans, such as an upgrade. */
+/** The KMS guard of `needsKmsTest`, for a restart that other work plans, such as an upgrade. */
 export function restartNeedsKmsTest(context: RecoveryContext): boolean {
   return needsKmsTest(context, { kind: "restart", nodes: [] });
 }
@@ -74,14 +74,17 @@ function fixProblem(order: RecoveryState["problems"][number]["order"]): Rule {
     const problem = context.problems.find((each) => each.order === order);
     if (problem === undefined) return undefined;
     const step = { kind: "fix", nodes: [], subject: "problem", problem: problem.name } as const;
-    // Problems of another order are causes themselves, or have nothing to do with a node's errors.
+    // Problems with another `order` are causes themselves, or have nothing to do with a node's errors.
     if (order !== "leader") return step;
     const suspects = problem.node === undefined ? unsealedVoters(context) : [problem.node];
     return fixError(context, step, suspects) ?? step;
   };
 }
 
-/** A node that returns before `peers.json` is read makes the loss needless, but only people know whether it was read. */
+/**
+ * Asks whether to go on with `peers.json`. If a lost node returns before the survivors have read that file, its data
+ * need not be given up. Only people know whether the file was read.
+ */
 function questionRecovery({ history: { peers }, nodes, leader }: RecoveryContext): RecoveryStep | undefined {
   if (peers === undefined || peers.stage === "copied" || peers.decision === "confirmed") return undefined;
   const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && runsWithData(node));
@@ -89,7 +92,10 @@ function questionRecovery({ history: { peers }, nodes, leader }: RecoveryContext
   return isOpen ? { kind: "ask-recovery", nodes: peers.survivors } : undefined;
 }
 
-/** Nodes with old data can elect their own leader. A pod cannot stay stopped, so with a leader it rejoins instead. */
+/**
+ * Stops nodes with old data, because they can elect their own leader. A pod cannot stay stopped, so on Kubernetes such
+ * a node rejoins instead if the cluster has a leader.
+ */
 function stopOldData(context: RecoveryContext): RecoveryStep | undefined {
   const { seal, history, leader, isOnKubernetes, isQuorumLost } = context;
   const isRecovering = history.peers !== undefined || isQuorumLost;
@@ -127,7 +133,7 @@ function inspectHiddenNodes({ hidesNodes, leader, nodes }: RecoveryContext): Rec
   return isBlind && leader === undefined ? { kind: "inspect", nodes: [] } : undefined;
 }
 
-/** A wait for health comes before a removal, which needs the other voters. */
+/** Waiting for health comes before a removal, because a removal needs the other voters. */
 const MEMBER_ORDER: readonly StepKind[] = [
   "migrate",
   "unseal",
@@ -142,7 +148,10 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "rejoin",
 ];
 
-/** A node that only needs a start comes first. But an error that several nodes share would stop that node too. */
+/**
+ * A node that only needs a start comes before the fix of a cause. But an error that several nodes share comes first of
+ * all, because it would stop that node too.
+ */
 function rankOf(context: RecoveryContext, step: RecoveryStep): number {
   if (!fixesCause(step)) return MEMBER_ORDER.indexOf(step.kind);
   const sharing = withSameCause(context, [...step.nodes, ...without(namesOf(context.members), step.nodes)]);
@@ -181,7 +190,7 @@ function repairMembers(context: RecoveryContext): RecoveryStep | undefined {
   };
 }
 
-/** Every member that can come back has had its steps by now. */
+/** This rule runs after `repairMembers`, so every member that can come back has had its steps. */
 function restoreLeader(context: RecoveryContext): RecoveryStep | undefined {
   const { leader, members, needed, history, untouchable } = context;
   if (leader !== undefined) return undefined;
@@ -203,7 +212,7 @@ function awaitElection(context: RecoveryContext): RecoveryStep {
   return fixError(context, step, unsealedVoters(context)) ?? step;
 }
 
-/** One at a time: `repairMembers` waits for each to get its vote. */
+/** Rejoins one node at a time. In between, `repairMembers` waits for that node to become a voter. */
 function rejoinNonMembers(context: RecoveryContext): RecoveryStep | undefined {
   const waiting = nonMembers(context);
   const next = waiting.find(({ state }) => state === "rejoining") ?? waiting.find(runsWithData) ?? waiting[0];

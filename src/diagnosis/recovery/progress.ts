@@ -4,7 +4,7 @@ import type { RecoveryNode, RecoveryState } from "./state.ts";
 import type { RecoveryStep } from "./step.ts";
 import { remainingNodes, hasEffect, type PendingStep } from "./effects.ts";
 
-/** `superseded`: its effect is not there, but another step is next now. */
+/** `superseded`: the step has not had its effect, but a different step is next now. */
 export const PROGRESS = ["pending", "done", "superseded"] as const;
 
 /** Whether the step that people are working on is still the one to do. */
@@ -12,7 +12,7 @@ export function progressOf(state: RecoveryState, intent: Intent, history: Histor
   const { pending } = history;
   if (pending === undefined || hasEffect(state, pending)) return "done";
   const next = nextStep(withoutOwnWork(state, pending), intent, history);
-  // One error often reaches the nodes one after the other, which is no reason for a new task.
+  // The same error often appears on one node after another. That is no reason for a new task.
   if (pending.subject === "error")
     return next.subject === "error" && stillStands(state, pending) ? "pending" : "superseded";
   const remaining = remainingNodes(state, pending);
@@ -29,14 +29,16 @@ function stillStands({ nodes }: RecoveryState, { nodes: [first], errorSince }: P
   return nodes.some(({ name, error }) => name === first && error?.since === errorSince);
 }
 
-/** Autopilot doubts a healthy node now and then, which is no reason to take away a task on another. */
+/** Autopilot briefly doubts a healthy node now and then. That is no reason to withdraw a task on another node. */
 function isPassingDoubt({ kind, nodes }: PendingStep, next: RecoveryStep): boolean {
   const isDoubt =
     next.kind === "wait" && next.subject === "health" && next.nodes.every((node) => !nodes.includes(node));
   return isDoubt && ["remove", "ask-rejoin", "rejoin", "snapshot"].includes(kind);
 }
 
-/** A node passes through several states while it restarts or rejoins. They are no reason for another step. */
+/**
+ * Hides the states that a node passes through while it restarts or rejoins, so that they do not lead to another step.
+ */
 function withoutOwnWork(state: RecoveryState, { kind, nodes: names }: PendingStep): RecoveryState {
   const mask = (node: RecoveryNode): RecoveryNode => {
     if (kind === "rejoin") return { ...node, state: "rejoining", role: "non-member", isHealthy: false };

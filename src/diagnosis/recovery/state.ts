@@ -14,18 +14,22 @@ import { hangingTakeover } from "../problems/hanging-takeover.ts";
 import type { Topology, TopologyMember } from "../observation/topology.ts";
 
 /**
- * Refines `NodeState`. `migrating` is sealed in a seal migration. `hanging` accepts connections but times out.
- * `starting` runs, but has not opened its port. `unknown` may well run, but not for sealwatch. `hidden` is unhealthy behind a load balancer.
- * `restarting` and `rejoining` stand for any state while people do that step.
+ * Refines `NodeState`:
+ * - `migrating`: the node is sealed, in a seal migration.
+ * - `hanging`: it accepts connections, but requests time out.
+ * - `starting`: it runs, but has not opened its port.
+ * - `unknown`: it may well be running, but sealwatch gets no status from it.
+ * - `hidden`: it is behind a load balancer, and is not healthy.
+ * - `restarting`, `rejoining`: these replace any state while people do that step.
  */
 export type RecoveryNodeState =
   TopologyMember["state"] | "migrating" | "hanging" | "starting" | "unknown" | "hidden" | "restarting" | "rejoining";
 
-/** What the choice of a step may know of a standing error. No text of the log chooses a command (P18). */
+/** The parts of a standing error that may influence the choice of a step. Log text never chooses a command. */
 export type ReportedError = Pick<StandingError, "since" | "isOfKms"> & {
-  /** The node has exited with it, and another start would meet it again. */
+  /** The node has exited with this error, and another start would fail in the same way. */
   readonly isExit: boolean;
-  /** The same on all nodes that fail for one reason. */
+  /** This text is equal on all nodes that fail for the same reason. */
   readonly cause: string;
 };
 
@@ -33,35 +37,35 @@ export type RecoveryNode = {
   readonly name: string;
   readonly state: RecoveryNodeState;
   readonly role: "voter" | "non-voter" | "non-member";
-  /** It follows the leader, and has its vote if it is meant to. */
+  /** The node follows the leader, and is a voter if it is meant to be one. */
   readonly isHealthy: boolean;
-  /** Its problem is unlikely to pass by itself. */
+  /** The node's problem is unlikely to pass by itself. */
   readonly isStuck?: boolean;
-  /** Its problem has lasted longer than a start or an election explains. */
+  /** The node's problem has lasted longer than a start or an election can explain. */
   readonly hasLasted?: boolean;
-  /** It is a standby that has not read the active node's address from a shared storage. */
+  /** The node is a standby that has not read the active node's address from the shared storage. */
   readonly lacksLeaderAddress?: boolean;
   readonly error?: ReportedError | undefined;
-  /** When its process began; 0 if its log does not say. */
+  /** When the node's process started; 0 if its log does not say. */
   readonly startedAt?: number;
-  /** The leader has had contact with it in the last seconds. */
+  /** The leader has had contact with the node in the last seconds. */
   readonly isInContact?: boolean;
   /** False for a raft member that matches no node. */
   readonly isConfigured: boolean;
-  /** No problem forbids stopping it. */
+  /** No problem forbids stopping the node. */
   readonly mayStop: boolean;
-  /** Its data may be from before a recovery, and no member list settles that. */
+  /** The node's data may date from before a recovery, and no member list confirms or rules that out. */
   readonly mayBeStale: boolean;
 };
 
-/** All that the choice of the next step knows of a cluster. */
+/** Everything about a cluster that the choice of the next step depends on. */
 export type RecoveryState = {
   readonly ha: Topology["ha"];
   readonly seal: "shamir" | "auto" | "unknown";
   readonly isOnKubernetes: boolean;
   /** Undefined unless a node certainly is active. */
   readonly leader: string | undefined;
-  /** Where the roles come from: the leader just now, an earlier list, or the guess that every node votes. */
+  /** Where the roles come from: the leader's current list, an earlier list, or the assumption that every node votes. */
   readonly membership: "current" | "remembered" | "assumed";
   /** The only address is a load balancer's. */
   readonly hidesNodes: boolean;
@@ -71,7 +75,7 @@ export type RecoveryState = {
     readonly node?: string | undefined;
     readonly order: NonNullable<ProblemTraits["recovery"]>;
   }[];
-  /** Without `node`, the whole cluster was sealed on purpose. */
+  /** The intentional seals. `node` is undefined for a seal of the whole cluster. */
   readonly seals: readonly { readonly node: string | undefined; readonly isReopening: boolean }[];
 };
 
@@ -92,17 +96,21 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
     problems: evaluation.problems.flatMap(({ name, node, traits: { recovery } = {}, isWithheld, since }) => {
       if (recovery === undefined || hangs(evaluation, node ?? "")) return [];
-      // A recovery causes elections, and one that succeeds also moves raft's index before a node is active.
+      // A recovery causes elections. Even a successful election advances raft's index before a node is active, which
+      // looks like a failing takeover.
       const mayBeElection = name === failingTakeovers.name && evaluation.at - since < ELECTION_MS;
       if (mayBeElection && operations?.recovery?.status === "open") return [];
-      // The fix of a leader may need a standby that can take over.
+      // A withheld fix of the leader goes last, because it may need a standby that can take over.
       return { name, node, order: recovery === "leader" && isWithheld === true ? "last" : recovery };
     }),
     seals: sealsInForce(operations).map(({ node, reopening }) => ({ node, isReopening: reopening !== undefined })),
   };
 }
 
-/** While a node matches no member, a member that matches no node may be the same machine. */
+/**
+ * Members that match no node are added only if every node is accounted for. Otherwise an unmatched member and an
+ * unmatched node could be the same machine.
+ */
 function nodeNames({ nodes, topology: { members, nonMembers, entry } }: Evaluation): readonly string[] {
   const listed = members.map(({ name }) => name);
   const configured = nodes.map(({ name }) => name);
@@ -156,7 +164,8 @@ function startOf({ logs }: Evaluation, name: string): number {
 function roleOf({ topology, nodes }: Evaluation, name: string, member?: TopologyMember): RecoveryNode["role"] {
   const isRemoved = viewOf(nodes, name)?.status?.state === "removed" && (topology.isAssumed || member === undefined);
   if (isRemoved || topology.nonMembers.includes(name)) return "non-member";
-  // The list may be older than a join, so an unlisted node is still started. It only counts for no quorum.
+  // The member list may be older than a join. So an unlisted node is still started, but does not count towards the
+  // quorum.
   const isUnlisted = member === undefined && topology.members.every((each) => viewOf(nodes, each.name) !== undefined);
   return member?.voter === false || (isUnlisted && !topology.isAssumed) ? "non-voter" : "voter";
 }
@@ -198,7 +207,7 @@ function isHeard(evaluation: Evaluation, name: string): boolean {
   return members?.at === at && healthy === true && lastContactMs < LAST_CONTACT_MS;
 }
 
-/** From the newest list of members that has it, which may be from before the outage. */
+/** The node's entry in the newest member list that has one. That list may date from before the outage. */
 export function raftMemberOf({ layout, members, at }: Evaluation, name: string): Member | undefined {
   const ofStandbys = members?.at === at ? undefined : layout?.members;
   return [...(ofStandbys ?? []), ...(members?.value ?? [])].find(({ id, node }) => (node ?? id) === name);
@@ -211,7 +220,7 @@ export function problemOf({ problems, consequences, nodes }: Evaluation, name: s
   );
   const isServing = viewOf(nodes, name)?.membership === "ours";
   const found = own.find(({ traits }) => traits?.recovery !== undefined) ?? (isServing ? undefined : own[0]);
-  // What all standbys have in common says more than what follows from it on each.
+  // A problem that all standbys share says more than its consequence on each standby.
   const common = problems.find(({ node, traits }) => node === undefined && traits?.recovery === "node");
   return found !== undefined && consequences.includes(found) ? (common ?? found) : found;
 }
@@ -225,7 +234,9 @@ export function isDown({ state }: RecoveryNode): boolean {
   return state === "stopped" || state === "unreachable";
 }
 
-/** It cannot vote again unless its machine or its data comes back. NEVER true of a node that may only be slow. */
+/**
+ * The node cannot vote again unless its machine or its data comes back. NEVER true for a node that may only be slow.
+ */
 export function isMissing(node: RecoveryNode): boolean {
   return isDown(node) || node.state === "uninitialized" || node.state === "removed";
 }

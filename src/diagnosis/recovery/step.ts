@@ -59,11 +59,11 @@ export const RecoveryStep = z.object({
   subject: z.enum(SUBJECTS).optional(),
   /** The name of the problem to fix. */
   problem: z.string().optional(),
-  /** For an `error` or a `relapse`: the step that can help only after the fix. */
+  /** For an `error` or a `relapse`: the step that can succeed only after the fix. */
   following: z.enum(STEP_KINDS).optional(),
   /** For an `error` or an `exit`: when the first node's error began. */
   errorSince: z.number().optional(),
-  /** For the `restart` of a node that may be unsealed: when the process to replace began. */
+  /** For the `restart` of a node that may be unsealed: when the process that is to be replaced started. */
   startedAt: z.number().optional(),
 });
 
@@ -73,12 +73,12 @@ export function isQuestion({ kind }: RecoveryStep): boolean {
   return kind === "test-kms" || kind.startsWith("ask-");
 }
 
-/** No further step follows it. */
+/** True if no further step follows this one. */
 export function isFinal({ kind }: RecoveryStep): boolean {
   return kind === "done" || kind === "stay-sealed" || kind === "restore";
 }
 
-/** It has people remove the reason why another step would not help. */
+/** True if the step asks people to remove the reason why another step would fail. */
 export function fixesCause({ subject }: Pick<RecoveryStep, "subject">): boolean {
   return subject === "error" || subject === "exit" || subject === "relapse";
 }

@@ -3,13 +3,16 @@ import type { ForbiddableRemedy } from "../../lib/remedy.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 type Wording = {
-  /** An order or a question, without a full stop. `nodes` is empty for the whole cluster. */
+  /** An instruction or a question, without a full stop. `nodes` is empty for the whole cluster. */
   readonly title: (nodes: string, cluster: string) => string;
   /** For screens that show the step without its task. */
   readonly note?: string;
-  /** Only a command that needs no confirmation. A pod cannot stay stopped, and its restart has a gate. */
+  /**
+   * Set only for a command that needs no confirmation. Pods have fewer commands: a pod cannot stay stopped, and
+   * restarting it needs approval.
+   */
   readonly command?: { readonly hosts: NodeCommand; readonly pods?: NodeCommand };
-  /** The remedy that it orders in spite of a general prohibition. */
+  /** The remedy that the step advises in spite of a general prohibition. */
   readonly overrides?: ForbiddableRemedy;
 };
 
@@ -73,13 +76,13 @@ export function titleOf({ kind, nodes, subject, following }: RecoveryStep, clust
   }
 }
 
-/** `about` are the nodes in trouble, if another node has logged their error. */
+/** `writers` are the nodes that logged the error. `about` names the affected nodes, if those are different nodes. */
 export function errorTitle(writers: readonly string[], about: readonly string[] = []): string {
   const title = `Fix the error that ${writers.join(", ")} ${writers.length === 1 ? "reports" : "report"}`;
   return about.length === 0 ? title : `${title} about ${about.join(", ")}`;
 }
 
-/** The step that helps only after this one's fix; undefined if people have nothing more to do then. */
+/** The step that can succeed only after this step's fix; undefined if people have nothing more to do then. */
 export function followingKind({ kind, subject, following }: RecoveryStep): StepKind | undefined {
   if (subject === "exit") return kind;
   return following === "fix" || following === "ask-continue" ? undefined : following;
