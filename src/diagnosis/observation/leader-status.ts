@@ -5,9 +5,9 @@ import type { Observation, NodeView } from "./observation.ts";
 /**
  * Which node leads a cluster, and how we know. A cluster may have a leader even if we see none.
  * - `itself`: the node says that it is active. If two nodes say so, the one that became active later wins, because a
- * leader that was cut off keeps claiming the role until it notices.
+ *   leader that was cut off keeps claiming the role until it notices.
  * - `others`: the node does not respond to us, but other nodes name it as their leader. It certainly leads if a node
- * in `hearing` receives its heartbeat, which only HashiCorp's standbys report. Otherwise it may still be taking over.
+ *   in `hearing` receives its heartbeat, which only HashiCorp's standbys report. Otherwise it may still be taking over.
  * - `nobody`: enough nodes respond, and none of them leads or names a node that could be leading.
  * - `unknown`: too few nodes respond.
  */

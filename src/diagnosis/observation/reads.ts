@@ -21,7 +21,10 @@ export type NativeSample = {
   readonly value: number;
 };
 
-/** How an audited read ended. Only one that failed has a `failure`, and only such a one can have a `sign`. */
+/**
+ * The result of an audited read. `failure` is set if the read failed, and `sign` if that failure points to an audit
+ * device (see `classifyAuditError`).
+ */
 export type AuditedRead = {
   readonly failure?: Failure;
   readonly sign?: "refused" | "never" | undefined;

@@ -10,7 +10,7 @@ import { topologyOf, votersInState, canElect } from "./topology.ts";
  * - `hangs`: its heartbeats show that it leads.
  * - `takes-over`: it was elected and has not started to lead.
  * - `may-be-dead`: it was the last leader. Too few nodes are left to elect a new one, so they would name it even if
- * it were dead.
+ *   it were dead.
  */
 type UnresponsiveLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
 
