@@ -22,8 +22,8 @@ export type AuditingStatus = {
    */
   readonly answer: "answered" | "slow" | "waits" | "late" | "never" | "refused";
   /**
-   * Set if sealwatch has no token yet, because its login takes seconds. A login writes several times, so `answer` is
-   * that to a read without a token. The first such poll is `new`: by the next, the login has usually ended.
+   * Set if sealwatch has no token yet, because its login takes seconds. A login writes several times, so `answer` then
+   * describes a read without a token. The first such poll has `new`. By the next poll, the login has usually ended.
    */
   readonly slowLogin?: "new" | "lasting";
 };
@@ -35,7 +35,7 @@ export const DEVICE_MS = 8000;
 
 const RECENT_MS = 60_000;
 
-/** Whether the leader can write its audit log. It responds to no request before that is written. */
+/** Whether the leader can write its audit log. The leader responds to no request before the request is logged. */
 export const auditing = defineFact<AuditingStatus>({
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   read: async (reads, before) => {
@@ -75,11 +75,14 @@ async function classifyWithSlowRead(
   if (first.failure?.reason !== "timeout") return classify(first);
   const reading = slowly("audited read", read);
   if (reading !== undefined && "value" in reading) return classify(reading.value);
-  // A terminal command exits before its slow read ends, so it uses the result of the server's.
+  // A terminal command exits before its own slow read ends, so it uses the result of the server's slow read.
   return lastAnswer === "answered" ? "waits" : lastAnswer;
 }
 
-/** A request on a new connection takes up to this many, where `sys/health` may have taken one on an open connection. */
+/**
+ * A request on a new connection takes up to this many round trips, while `sys/health` may have taken only one on an
+ * open connection.
+ */
 const MAX_ROUND_TRIPS = 4;
 
 /** `sys/health` is not audited, so it shows how much of the delay the network or the node can explain. */
@@ -95,9 +98,9 @@ export function isBlocked({ answer }: AuditingStatus): boolean {
 }
 
 /**
- * Classifies the error of an audited read; undefined if it says nothing about auditing. The server returns 500 if no
- * device can write, and does not respond if one blocks, which a proxy turns into 504. A 503 is an overloaded node or a
- * locked namespace, and a 502 is a proxy's.
+ * Classifies the error of an audited read; undefined if the error says nothing about auditing. The server returns 500
+ * if no device can write. It does not respond if a device blocks, which a proxy turns into 504. A 503 means an
+ * overloaded node or a locked namespace, and a 502 comes from a proxy.
  */
 export function classifyAuditError(error: unknown): "refused" | "never" | undefined {
   if (!(error instanceof FailureError)) return undefined;
@@ -110,7 +113,7 @@ export async function readAudited(node: VaultNode, clock: Clock, call: CallOptio
   return await timeRead(clock, async () => await node.read(tokenLookupSelf, call));
 }
 
-/** The refusal is the response. */
+/** A read without a token is always refused, so a refusal counts as a successful response. */
 async function readAnonymously(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
   const result = await timeRead(clock, async () => await node.read(anonymousLookupSelf, call));
   return ["denied", "refused"].includes(result.failure?.reason ?? "") ? { ms: result.ms } : result;
@@ -149,7 +152,7 @@ export type AuditDevices = {
   readonly failures: number | undefined;
   /** The failed writes of the current incident. */
   readonly lost: Surge | undefined;
-  /** It has devices, and no metric of auditing at all, although it audits our own requests. */
+  /** The leader has audit devices but no audit metric at all, although it audits our own requests. */
   readonly isFiltered?: boolean;
   /** There was no earlier poll to compare with. */
   readonly isFirst?: boolean;
@@ -157,7 +160,7 @@ export type AuditDevices = {
 
 const FAILURES = "audit_sink_failure";
 
-/** More requests than are in flight at once in a quiet cluster, and fewer than three scrapes make. */
+/** More requests than a quiet cluster has in flight at once, and fewer than three scrapes make. */
 const MANY_REQUESTS = 10;
 
 /** Every poll is itself audited, so a device that still fails shows up again at the next poll. */
@@ -186,7 +189,7 @@ export const auditDevices = defineFact<AuditDevices>({
   },
 });
 
-/** While a device blocks, this request times out. The list rarely changes, so the previous one is used then. */
+/** While a device blocks, this request times out. The list rarely changes, so the previous list is used then. */
 async function listDevices(reads: FactReads, before: Dated<AuditDevices> | undefined): Promise<readonly AuditDevice[]> {
   const active = await reads.active();
   return await active.read(sysAudit, callBudget(reads, DEADLINE_SHARE)).catch((error: unknown) => {
@@ -213,7 +216,7 @@ type AuditCounterInput = {
 };
 
 /**
- * Compares each device's counter with the previous poll. All devices write the same requests, so one whose counter
+ * Compares each device's counter with the previous poll. All devices write the same requests, so a device whose counter
  * stands still while others grow is not writing.
  */
 export function updateDeviceCounters(

@@ -9,7 +9,7 @@ export type ListedDestination = {
   readonly destination: string;
   /** How often a backup should be made. */
   readonly intervalMs: number;
-  /** Undefined until its first listing has ended. */
+  /** Undefined until the destination's first listing has ended. */
   readonly found:
     | undefined
     /** The listing failed. */
@@ -21,7 +21,7 @@ export type ListedDestination = {
         readonly broken: readonly BrokenBackup[];
         /** A summary of the entries that the listing skipped. */
         readonly ignored?: string;
-        /** From a destination that only reports; `newestAt` is then its last success. */
+        /** Set for a destination that only reports backups. `newestAt` is then its last reported success. */
         readonly report?: BackupReport;
       };
 };

@@ -5,10 +5,10 @@ import type { ClientCanary } from "../../vault/cluster.ts";
 import { callBudget } from "../observation/call-budget.ts";
 import { defineFact, type FactReads } from "./fact.ts";
 
-/** The last try of a canary. `failures` counts those in a row. */
+/** The last try of a canary. `failures` counts consecutive failures. */
 export type CanaryResult = {
   readonly name: string;
-  /** The path that it failed at, or else its last one. */
+  /** The path at which the canary failed, or else its last path. */
   readonly path: string;
   readonly at: Timestamp;
   readonly tookMs: number;
@@ -18,13 +18,13 @@ export type CanaryResult = {
 
 const DEADLINE_SHARE = 0.55;
 
-/** Before the next try if a failure is to be confirmed, or a run waits for its end. */
+/** The shorter interval that applies while a failure needs confirming, or while a run waits for the failure to end. */
 const SOON_MS = 2000;
 
 /** The share of an interval by which a scrape may be early. */
 const JITTER = 0.1;
 
-/** The canaries of `clusters[].clients`. Without a leader they are not tried: another problem says why. */
+/** The canaries of `clusters[].clients`. They are not tried without a leader, because another problem reports that. */
 export const canaries = defineFact<readonly CanaryResult[]>({
   policy: [],
   read: async (reads, before) => {

@@ -63,7 +63,7 @@ export function ceremoniesOf(server: Server): readonly CeremonyName[] {
   return server.hasRecoveryKeys ? ["root-token", "rekey", "recovery-rekey"] : ["root-token", "rekey"];
 }
 
-/** `node` must be the active one. Throws reason `not-found` if its version has no such endpoint. */
+/** `node` must be the active node. Throws reason `not-found` if its version has no such endpoint. */
 export async function readCeremony(
   node: VaultNode,
   name: CeremonyName,
@@ -90,7 +90,7 @@ export async function readCeremony(
   });
 }
 
-/** Vault requires a token since 2.0. A hidden version is treated as new, because an old one ignores the token. */
+/** Vault requires a token since 2.0. A hidden version is treated as new, because an old version ignores the token. */
 function endpointsOf(name: CeremonyName, { product, version }: Server): readonly Ceremony[] {
   const { openbao, vault } = ENDPOINTS[name];
   // OpenBao's older versions have the older path only.
@@ -98,7 +98,10 @@ function endpointsOf(name: CeremonyName, { product, version }: Server): readonly
   return /^1[.]/u.test(version) ? [vault] : [{ ...vault, token: "read" }];
 }
 
-/** Vault audits the status of a root token even without a token, and that of a rekey only with one. */
+/**
+ * Vault audits the status of a root token generation even without a token. It audits the status of a rekey only if the
+ * request has a token.
+ */
 function withReadInterval(name: CeremonyName, endpoint: Ceremony): Ceremony {
   if (name === "root-token") return { ...endpoint, interval: { intervals: 1 } };
   return endpoint.token === "none" ? endpoint : { ...endpoint, interval: { intervals: 8 } };

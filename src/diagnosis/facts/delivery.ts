@@ -9,16 +9,18 @@ import { defineFact, updateSurge, type FactReads, type Surge } from "./fact.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import type { Observation } from "../observation/observation.ts";
 
-/** `faults` has the newest of each problem first. They are the last known ones while `unknown` is set. */
+/** `faults` lists each problem's newest fault first. While `unknown` is set, these are the last known faults. */
 export type Delivery = DeliveryFindings & {
   readonly tools: DeliverySource["tools"];
-  /** The tools of which nothing could be checked. */
+  /** The tools for which nothing could be checked. */
   readonly blind: DeliverySource["tools"];
   /** Earlier faults that are neither seen nor known to be over. */
   readonly hidden: readonly DeliveryFault[];
   readonly readAt?: Timestamp;
   readonly unknown?: "vault-down" | "unread" | undefined;
-  /** The polls at which Vault itself failed its clients, until they have had time to retry. */
+  /**
+   * The polls at which Vault itself failed its clients. They are remembered until the clients have had time to retry.
+   */
   readonly outage?: Surge | undefined;
 };
 
@@ -27,7 +29,7 @@ const RETRY_MS = 10 * 60_000;
 
 const MAX_AGE_MS = 5 * 60_000;
 
-/** Of each problem. The fact is stored after every poll. */
+/** The limit for each problem. It keeps the fact small, because the fact is stored after every poll. */
 export const MAX_FAULTS = 20;
 
 export const NO_DELIVERY: Delivery = { tools: [], blind: [], hidden: [], faults: [], gaps: [], coverage: [] };
@@ -57,7 +59,7 @@ function hadFailingMount({ foundBefore = {} }: FactReads): boolean {
   return Object.keys(foundBefore).some((key) => key.startsWith("mount-failing "));
 }
 
-/** The charts name the Service like the StatefulSet, and so like the pods. */
+/** The Helm charts give the Service the StatefulSet's name, which is a pod's name without its ordinal. */
 function addressesOf({ addresses, namespace }: DeliverySource, { nodes }: Observation): readonly string[] {
   const services =
     namespace === undefined ? [] : nodes.map(({ name, pod = name }) => `${pod.replace(/-\d+$/u, "")}.${namespace}`);
@@ -75,7 +77,8 @@ function evaluateReport(
     ...syncs.map((sync) => evaluateSync(sync, matches)),
   ];
   const firstSeen = new Map([...last.hidden, ...last.faults].map((fault) => [faultId(fault), fault.since]));
-  // Of faults without a time, those that were kept go first. Otherwise the rest would count as new at every poll.
+  // Among faults without a time, those that the last poll kept go first. Otherwise the faults beyond the limit would
+  // count as new at every poll.
   const rank = (fault: DeliveryFault): number => fault.since ?? firstSeen.get(faultId(fault)) ?? 0;
   const found = parts.flatMap((part) => part.faults).toSorted((left, right) => rank(right) - rank(left));
   const faults = DELIVERY_PROBLEMS.flatMap((name) =>

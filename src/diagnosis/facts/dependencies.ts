@@ -19,7 +19,9 @@ import { readTokenExpiry } from "../clients/tokens.ts";
 import { defineFact, type FactReads } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 
-/** The result of one read. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
+/**
+ * The result of one read. `fault` is why a mount fails a harmless request, and `faults` counts such failures in a row.
+ */
 type DependencyResult = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };
 
 /** The subject of one scheduled read: the dates of a PKI mount or of a token, or whether a mount responds. */
@@ -27,9 +29,9 @@ export type Dependency = {
   readonly kind: "pki" | "token" | "mount";
   /** A mount's path, or a token's name. */
   readonly subject: string;
-  /** Changes if another mount or token takes its place. */
+  /** Changes if another mount or token replaces this one. */
   readonly identity: string;
-  /** Since when it is new, or its reads fail. It is then read soon, and again after growing pauses. */
+  /** When the dependency appeared, or its reads began to fail. It is then read soon, and again after growing pauses. */
   readonly changedAt?: Timestamp | undefined;
   readonly triedAt?: Timestamp | undefined;
   /** The last read that worked. */
@@ -44,7 +46,7 @@ export type Dependencies = {
   readonly rota: ReadSchedule;
   /** When the mounts were listed, and `signal` at that time. */
   readonly listed: { readonly at: Timestamp; readonly signal: string };
-  /** The leader and its number of mounts at the last poll. */
+  /** The number of mounts and the leader at the last poll. A change causes the mounts to be listed again. */
   readonly signal: string;
 };
 
@@ -67,7 +69,8 @@ export const dependencies = defineFact<Dependencies>({
     const call = callBudget(reads, DEADLINE_SHARE);
     const elapsed = stopwatch(reads.clock);
     const leftMs = (): number => call.timeoutMs - elapsed();
-    // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next poll.
+    // This runs in parallel, so that a hanging read of the metrics does not delay the other reads. A change of the
+    // signal is acted on at the next poll.
     const pendingSignal = signalOf(reads, node.name, before?.value.signal);
     const last = before?.value ?? (await listFirst(reads, node, call, pendingSignal));
     const known = { ...last, all: withTokens(reads, last.all) };
@@ -76,7 +79,7 @@ export const dependencies = defineFact<Dependencies>({
   isOptional: () => true,
 });
 
-/** A new leader loads every plugin again. */
+/** The leader is part of the signal, because a new leader loads every plugin again. */
 async function signalOf({ native, observation }: FactReads, leader: string, before = ""): Promise<string> {
   const counts = await native().then(
     (samples) => samples.filter(({ name }) => name === MOUNT_COUNT).reduce((sum, { value }) => sum + value, 0),
@@ -111,7 +114,7 @@ function keyOf({ kind, subject, identity }: Dependency): string {
   return `${kind} ${subject} ${identity}`;
 }
 
-/** The accessor itself is not stored. */
+/** Adds the configured tokens. Only the first characters of an accessor are stored. */
 function withTokens({ cluster }: FactReads, all: readonly Dependency[]): readonly Dependency[] {
   const known = new Map(all.filter(({ kind }) => kind === "token").map((each) => [keyOf(each), each]));
   const tokens = (cluster.clients?.tokens ?? []).map(({ name, accessor }): Dependency => {
@@ -162,13 +165,13 @@ function toScheduledRead(reads: FactReads, dependency: Dependency): ScheduledRea
   if (settledMs < usualMs) return { lastAt, everyMs: Math.max(EVERY_MS.urgent, settledMs), isUrgent: true };
   const concern = unread === undefined ? readPriorityOf(reads, found) : "none";
   if (concern === "urgent" || isSuspect(reads, dependency)) return { lastAt, everyMs: EVERY_MS.urgent, isUrgent: true };
-  // Nothing else shows that a plugin was reloaded.
+  // A faulty mount is read every minute, because nothing else shows that its plugin was reloaded.
   if (found?.fault !== undefined) return { lastAt, everyMs: MINUTE_MS, isUrgent: true };
   if (concern === "warned") return { lastAt, everyMs: EVERY_MS.warned, isUrgent: reads.isFresh === true };
   return { lastAt, everyMs: usualMs, isUrgent: false };
 }
 
-/** An expiry date is read again before its urgency rises: it may have been renewed since. */
+/** An expiry date is read again before its urgency rises, because the item may have been renewed meanwhile. */
 function readPriorityOf(
   { observation, thresholds }: FactReads,
   found: Dependency["found"],
@@ -183,7 +186,7 @@ function readPriorityOf(
   return urgencies.some(([now]) => now === "soon") ? "warned" : "none";
 }
 
-/** Clients have begun to fail since it was last read. */
+/** Whether clients have begun to fail since the dependency was last read. */
 function isSuspect({ foundBefore = {} }: FactReads, { kind, subject, triedAt = 0 }: Dependency): boolean {
   const since =
     kind === "token"

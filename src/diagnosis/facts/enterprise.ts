@@ -22,7 +22,7 @@ type License = {
   readonly expiresAt?: Timestamp | undefined;
   readonly terminatesAt?: Timestamp | undefined;
   readonly isTerminated?: boolean | undefined;
-  /** Why only what `sys/health` says is known. */
+  /** Why the licence could not be read. Only the data in `sys/health` is known then. */
   readonly unread?: string;
 };
 

@@ -17,7 +17,7 @@ export type UnknownReason =
   | "inconclusive"
   /** Another poll a few seconds later can decide it. */
   | "needs-second-poll"
-  /** This product or setup never reports it, so there is nothing to fix. */
+  /** This product or setup never reports the fact, so there is nothing to fix. */
   | "not-reported"
   | "collector-off";
 
@@ -56,21 +56,26 @@ export type Fact<T> = {
   readonly policy: readonly PolicyRule[];
   /** The metrics of Vault's own that `reads.native` must return, without their prefix. */
   readonly native?: readonly string[];
-  /** The fact keeps its last value if it has seen these cached metrics before: their counters would seem to stand still. */
+  /**
+   * The fact keeps its last value if it has seen these cached metrics before. Otherwise their counters would seem to
+   * stand still.
+   */
   readonly comparesCounters?: true;
   /** Set if only one product reports the fact. */
   readonly only?: Exclude<Product, "unknown">;
-  /** Older versions may not report it, which is then no fault. */
+  /** The first version that reports the fact. Its absence in older versions is no fault. */
   readonly since?: string;
-  /** The collector whose requests and policy it shares. It is read only while that is in use. */
+  /** The collector whose requests and policy the fact shares. The fact is read only while that collector is in use. */
   readonly collector?: string;
   /** Throws `FailureError` if the fact cannot be read. */
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;
-  /** If `read` returns the value of `before` itself, that keeps its time, so that it can grow too old. */
+  /**
+   * If `read` returns the very value in `before`, that value keeps its original time, so that it can become too old.
+   */
   readonly ages?: true;
   /** True if the value is only a baseline for the next poll. Default: one poll is enough. */
   readonly isFirst?: (value: T) => boolean;
-  /** Why the value shows that this setup does not report the fact; undefined if it does. */
+  /** Returns a reason if the value shows that this setup does not report the fact, and otherwise undefined. */
   readonly whyNever?: (value: T) => string | undefined;
   /** True if nothing shows that the cluster uses the feature. A denied read is then not evaluated, and not reported. */
   readonly isOptional?: (before: T | undefined) => boolean;
@@ -80,7 +85,7 @@ export function defineFact<T>(fact: Fact<T>): Fact<T> {
   return fact;
 }
 
-/** How much a counter has grown without a longer pause. */
+/** How much a counter has grown since its last long pause. */
 export type Surge = {
   readonly count: number;
   readonly since: Timestamp;

@@ -11,8 +11,8 @@ const DEADLINE_SHARE = 0.15;
 const NOT_FORWARDED: ReadonlySet<string> = new Set(["standby", "no-leader", "timeout", "server-error"]);
 
 /**
- * The standbys through which a request does not reach the leader. Only a suspect is tried: one that says so itself, as
- * Vault's do, or that the leader's autopilot has not heard from.
+ * The standbys through which a request does not reach the leader. Only suspect standbys are tried: those that report a
+ * broken connection themselves, as Vault's do, and those that the leader's autopilot has not heard from.
  */
 export const notForwarding = defineFact<readonly string[]>({
   policy: members.policy,

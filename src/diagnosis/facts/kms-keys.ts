@@ -4,7 +4,7 @@ import type { KeyCondition } from "../../lib/key-condition.ts";
 import { defineFact, type Dated } from "./fact.ts";
 
 type KmsKeys = {
-  /** A key that cannot be read keeps its last known state: that it is unreadable has not repaired it. */
+  /** A key that cannot be read keeps its last known state, so that a failed read does not look like a repair. */
   readonly keys: readonly KeyReport[];
   /** Why a key's present state is unknown. */
   readonly unread: string | undefined;
@@ -40,7 +40,7 @@ export function explainUnreadKeys({
   return last.kmsKeys?.value.unread;
 }
 
-/** One finding for all these keys, with the commands that restore them if their KMS has some. */
+/** One finding for all these keys, with the commands that restore them if their KMS has such commands. */
 export function keyFindings(
   keys: readonly KeyReport[],
   unread: string | undefined,

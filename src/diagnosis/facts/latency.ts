@@ -18,7 +18,7 @@ import type { NativeSample } from "../observation/reads.ts";
 /** What requests to all mounts wait for: the storage, and the audit devices. */
 export type Wait = "write" | "read" | "audit";
 
-/** How long the leader takes, against its own past. */
+/** How long the leader takes now, compared with its own past. */
 export type Latency = {
   readonly leader: string;
   readonly readAt: Timestamp;
@@ -26,7 +26,7 @@ export type Latency = {
   readonly waits: Readonly<Record<Wait, Timing>>;
   /** By verb and mount, as in the name of their metric: `read_secret`. Each has its own usual time. */
   readonly routes: Readonly<Record<string, Timing>>;
-  /** sealwatch's last requests to `sys/health`, which show a wait for the processor. */
+  /** The durations of sealwatch's last requests to `sys/health`. They show whether requests wait for the CPU. */
   readonly healthMs: readonly number[];
   /** The likeliest cause while a wait is slow. It changes only when two readings in a row disagree with it. */
   readonly cause?: Cause | undefined;
@@ -40,13 +40,15 @@ const NOTICEABLE_MS: Readonly<Record<Wait, number>> = {
   audit: 2 * SLOW_AUDIT_WRITE_MS,
 };
 
-/** The leader's mean since its start may be mostly the fault, so a wait's first usual time is at most this. */
+/** The upper limit for a wait's first baseline. The leader's mean since its start may mostly reflect the fault. */
 const HEALTHY_MS: Readonly<Record<Wait, number>> = { write: 25, read: 25, audit: 10 };
 
 /** A route with fewer requests since the leader's start has no usual time yet. */
 const KNOWN_REQUESTS = 20;
 
-/** A runbook polls every few seconds, and the mean of so few requests is chance. */
+/**
+ * Readings closer together are skipped. A runbook polls every few seconds, and the mean of so few requests is noise.
+ */
 const MIN_INTERVAL_MS = 9000;
 
 /** Counter growth over a longer gap cannot be dated. */
@@ -54,7 +56,7 @@ const MAX_INTERVAL_MS = 300_000;
 
 const HEALTH_SAMPLES = 5;
 
-/** Snapshots, logs and profiles under `sys/` take their time. */
+/** Leaves out `sys/`, where snapshots, logs and profiles are slow by nature. */
 const ROUTE = /^vault_route_(?<route>(?!.*_sys__count$).+)__count$/u;
 
 export const latency = defineFact<Latency>({
@@ -102,7 +104,7 @@ export function updateLatency(last: Latency | undefined, reading: LatencyReading
   return { ...now, ...updateCause(ofLeader ?? {}, now, windows.window) };
 }
 
-/** `past` has all that the leader has counted, and `window` what is new. */
+/** `past` covers everything that the leader has counted, and `window` covers the growth since the last reading. */
 type Windows = Readonly<Record<"past" | "window", MetricsWindow>> & {
   readonly span: Pick<Interval, "from" | "to" | "isEstimate">;
 };
@@ -121,7 +123,7 @@ function spentIn({ writes, reads, audit, requests }: LeaderMetrics, wait: Wait):
   return { write: writes, read: reads, audit: { count: requests.count, ms: audit.ms } }[wait];
 }
 
-/** After a gap only the usual time still holds. */
+/** After a gap in the readings, only the usual time is still valid. */
 function withoutGap(timing: Timing | undefined, { isEstimate }: Windows["span"]): Timing | undefined {
   return isEstimate && timing !== undefined ? { usualMs: timing.usualMs, intervals: timing.intervals } : timing;
 }

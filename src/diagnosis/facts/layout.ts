@@ -35,7 +35,7 @@ export const layout = defineFact<Layout>({
   },
 });
 
-/** A node without data does not know its recovery keys yet. */
+/** Only an initialized node is asked for the seal, because a node without data does not know its recovery keys yet. */
 export function sealAndVersion(nodes: readonly NodeView[], before?: Layout): Pick<Layout, "seal" | "activeVersion"> {
   const statuses = nodes.flatMap(({ membership, status }) => (membership === "stranger" ? [] : (status ?? [])));
   const active = statuses.find(({ state }) => state === "active");
@@ -48,8 +48,8 @@ export function sealAndVersion(nodes: readonly NodeView[], before?: Layout): Pic
 }
 
 /**
- * Works without a leader, because OpenBao's standbys serve reads. Takes the longest list: an extra dead member is the
- * safer mistake. NEVER queries a node that may belong to another cluster: it would get our token.
+ * Works without a leader, because OpenBao's standbys serve reads. Takes the longest list, because an extra dead member
+ * is the safer mistake. NEVER queries a node that may belong to another cluster, which would receive our token.
  */
 export async function readMembersOfStandbys(
   { cluster }: Pick<FactReads, "cluster">,

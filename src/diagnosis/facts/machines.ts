@@ -14,7 +14,7 @@ export const MAX_DISKS = 20;
 
 export type Machine = HostInfo & { readonly node: string };
 
-/** `failure` is that of the active node. A standby that does not respond is left out. */
+/** `failure` is the active node's failure. A standby that does not respond is left out. */
 type Machines = { readonly machines: readonly Machine[]; readonly failure: Failure | undefined };
 
 /** Memory and disks of the active node, and of each standby that responds for itself. */
@@ -28,7 +28,7 @@ export const machines = defineFact<Machines>({
   },
 });
 
-/** By the probes of a scrape, so that the collector and the diagnosis query each node once. */
+/** The key is a scrape's probes, so that the collector and the diagnosis together query each node once. */
 const readsByProbes = new WeakMap<readonly NodeProbe[], Promise<Machines>>();
 
 export async function readMachines(reads: Reads): Promise<Machines> {

@@ -49,7 +49,7 @@ async function readMembers(active: VaultNode, reads: FactReads): Promise<readonl
   return toMembers(reads, servers, autopilot);
 }
 
-/** Names raft's servers after the nodes. A load balancer is none of them. */
+/** Gives raft's servers the names of the configured nodes. A load balancer matches no server. */
 export function toMembers(
   { cluster }: Pick<FactReads, "cluster">,
   servers: readonly RaftServer[],
@@ -70,8 +70,9 @@ export function toMembers(
 }
 
 /**
- * Only a `healthy` member counts towards the quorum margin that permits disruptive steps, and only a `lost` one wakes
- * people. `doubtful` does neither: autopilot and the node disagree, as in the first seconds after the node stops.
+ * Only a `healthy` member counts towards the failure tolerance that permits disruptive steps, and only a `lost` member
+ * pages people. A `doubtful` member does neither: autopilot and the node disagree, as in the first seconds after the
+ * node stops.
  */
 export type MemberHealth = "healthy" | "doubtful" | "lost";
 
@@ -94,8 +95,8 @@ type NodeSelfReport = { readonly isUnsealed?: boolean | undefined; readonly prog
 export const LAST_CONTACT_MS = 10_000;
 
 /**
- * The longest time without contact from a live standby, with room to spare: it reports every 5 s, and autopilot checks
- * every 10 s.
+ * The longest time without contact from a live standby, with a margin. A standby reports every 5 s, and autopilot
+ * checks every 10 s.
  */
 const MAX_NO_CONTACT_MS = 30_000;
 
@@ -119,7 +120,8 @@ export function evaluateMember(
   { isUnsealed, progress }: NodeSelfReport,
   at: Timestamp,
 ): MemberHealth {
-  // Under many writes every standby seems to lag, and one that is not configured cannot show otherwise.
+  // Under many writes every standby seems to lag. A standby that is not configured has no report of its own to disprove
+  // that.
   if (isUnsealed === undefined && progress === undefined && seemsToLag(report)) return "doubtful";
   if (isLost(report, progress, at)) return "lost";
   return isUnsealed !== false && (report.healthy === true || hasCaughtUp(report, progress)) ? "healthy" : "doubtful";
@@ -130,8 +132,8 @@ function seemsToLag({ lag }: AutopilotReport): boolean {
 }
 
 /**
- * Autopilot calls any member healthy that it hears from, even one that gets no data, so the index is checked too. In a
- * cluster without writes the index proves nothing.
+ * Autopilot calls every member that it hears from healthy, even a member that gets no data. So the index is checked
+ * too, although it proves nothing in a cluster without writes.
  */
 function isLost(
   { healthy, lastContactMs = 0 }: AutopilotReport,
@@ -158,7 +160,7 @@ function hasCaughtUp({ lag }: AutopilotReport, own: NodeProgress | undefined): b
 type Addresses = {
   /** Host and port by node name. */
   readonly own: Readonly<Record<string, string>>;
-  /** All that the leader listed, also of nodes that we reach at another address and so cannot name. */
+  /** All addresses that the leader listed. This includes nodes that we reach at another address, and so cannot name. */
   readonly heard?: readonly string[];
   /** When `sys/ha-status` was last read. */
   readonly askedAt: Timestamp;

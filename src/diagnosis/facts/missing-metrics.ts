@@ -1,6 +1,7 @@
 /*
- * A server writes a counter only once it has counted, so one that `telemetry.prefix_filter` hides looks like an idle
- * cluster. No endpoint shows the filter. A metric counts as missing if others show that its event has happened.
+ * A server reports a counter only after its first event, so a counter that `telemetry.prefix_filter` hides looks like
+ * an idle cluster. No endpoint shows the filter. A metric counts as missing if other metrics show that its event has
+ * happened.
  */
 import { defineFact, type UnknownReason } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
@@ -11,7 +12,7 @@ type Sum = (name: RegExp) => number | undefined;
 
 type Expectation = { readonly name: RegExp; readonly isDue: (sum: Sum) => boolean };
 
-/** sealwatch's own requests may have begun and not ended. */
+/** Fewer requests prove nothing, because they may be sealwatch's own requests that have not ended yet. */
 const FEW_REQUESTS = 20;
 
 const TOKEN_CHECKS = /^core_check_token_count$/u;
@@ -22,7 +23,7 @@ const mayHaveServed = (sum: Sum): boolean => isMany(sum(TOKEN_CHECKS) ?? Infinit
 const hasIssuedToken = (sum: Sum): boolean => sum(/^expire_register_auth_count$/u) !== undefined;
 const hasLogins = (sum: Sum): boolean => isMany(sum(LOGINS)) && isMany(sum(/^route_update_auth_(?!token_).+_count$/u));
 
-/** By the name that a filter uses, without the prefix. */
+/** The key is the metric's name as a filter spells it, without the prefix. */
 const EXPECTED = {
   "core.handle_request": { name: /^core_handle_request_count$/u, isDue: mayHaveServed },
   "core.handle_login_request": { name: LOGINS, isDue: (sum) => sum(/^token_creation_by_login$/u) !== undefined },
@@ -55,12 +56,16 @@ export const REQUEST_METRICS: readonly ExpectedMetric[] = [
 ];
 
 type MissingMetrics = {
-  /** The leader and its process. A filter changes only with a restart. */
+  /** Identifies the leader and its process. A filter changes only with a restart. */
   readonly tenure: string;
-  /** These are not filtered, even if `prometheus_retention_time` has dropped them since. */
+  /**
+   * The metrics that were seen, and so are not filtered, even if `prometheus_retention_time` has dropped them since.
+   */
   readonly present: readonly ExpectedMetric[];
   readonly missing: readonly ExpectedMetric[];
-  /** On an idle cluster, the next reading may have them because of sealwatch's own requests. */
+  /**
+   * This is the first reading. On an idle cluster, sealwatch's own requests may add missing metrics by the next one.
+   */
   readonly isFirst: boolean;
 };
 
@@ -73,7 +78,7 @@ export const missingMetrics = defineFact<MissingMetrics>({
     const startedAt = samples.find((sample) => sample.name === "start_time_seconds")?.value;
     const tenure = `${name} ${startedAt ?? viewOf(observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value.tenure === tenure ? before.value : undefined;
-    // Each mount adds several samples, which few patterns need.
+    // Each mount adds several `route_` samples, so the patterns that do not need them search a shorter list.
     const others = samples.filter((sample) => !sample.name.startsWith("route_"));
     const sum: Sum = (pattern) => sumOf(pattern.source.startsWith("^route_") ? samples : others, pattern);
     const present = METRICS.filter(

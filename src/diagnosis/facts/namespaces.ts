@@ -11,7 +11,9 @@ import { defineFact, type FactReads } from "./fact.ts";
 import { leaderOf, viewOf } from "../observation/leader-status.ts";
 import { product } from "./server.ts";
 
-/** `path` starts at the root namespace. `askedAt` is absent until the present leader was queried. */
+/**
+ * `path` starts at the root namespace. `askedAt` is absent until the current leader has been asked about the namespace.
+ */
 type Namespace = {
   readonly path: string;
   readonly isSealed?: boolean;
@@ -20,11 +22,11 @@ type Namespace = {
 };
 
 export type Namespaces = {
-  /** The leader and since when it leads: a restart seals every namespace that has its own seal. */
+  /** Identifies the leader and the start of its lead, because a restart seals every namespace that has its own seal. */
   readonly tenure: string;
   /** The leader's counts of the namespaces that it has sealed and unsealed; undefined without its metrics. */
   readonly seals?: string | undefined;
-  /** The cluster's own namespace first. Those below a sealed one cannot be seen. */
+  /** The cluster's own namespace comes first. Namespaces below a sealed namespace cannot be seen. */
   readonly all: readonly Namespace[];
 };
 
@@ -35,7 +37,9 @@ const MAX_PER_POLL = { new: 200, sealed: 20, unsealed: 5 };
 const LIST_EVERY_MS = 60_000;
 const SEALS = ["namespace_seal_namespace_count", "namespace_unseal_namespace_count"];
 
-/** Which namespaces are sealed; only OpenBao can seal one. Listing a namespace's children shows that too. */
+/**
+ * Which namespaces are sealed. Only OpenBao can seal a namespace. Listing a namespace's children also shows its seal.
+ */
 export const namespaces = defineFact<Namespaces>({
   policy: NAMESPACES_POLICY,
   native: SEALS,
@@ -106,14 +110,14 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
   return [...known.values()];
 }
 
-/** None, or the one that has waited longest. */
+/** The namespace that was listed longest ago, or none if it is too soon for another list. */
 function nextToList(all: readonly Namespace[], at: Timestamp): readonly string[] {
   if (all.some(({ listedAt = 0 }) => cacheAge(listedAt, at) < LIST_EVERY_MS)) return [];
   const oldestFirst = all.toSorted((left, right) => (left.listedAt ?? 0) - (right.listedAt ?? 0));
   return oldestFirst.slice(0, 1).map(({ path }) => path);
 }
 
-/** Costs no audited request. False also if only a list can tell. */
+/** Costs no audited request. Also returns false if only listing the namespace can tell. */
 async function isStillUnsealed(reads: FactReads, { path, isSealed, askedAt }: Namespace): Promise<boolean> {
   if (askedAt === undefined || isSealed === true) return false;
   return path === "" || (await isUnsealedNamespace(await reads.active(), path, callBudget(reads, DEADLINE_SHARE)));
@@ -153,7 +157,7 @@ async function probeNamespace(
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     if (error.namespace === "sealed") return { isSealed: true, children: [] };
-    // A sealed namespace would have said so first.
+    // The namespace is not sealed, or the server would have reported that instead.
     if (error.namespace === "locked" || (error.reason === "denied" && path !== own))
       return { isSealed: false, children: [] };
     throw error;

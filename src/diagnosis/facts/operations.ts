@@ -12,7 +12,7 @@ const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
 export type Operation = z.infer<typeof Operation>;
 
 const Seal = Operation.extend({
-  /** Absent for the whole cluster. */
+  /** Absent for a seal of the whole cluster. */
   node: z.string().optional(),
   until: z.number(),
   /** The open run that leads people through unsealing. */
@@ -22,9 +22,9 @@ const Seal = Operation.extend({
 export type Seal = z.infer<typeof Seal>;
 
 export const Operations = z.object({
-  /** Those in force, newest first. They stay when their run is pruned or the store is unavailable. */
+  /** The seals in force, newest first. They are kept when their run is pruned or the store is unavailable. */
   seals: z.array(Seal),
-  /** Seals that have ended and whose run is still being read. */
+  /** The ids of seals that have ended, but whose run is still being read. */
   lifted: z.array(z.string()),
   upgrade: Operation.extend({
     version: z.string().optional(),
@@ -34,7 +34,7 @@ export const Operations = z.object({
   inCharge: RunInCharge.optional(),
   /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
   recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
-  /** Runs that had ended by then are accounted for. */
+  /** Runs that had ended by this time are accounted for. */
   readAt: z.number(),
   /** Why the runs could not be read at this poll. */
   unread: z.string().optional(),
@@ -47,7 +47,7 @@ type ObservationWithLeader = FactReads["observation"];
 const NONE: Operations = { seals: [], lifted: [], readAt: 0 };
 const SEALING: ReadonlySet<string> = new Set(["vault.seal-cluster", "vault.seal-node", "kubernetes.scale-to-zero"]);
 
-/** Another process, with another clock, may have recorded a run. */
+/** Runs are read from this much earlier, because another process with a different clock may have recorded a run. */
 const OVERLAP_MS = 600_000;
 
 /** The operations that people ran on the cluster through sealwatch, as far as they still matter. */
@@ -131,7 +131,7 @@ function operationOf(run: RecordedRun | undefined): Operation | undefined {
   return run && { run: run.id, by: run.startedBy, at: run.startedAt };
 }
 
-/** Of several, the procedure that may take more nodes down goes first, and then the latest to take charge. */
+/** If several runs have taken charge, the one whose procedure may take more nodes down wins, and then the latest. */
 function runInCharge(open: readonly RecordedRun[], seals: readonly Seal[]): RunInCharge | undefined {
   // SAFETY: nobody is sent to a procedure that began before another run sealed the cluster.
   const isOverruled = ({ run, since }: RunInCharge): boolean =>
@@ -146,7 +146,10 @@ function hasEntered({ procedures }: RecordedRun, wanted: Procedure): boolean {
   return procedures.some(({ procedure }) => procedure === wanted);
 }
 
-/** A rollback stops the cluster and starts it again in one run. */
+/**
+ * Whether the run reopens this seal. A rollback reopens its own seal, because it stops and starts the cluster in one
+ * run.
+ */
 function reopens({ id, procedures }: RecordedRun, seal: Seal): boolean {
   return procedures.some(({ procedure, at }) =>
     procedure === "rollback" ? id === seal.run : procedure === "reopening" && at >= seal.at,
@@ -159,8 +162,8 @@ function hasLifted(run: RecordedRun, seal: Seal): boolean {
 }
 
 /**
- * An unsealed node does not end a cluster's seal, because Vault cannot seal its last standbys. Nor does a leader that
- * the call has missed, while the run is still at work on it.
+ * An unsealed node does not end the seal of a cluster, because Vault cannot seal its last standbys. A leader that the
+ * sealing call missed does not end it either, while the sealing run is still open.
  */
 function isUnsealedAgain({ node, until }: Seal, observation: ObservationWithLeader, isRunOpen: boolean): boolean {
   const { at, nodes, leaderStatus } = observation;

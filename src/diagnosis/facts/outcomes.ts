@@ -29,33 +29,42 @@ export type Outcomes = ClientOutcomes & {
   readonly watchedSince: Timestamp;
   readonly times: Readonly<Record<string, MountTime>>;
   readonly waits: Waits;
-  /** The paths that a key does not show. */
+  /** The mount's path for each key from which the path cannot be derived. */
   readonly paths: Readonly<Record<string, string>>;
 };
 
 type Waits = {
   readonly hanging: Readonly<Record<string, HangingRequests>>;
-  /** So many requests in flight were found harmless, such as subscriptions to events. */
+  /** This many requests in flight were found to be harmless, such as subscriptions to events. */
   readonly harmless: number;
-  /** The last read that found nothing, and how many requests were in flight then. */
+  /** The last read that found no hanging request, and how many requests were in flight then. */
   readonly asked?: { readonly at: Timestamp; readonly inFlight: number };
-  /** The last reading had more requests in flight than their times explain. */
+  /** The last reading had more requests in flight than the requests' durations explain. */
   readonly isCrowded?: boolean;
 };
 
 const IN_FLIGHT = "core_in_flight_requests";
 const DEADLINE_SHARE = 0.25;
 
-/** A runbook polls every few seconds, and a share of so few requests is chance. */
+/**
+ * Readings closer together are skipped. A runbook polls every few seconds, and a failure rate over so few requests is
+ * noise.
+ */
 const MIN_STEP_MS = 9000;
 
 /** Counter growth over a longer gap cannot be dated. */
 const MAX_STEP_MS = 300_000;
 
-/** Limits the audited reads on a cluster whose requests in flight often look suspicious, unless they double. */
+/**
+ * Limits the audited reads on a cluster whose requests in flight often look suspicious. The limit does not apply if
+ * their number has doubled.
+ */
 const REREAD_AFTER_MS = 300_000;
 
-/** A mount with fewer requests a second is not missed soon enough to be named. */
+/**
+ * A mount's path is looked up in advance only from this many requests a second. The absence of fewer requests is not
+ * noticed soon enough to name the mount.
+ */
 const NAMED_RATE = 0.1;
 
 const NO_WAITS: Waits = { hanging: {}, harmless: 0 };
@@ -123,12 +132,15 @@ function countRefusingNodes({ observation: { nodes } }: FactReads): number {
   );
 }
 
-/** The metrics page may also be older than the last one, because polls share it. A terminal's second poll is not too soon. */
+/**
+ * Polls share the metrics, so a reading may even be older than the last one. The second reading needs only a second's
+ * distance, so that a terminal's second poll counts.
+ */
 function isTooSoon({ readAt, watchedSince }: Outcomes, at: Timestamp): boolean {
   return at - readAt > -MAX_STEP_MS && at - readAt < (watchedSince === readAt ? 1000 : MIN_STEP_MS);
 }
 
-/** Without high availability no node says so, and an hour is assumed. */
+/** Without high availability no node reports since when it leads, so an hour is assumed. */
 function ledSince({ observation: { leaderStatus, at } }: FactReads): Timestamp {
   return (leaderStatus.by === "itself" ? leaderStatus.since : undefined) ?? at - 3_600_000;
 }
@@ -149,7 +161,7 @@ async function updateWaits(
     const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, DEADLINE_SHARE));
     const hanging = findHanging(requests, new Set(period.growth.mounts.keys()));
     if (Object.keys(hanging).length > 0) return { hanging, harmless };
-    // The requests that remain from one hang do not count towards the next.
+    // Requests that remain from one hang do not count towards the next hang.
     return isDue ? { hanging, harmless: countOld(requests), isCrowded, asked } : NO_WAITS;
   } catch (error) {
     // An older policy lacks the path. The mount is then found slow when its requests end.
@@ -162,8 +174,8 @@ function mayReadAgain({ asked }: Waits, now: NonNullable<Waits["asked"]>): boole
 }
 
 /**
- * A metric's name has `_` for each of `-`, `/` and `.`, so only the mount table has the path. That of a busy mount is
- * looked up beforehand: once the mount is disabled it is too late.
+ * A metric's name has `_` for each of `-`, `/` and `.`, so only the mount table has the real path. The path of a busy
+ * mount is looked up in advance, because that is no longer possible once the mount is disabled.
  */
 async function lookUpPaths(reads: FactReads, now: Outcomes): Promise<Outcomes["paths"]> {
   const { mounts, times, waits, flows, paths } = now;

@@ -3,7 +3,7 @@ import { defineFact } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NativeSample } from "../observation/reads.ts";
 
-/** A node's process when it last led. Standbys are not queried, because Vault's would only redirect. */
+/** A node's process when the node last led. Standbys are not queried, because Vault's standbys would only redirect. */
 export type Process = {
   readonly seenAt: Timestamp;
   readonly version: string;
@@ -24,13 +24,18 @@ export type Processes = {
   readonly restarts: readonly Restart[];
 };
 
-/** Without `process_`. Go's library has them on Linux, and some on Windows. */
+/** The names lack the prefix `process_`. Go's library reports all of them on Linux, and some on Windows. */
 const NAMES = ["start_time_seconds", "resident_memory_bytes", "open_fds", "max_fds"];
 
-/** The start time follows from the machine's boot time, which moves when its clock is set. */
+/**
+ * Start times this close are the same start. They are derived from the machine's boot time, which moves when its clock
+ * is set.
+ */
 const SAME_START_MS = 5000;
 
-/** A process that began later after its predecessor was last seen leading was restarted as a standby. */
+/**
+ * If a process started more than this after its predecessor was last seen leading, the node was restarted as a standby.
+ */
 const SOON_MS = 120_000;
 
 const RESTART_RETENTION_MS = 1_800_000;
@@ -89,7 +94,7 @@ export function updateProcesses(
   };
 }
 
-/** Another version is an upgrade. */
+/** A restart with another version is an upgrade, and does not count. */
 function exitedAsLeader(last: Process, now: Process, skewMs: number): boolean {
   const isNew = now.startedAt - last.startedAt > SAME_START_MS;
   return isNew && now.version === last.version && Math.abs(now.startedAt - skewMs - last.seenAt) < SOON_MS;

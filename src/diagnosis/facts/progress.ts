@@ -13,11 +13,13 @@ export type Progress = {
 export type NodeProgress = {
   /** The raft index that the node has applied. */
   readonly index: number;
-  /** When the leader was first seen ahead of this very index. */
+  /** When the leader was first seen ahead of the node's current index. */
   readonly behindSince?: Timestamp | undefined;
-  /** Since when it has stood too long, or too far behind, for entries that are merely on their way. */
+  /**
+   * Since when the node's index has stood still for too long, or too far behind, to be explained by entries in transit.
+   */
   readonly standsSince: Timestamp | undefined;
-  /** When it was last seen growing. */
+  /** When the node's index was last seen growing. */
   readonly movedAt?: Timestamp | undefined;
 };
 
@@ -107,7 +109,8 @@ type LeaderlessState = {
 };
 
 /**
- * Failing leaders give up about once a second, and each commits something first. A longer pause means that it is over.
+ * Failing leaders give up about once a second, and each commits something first. A longer pause in the index's growth
+ * means that the failures have ended.
  */
 const PAUSE_MS = 10_000;
 
@@ -130,7 +133,7 @@ export function updateLeaderless(
   const last = before?.value;
   const committed = highestIndex(nodes);
   // A standby names a newly elected leader while it still hears the old one, so an unresponsive node does not count as
-  // leading. A leader that we cannot reach does count: it moves the index too.
+  // leading. A leader that we cannot reach does count, because it advances the index too.
   const servedAt = lastServed(leaderStatus, last, { committed, at });
   if ("node" in leaderStatus && (servedAt !== undefined || viewOf(nodes, leaderStatus.node)?.contact !== "silent")) {
     const led = { lastLeader: leaderStatus.node, wasReplaced: false, isLed: true };
@@ -148,17 +151,21 @@ function updateWithoutLeader(
 ): LeaderlessState {
   const wasReplaced = isReplaced(last, lead);
   const now = { lastLeader: last?.lastLeader, wasReplaced, committed, isLed: false, growsSince: undefined, grewAt: at };
-  // While the standbys still name the node that led, the index grows by its writes, and not by elections.
+  // While the standbys still name the last leader, the index grows through that leader's writes and not through
+  // elections.
   if (last === undefined || last.isLed || (lead.by === "others" && !wasReplaced)) return now;
   const isSameStory = at - last.grewAt < MAX_GAP_MS;
-  // Sealed nodes report no index, so the first one after an unseal is no growth.
+  // Sealed nodes report no index, so the first index after an unseal does not count as growth.
   if (last.committed === 0) return now;
   if (committed > last.committed) return { ...now, growsSince: (isSameStory ? last.growsSince : undefined) ?? at };
   // The node with the highest index may have stopped responding, so keep the previous index.
   return { ...last, wasReplaced, growsSince: isStillGrowing(last, at) ? last.growsSince : undefined };
 }
 
-/** Without a token, the proof is a leader that responds through a standby while its writes are committed. */
+/**
+ * When the leader was last shown to serve other clients. Without a token, the proof is that it responds through a
+ * standby while its writes are being committed.
+ */
 function lastServed(
   lead: LeaderStatus,
   last: LeaderlessState | undefined,
@@ -166,7 +173,7 @@ function lastServed(
 ): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;
-  // At the first poll that finds it unresponsive, the index may have grown before that.
+  // At the first poll that finds the leader unresponsive, any growth of the index may date from before.
   if (last?.lastLeader !== lead.node || (last.isLed && last.servedAt === undefined)) return undefined;
   if (committed > last.committed) return at;
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;

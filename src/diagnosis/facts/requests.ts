@@ -40,7 +40,7 @@ export const answers = defineFact<ResponseWindow>({
     }
     const count = (counted: typeof codes): number => counted.reduce((sum, { value }) => sum + value, 0);
     const failed = codes.filter(({ labels }) => labels["type"] === "5xx");
-    // A node that is elected again has counted the errors of the time without a leader.
+    // A node that is elected again has also counted the errors of the time without a leader, so the window restarts.
     const { at, leaderStatus } = observation;
     const isNewTerm = leaderStatus.by === "itself" && (leaderStatus.since ?? 0) > (before?.at ?? at);
     const last = isNewTerm ? undefined : comparable(before, { leader, at, gapMs: RESPONSES_GAP_MS });
@@ -49,7 +49,7 @@ export const answers = defineFact<ResponseWindow>({
   isFirst: ({ now, from }) => now.at === from.at && now.failed >= MIN_ERRORS,
 });
 
-/** Moves the window on. A new leader or a restarted process starts a new one, because its counters start at 0. */
+/** Advances the window. A new leader or a restarted process begins a new window, because its counters start at 0. */
 export function updateResponseWindow(leader: string, now: ResponseCount, before?: ResponseWindow): ResponseWindow {
   if (before?.leader !== leader || now.all < before.now.all) return { leader, now, from: now, next: now };
   const { from, next } = before;
@@ -68,7 +68,7 @@ type RateLimitViolations = {
 const DEADLINE_SHARE = 0.25;
 const VIOLATIONS = "quota_rate_limit_violation";
 
-/** A limit can block an address for minutes, and we only see the counter once it lets us in again. */
+/** A rate limit can block an address for minutes, and we see the counter only when the limit lets us in again. */
 const LIMIT_GAP_MS = 600_000;
 
 /** Which rate limits refuse requests, by the leader's own counters. */
@@ -116,8 +116,8 @@ type Revocations = {
 export const MANY_TOKENS = 1000;
 
 /**
- * `REVOKED_TOTAL` counts every revoked token. `REVOKED_DIRECTLY` counts those that were the target themselves: by
- * expiry or a call together with their children, or by a call without them. The difference is the children.
+ * `REVOKED_TOTAL` counts every revoked token. `REVOKED_DIRECTLY` counts the tokens that expired or that a call named,
+ * whether or not their children were revoked too. The difference is the number of revoked children.
  */
 const REVOKED_TOTAL = "expire_revoke_by_token_count";
 const REVOKED_DIRECTLY = ["token_revoke_tree_count", "token_revoke_count"];
@@ -142,7 +142,10 @@ export const revocations = defineFact<Revocations>({
   isFirst: ({ isFirst = false, children }) => isFirst && children >= MANY_TOKENS,
 });
 
-/** Another leader has other counters, and what has grown since a poll long ago may have grown at any time. */
+/**
+ * The previous value, if it can be compared with the current one. Another leader has other counters, and growth since a
+ * poll long ago cannot be dated.
+ */
 function comparable<T extends { readonly leader: string }>(
   before: Dated<T> | undefined,
   { leader, at, gapMs }: { readonly leader: string; readonly at: Timestamp; readonly gapMs: number },

@@ -78,7 +78,7 @@ export const keyService = defineFact<KmsStatus>({
   },
 });
 
-/** Whether a key service unseals the node. Throws if the node did not report its seal type. */
+/** Whether a KMS or HSM unseals the node. Throws if the node did not report its seal type. */
 export function hasRecoveryKeys({ nodes }: Observation, node: string): boolean {
   const seal = viewOf(nodes, node)?.status?.seal;
   if (seal !== undefined) return seal.recoverySeal;
@@ -116,7 +116,7 @@ async function readGauge({ native, observation }: FactReads, leader: string): Pr
   return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : observation.at - milliseconds };
 }
 
-/** Of several seals (Seal HA) one is enough, though Vault calls the whole unhealthy as soon as one fails. */
+/** With several seals (Seal HA) one healthy seal is enough, although Vault reports unhealthy as soon as one fails. */
 export function canUnseal({ healthy, backends }: SealBackendStatus): boolean {
   return healthy || (backends.length > 1 && backends.some((backend) => backend.healthy));
 }
@@ -125,9 +125,9 @@ export function canUnseal({ healthy, backends }: SealBackendStatus): boolean {
 const READ_APART_MS = 5000;
 
 /**
- * How long the leader has been unable to reach its KMS. Two series report an outage that is over, and are ignored: that
- * of each single seal, and what a node noted when it led before. The leader counts from the start of its lead at the
- * earliest, so a longer outage is of that kind.
+ * How long the leader has been unable to reach its KMS. Two series can report an outage that is over, and are ignored:
+ * the series of each single seal, and a value left from an earlier time as leader. The leader counts from the start of
+ * its lead at the earliest, so a longer outage must be such a leftover.
  */
 export function unreachableMs(
   samples: readonly NativeSample[],
