@@ -3,7 +3,7 @@ import { MAX_FAULTS, type Delivery } from "../facts/delivery.ts";
 import type { Doubt, Finding, Problem } from "../evaluation/problem.ts";
 import { DELIVERY_PROBLEMS, faultId, type DeliveryFault, type DeliveryGap, type DeliveryProblem } from "./fault.ts";
 
-/** Without faults, a gap makes it unknown. */
+/** If there are no faults but a gap, the problem is unknown. */
 export type DeliveryVerdict = {
   readonly faults: readonly DeliveryFault[];
   readonly gap?: Omit<DeliveryGap, "tool"> | undefined;
@@ -14,7 +14,7 @@ const UNKNOWN = {
   unread: { why: "the Kubernetes API has not answered yet; try again in a minute", isFailure: true },
 };
 
-/** A controller may meet an outage before a poll does. */
+/** A controller may notice an outage this long before a poll does. */
 const ONSET_MS = 60_000;
 
 export function verdictOn(delivery: Delivery, problem: string): DeliveryVerdict {
@@ -51,7 +51,10 @@ function verdictAmong(
   };
 }
 
-/** A lasting gap elsewhere, such as another tool's missing CRD, must not keep an alert from resolving. */
+/**
+ * The gap that makes this problem unknown. A lasting gap elsewhere, such as another tool's missing CRD, must not keep
+ * an alert from resolving.
+ */
 function decisiveGap(
   { gaps, blind, hidden }: Delivery,
   tools: readonly string[],
@@ -65,7 +68,7 @@ function decisiveGap(
   return earlier && { why: `the earlier fault of ${earlier.subject} can no longer be checked` };
 }
 
-/** The gaps that leave every problem decided. */
+/** The gaps that make no problem unknown, and so would be shown nowhere else. */
 export function uncheckedParts(delivery: Delivery | undefined): readonly UnknownProblem[] {
   if (delivery === undefined || delivery.unknown !== undefined) return [];
   const shown = DELIVERY_PROBLEMS.map((name) => verdictOn(delivery, name)).flatMap(({ faults, gap }) =>
