@@ -4,7 +4,7 @@ import { thresholdsOf, type Finding, type ClusterState } from "../evaluation/pro
 import type { PrefixSummary } from "../rotation/summary.ts";
 import { expiryHelp, describeExpiry, urgencyOf, type Expiry, type ExpiryUrgency } from "./expiry.ts";
 
-/** Limits the alerts of one problem. The list has the others. */
+/** Limits the alerts of one problem. The list of expiries still shows the rest. */
 const MAX_FINDINGS = 20;
 
 const URGENCIES: readonly ExpiryUrgency[] = ["far", "soon", "imminent"];
@@ -13,7 +13,10 @@ function dependenciesOf({ last }: Pick<ClusterState, "last">): readonly Dependen
   return last.dependencies?.value.all ?? [];
 }
 
-/** One finding for each mount or token, about its first expiry of these kinds that has this urgency. */
+/**
+ * One finding for each mount or token whose most urgent expiry of these kinds has this urgency. It describes the
+ * earliest such expiry.
+ */
 export function findExpiring(
   state: ClusterState,
   kinds: readonly Expiry["kind"][],
@@ -54,9 +57,9 @@ export type ClientDependencyStatus = {
   readonly unread: string | undefined;
   /** Undefined until the mounts could be listed. */
   readonly dependencies: readonly Dependency[] | undefined;
-  /** Empty if they could not be tried at this poll. */
+  /** Empty if the canaries could not be tried at this poll. */
   readonly canaries: readonly CanaryResult[];
-  /** As they were last known. */
+  /** The last known ages of secrets. */
   readonly secrets: readonly PrefixSummary[];
 };
 
