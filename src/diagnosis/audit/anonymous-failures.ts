@@ -1,14 +1,20 @@
-/* Failed requests without a known credential. They count only as those of a steady client that has stopped succeeding. */
+/*
+ * Evaluates failed requests that have no known credential. They count only if they come in the name of a steady client
+ * whose successes have stopped.
+ */
 import type { Flow } from "../../audit-log/activity/flows.ts";
 import { between, lastOf, total } from "../../audit-log/activity/series.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { isByPassword, MIN_OUTAGE_MS, type FailingFlow } from "./episode.ts";
 import { findStoppage, type Stoppage } from "./stoppage.ts";
 
-/** People stop logging in more suddenly than programs do. */
+/** People stop logging in more abruptly than programs do, so more of their logins must be missing to show an outage. */
 const LEAST_MISSED_BY_PEOPLE = 25;
 
-/** Flows that have succeeded before, and now fail with other credentials: each alone, or three of one path together. */
+/**
+ * Flows that have succeeded before, and now fail with other credentials. A flow counts on its own, or as one of at
+ * least three flows on the same path.
+ */
 export function findStoppedFlows(flows: readonly Flow[], failedSince: Timestamp): readonly FailingFlow[] {
   const known = flows.filter(({ series }) => lastOf(series, "ok") > 0);
   const suspects = known.filter(
@@ -28,7 +34,7 @@ export function findStoppedFlows(flows: readonly Flow[], failedSince: Timestamp)
   return [...alone, ...together];
 }
 
-/** Requests in its name have gone on failing since its last success. */
+/** Whether requests in the flow's name have kept failing for some time since its last success. */
 export function isSilenced({ series }: Flow): boolean {
   return lastOf(series, "failed") - lastOf(series, "ok") >= MIN_OUTAGE_MS;
 }

@@ -4,7 +4,7 @@ import { shortList } from "../../lib/short-list.ts";
 import { lookUpIdentity } from "../why/identity-names.ts";
 import type { Lookup } from "../why/lookups.ts";
 
-/** By the operation, and the first segment within a mount of KV version 2. */
+/** The key is the operation and the first path segment within a KV version 2 mount. */
 const KV_VERBS: ReadonlyMap<string, string> = new Map([
   ["delete data", "deleted the newest version of"],
   ["delete metadata", "deleted every version of"],

@@ -15,22 +15,22 @@ import type { Timestamp } from "../../lib/clock.ts";
 /** The latest stretch of failures in a series. */
 export type Episode = {
   readonly failed: Span;
-  /** Successes between its failures. */
+  /** The number of successes between the episode's failures. */
   readonly ok: number;
   readonly first: Sample;
-  /** Everything before it, without earlier outages. */
+  /** All requests before the episode, except those of earlier outages. */
   readonly past: Bucket;
-  /** The last unbroken successes before it. */
+  /** The last unbroken run of successes before the episode. */
   readonly usual: Span | undefined;
-  /** Successes have followed that are no chance. */
+  /** More successes have followed than chance can explain. */
   readonly isOver: boolean;
 };
 
 export type FailingFlow = Episode & {
   readonly flow: Flow;
-  /** The flow that succeeded until this one began, if this one never has. */
+  /** If this flow has never succeeded: the flow that succeeded until this one began. */
   readonly replaces?: Flow;
-  /** It has passed the thresholds of an alert. */
+  /** The flow has passed the thresholds of an alert. */
   readonly isAlerting?: true;
 };
 
@@ -38,10 +38,15 @@ export type FailingFlow = Episode & {
 export const MIN_OUTAGE_MS = 25_000;
 const MIN_PARTIAL_MS = 40_000;
 
-/** Other nodes' failures may still arrive. */
+/**
+ * An episode is over only after this time without a failure, because failures from other nodes' logs may still arrive.
+ */
 const QUIET_MS = 12_000;
 
-/** Log-likelihood ratios. A series that has never mixed its outcomes needs less: three failures after three successes. */
+/**
+ * Thresholds for the log-likelihood ratio between an episode and its past. A series without earlier failures needs only
+ * the lower one, which three failures after three successes reach.
+ */
 const MIN_CLEAN_CONTRAST = 4;
 const MIN_CONTRAST = 12;
 
@@ -71,7 +76,7 @@ export function latestEpisode(series: readonly Bucket[], now: Timestamp): Episod
   };
 }
 
-/** Whether it has lasted, and is far worse than the series' own past. */
+/** Whether the episode has lasted, and is far worse than the series' own past. */
 export function isOutage({ failed, ok, past }: Episode): boolean {
   const during = { failed, ok: ok > 0 ? { ...failed, count: ok } : undefined };
   const [ms, score] = [failed.to - failed.from, contrast(past, during)];
@@ -85,7 +90,7 @@ export function isByPassword({ operation, mountType }: Flow): boolean {
   return operation === "login" && takesPassword(mountType);
 }
 
-/** The mean time between requests; undefined for a single one. */
+/** The mean time between requests; undefined for a single request. */
 export function intervalOf({ count, from, to }: Span): number | undefined {
   return count > 1 ? (to - from) / (count - 1) : undefined;
 }
@@ -94,13 +99,13 @@ function shareOf({ ok, failed }: Bucket): number {
   return failed === undefined ? 0 : failed.count / (failed.count + (ok?.count ?? 0));
 }
 
-/** How unlikely these successes in a row are while requests fail like that, as a negative logarithm. */
+/** The negative logarithm of the probability of so many successes in a row, at the failure rate of the given bucket. */
 function surprise(successes: Span | undefined, { ok, failed }: Bucket): number {
   const good = (ok?.count ?? 0) + 0.5;
   return (successes?.count ?? 0) * Math.log((good + (failed?.count ?? 0) + 0.5) / good);
 }
 
-/** Goes back until the series was clearly healthy. */
+/** Searches backwards for the first failure after the series was last clearly healthy. */
 function findStart(parts: readonly Bucket[]): number {
   let start = parts.length - 1;
   for (let index = start - 1; index >= 0; index--) {
@@ -110,7 +115,10 @@ function findStart(parts: readonly Bucket[]): number {
   return start;
 }
 
-/** Nodes follow a change within a moment of each other, so the outcomes may overlap that much. */
+/**
+ * Splits a bucket whose successes and failures came one after the other. They may overlap by 250 ms, because the nodes
+ * do not all see a change at the same moment.
+ */
 function separate(bucket: Bucket): readonly Bucket[] {
   const { ok, failed, first } = bucket;
   if (ok === undefined || failed === undefined) return [bucket];

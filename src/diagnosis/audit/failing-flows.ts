@@ -13,17 +13,20 @@ import {
 } from "./episode.ts";
 import { findStoppage, HANDOVER_MS } from "./stoppage.ts";
 
-/** A failure whose caller has stopped trying ends after this. */
+/** A failure ends this long after its caller has stopped trying. */
 const GIVEN_UP_MS = 600_000;
 const RECOVERED_MS = 3_600_000;
 
-/** A caller that goes on with more paths than this chooses them by its data, not by its configuration. */
+/** If a caller still succeeds on more paths than this, its paths come from its data and not from its configuration. */
 const MAX_UNAFFECTED = 5;
 
-/** Each of these is compared with every other flow. */
+/** Limits the lasting episodes that are searched for related flows, because each is compared with every other flow. */
 const MAX_COMPARED = 100;
 
-/** Compares each flow with its own past. One that has none is compared with the flow it replaced, or with its group. */
+/**
+ * Compares each flow with its own past. A flow without a past is compared with the flow that it replaced, or with its
+ * group.
+ */
 export function findFailingFlows(
   flows: readonly Flow[],
   now: Timestamp,
@@ -54,12 +57,12 @@ export function findFailingFlows(
   };
 }
 
-/** None of its requests had a known credential. */
+/** True if none of the flow's requests had a known credential. */
 function isAnonymous(flow: Flow): boolean {
   return verifiedOf(flow).length === 0;
 }
 
-/** A stranger's failures may go on beside the caller's successes. */
+/** Someone else's failures in the caller's name may go on while the caller succeeds. */
 function hasRecovered(flow: Flow, isOver: boolean | undefined, now: Timestamp): boolean {
   const { series, verified } = flow;
   if (verified === undefined || lastOf(series, "ok") === 0) return isOver === true;
@@ -73,14 +76,17 @@ function isLasting({ failed, ok, isOver }: Episode): boolean {
 function failsAlone(episode: FailingFlow): boolean {
   const { flow, first, past, failed, replaces } = episode;
   if (isAnonymous(flow)) return replaces !== undefined && findStoppage([replaces, flow]) !== undefined;
-  // Whoever goes through ids finds that some are missing.
+  // A client that iterates over ids normally finds some of them missing.
   if (first.isNotFound && first.stage === "mount" && flow.path.includes("*")) return false;
-  // Only a program logs in this often.
+  // People mistype passwords, so a password login counts only if it is frequent enough to be a program's.
   if (isByPassword(flow) && (failed.count < 10 || (past.ok?.count ?? 0) < 10)) return false;
   return isOutage(episode);
 }
 
-/** A client that is deployed with another path, namespace or credential begins a new flow. So may its repair. */
+/**
+ * A client that is deployed with another path, namespace or credential begins a new flow. Its repair may begin another,
+ * so related flows show both the past and the end of an episode.
+ */
 function withRelatives(episode: FailingFlow, flows: readonly Flow[], now: Timestamp): FailingFlow {
   const { flow, failed, past } = episode;
   if (isByPassword(flow)) return episode;
@@ -117,7 +123,10 @@ function succeedsDuring({ series }: Flow, episode: Episode): boolean {
   return series.some(({ ok }) => ok !== undefined && ok.to > middleOf(episode) && ok.from < episode.failed.to - 5000);
 }
 
-/** It was steady, and fell silent when the failures began. Among many flows, one always does that by chance. */
+/**
+ * Finds the related flow that was steady, and stopped when the failures began. Finds none if many related flows go on,
+ * because among many flows one always stops by chance.
+ */
 function findReplaced(episode: FailingFlow, relatives: readonly Flow[]): Flow | undefined {
   const { failed } = episode;
   const going = relatives.filter((flow) => succeedsDuring(flow, episode));
@@ -128,7 +137,7 @@ function findReplaced(episode: FailingFlow, relatives: readonly Flow[]): Flow | 
     if (ok === undefined || ok.count < 3 || going.includes(flow) || lastOf(verifiedOf(flow), "failed") >= failed.from)
       return [];
     const [interval, gap] = [intervalOf(ok) ?? 0, Math.abs(failed.from - ok.to)];
-    // A rare request that always fails is not new merely because the log is short.
+    // A rare request that always fails must not look new merely because the log is short.
     const wasSteady = Math.min(ok.to, failed.from) - ok.from >= Math.max(MIN_OUTAGE_MS, 4 * retryMs);
     const isSilent = failed.to - ok.to > 2.5 * (1 + going.length) * interval;
     return wasSteady && isSilent && retryMs < 10 * interval + 5000 && gap < HANDOVER_MS + interval ? { flow, gap } : [];
@@ -136,7 +145,10 @@ function findReplaced(episode: FailingFlow, relatives: readonly Flow[]): Flow | 
   return stopped.toSorted((left, right) => left.gap - right.gap)[0]?.flow;
 }
 
-/** Several flows that each tried too rarely, in a group where nothing has succeeded since. */
+/**
+ * Finds flows that each tried too rarely to count alone, in a group where nothing has succeeded since they began to
+ * fail.
+ */
 function failTogether(
   open: readonly FailingFlow[],
   flows: readonly Flow[],

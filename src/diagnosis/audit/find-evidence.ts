@@ -22,23 +22,29 @@ export type EvidenceContext = Partial<
   readonly leader: string | undefined;
   /** The nodes that write no records now. */
   readonly idle?: readonly string[];
-  /** Without it, a person's question reads nothing from Vault. */
+  /** Without a reader, sealwatch answers a person's question without reading from Vault. */
   readonly reader?: Reader;
 };
 
-/** The names of so many groups and entities are read for the list of changes. */
+/** The most names of groups and entities that are read for the list of changes. */
 const MAX_NAMES = 20;
 const MAX_FLOWS = 300;
 const MAX_FAILURES = 30;
 const MAX_LAG_MS = 30_000;
 
-/** sealwatch's own reads are in the leader's log more often than this. */
+/**
+ * sealwatch's own reads appear in the leader's log more often than this, so a longer silence means that the log has
+ * stopped.
+ */
 const MAX_SILENCE_MS = 150_000;
 
-/** For a log that stops amid its clients' requests. It allows for a shipper's batch, and the exchange between replicas. */
+/**
+ * The shorter limit for a log that stops while clients are making requests. It allows for a log shipper's batching, and
+ * for the exchange between replicas.
+ */
 const MAX_SUDDEN_SILENCE_MS = 45_000;
 
-/** Says who fails, with which error, and what went before. */
+/** Finds which callers fail, with which error, and what preceded the failure. */
 export function findAuditEvidence(audit: ClusterAudit, given: EvidenceContext): AuditEvidence {
   const { at, leader, idle = [], reader } = given;
   const { activity } = audit;
@@ -106,7 +112,7 @@ function hasStopped({ lastRecordAt = 0 }: AuditSource, flows: readonly Flow[], a
   return requests >= 10 || at - lastRecordAt >= MAX_SILENCE_MS;
 }
 
-/** A node of HashiCorp Vault creates its file when it first leads. */
+/** A missing file on an idle node is no error: a node of HashiCorp Vault creates its audit file when it first leads. */
 function withoutUnusedFiles(sources: ClusterAudit["sources"], idle: readonly string[]): ClusterAudit["sources"] {
   return new Map(
     [...sources].map(([node, source]) => [
@@ -150,7 +156,7 @@ function toFailure(group: FailureGroup, othersSucceed: boolean, context: WhyCont
   };
 }
 
-/** It pages as the metrics would: when a mount gives no token, lease or certificate to anyone. */
+/** As with the metrics, a failure pages only if a mount issues no token, lease or certificate to anyone. */
 function problemOf([{ flow, first }]: FailureGroup, othersSucceed: boolean): ClientFailure["problem"] {
   if (first.stage === "token" || first.stage === "policy" || first.stage === "router") return "clients-refused";
   if (!othersSucceed && (flow.operation === "login" || flow.isLeased || flow.mountType === "pki"))

@@ -3,7 +3,7 @@ import { limitFindings } from "../outcomes/describe.ts";
 import type { Finding } from "../evaluation/problem.ts";
 import type { AuditEvidence, ClientFailure } from "./audit-evidence.ts";
 
-/** They reach alerts, so they name no caller. */
+/** These sentences reach alerts, so they name no caller. */
 const SENTENCES: Readonly<Record<ClientFailure["problem"], string>> = {
   "mount-failing": "Clients keep failing at {mount} ({cluster}), and none succeeds.",
   "mount-degraded": "A client keeps failing at {mount} ({cluster}).",
@@ -11,7 +11,7 @@ const SENTENCES: Readonly<Record<ClientFailure["problem"], string>> = {
   "client-errors": "A client keeps getting 404 at {mount} ({cluster}).",
 };
 
-/** Long enough for an outage, and as long a time before it. */
+/** The log must cover this long: the minimum length of an outage, and the same time before it. */
 const MIN_PAST_MS = 50_000;
 
 export function isShownByAuditLog(problem: string): boolean {
@@ -19,8 +19,8 @@ export function isShownByAuditLog(problem: string): boolean {
 }
 
 /**
- * A client problem's findings: one for each mount at which the audit log shows it, then those of the metrics that the
- * log neither explains nor refutes.
+ * The findings of a client problem. First comes one for each mount at which the audit log shows the problem. Then come
+ * the findings from the metrics that the log neither explains nor refutes.
  */
 export function withAuditFindings(
   problem: string,
@@ -48,19 +48,22 @@ export function withAuditFindings(
   const standing = ofMetrics.flatMap((finding): readonly Finding[] => {
     if (findings.some(({ mount }) => mount === finding.mount)) return [];
     const logged = audit.failures.find(({ mount }) => mount === finding.mount);
-    // The log may explain a page, but never takes it back.
+    // The audit log may explain a finding that pages, but never removes it.
     if (problem === "mount-failing") return [{ ...finding, ...(logged && { helps: logged.advice }) }];
     return finding.isUnaudited !== true && (logged !== undefined || isCovered(finding, audit)) ? [] : [finding];
   });
   return limitFindings([...findings, ...standing]);
 }
 
-/** The log has most of the failures that the metrics counted, and their past. A young or filtered log has not. */
+/**
+ * Whether the log has most of the failures that the metrics counted, and the requests before them. A log that began
+ * recently or is filtered does not.
+ */
 function isCovered({ since = 0, mount, failedRequests = Infinity }: Finding, audit: AuditEvidence): boolean {
   return audit.isCurrent && (audit.countCompared?.(since, mount) ?? 0) > failedRequests / 2;
 }
 
-/** Whether the log alone can rule out a problem. It has no record of what a rate limit quota refuses. */
+/** Whether the log alone can rule out a problem. The log has no record of requests that a rate limit quota refuses. */
 export function canRuleOut(problem: string, { isCurrent, activity }: AuditEvidence, at: Timestamp): boolean {
   return isCurrent && problem !== "clients-refused" && at - (activity.since ?? at) >= MIN_PAST_MS;
 }

@@ -6,7 +6,7 @@ import { Lookups, type ReadEndpoint } from "../why/lookups.ts";
 import type { AuditEvidence } from "./audit-evidence.ts";
 import { findAuditEvidence, type EvidenceContext } from "./find-evidence.ts";
 
-/** For all reads of one answer to a person. */
+/** The time limit for all reads from Vault that answer one question of a person. */
 const ANSWER_MS = 1500;
 
 export type EvidenceReader = (reads: Reads, audit: ClusterAudit, context: EvidenceContext) => Promise<AuditEvidence>;

@@ -1,6 +1,7 @@
 /*
- * Anyone can send a failing request in a client's name, so such failures prove nothing by themselves. Nor does a client
- * that stops, which may have finished. It is an outage when the failures take the place of expected successes.
+ * Anyone can send a failing request in a client's name, so such failures prove nothing by themselves. A client that
+ * stops proves nothing either, because it may have finished. Only failures that replace expected successes are an
+ * outage.
  */
 import { verifiedOf, type Flow } from "../../audit-log/activity/flows.ts";
 import { between, total, type Bucket, type Span } from "../../audit-log/activity/series.ts";
@@ -10,7 +11,7 @@ import { intervalOf, MIN_OUTAGE_MS } from "./episode.ts";
 export type Stoppage = {
   /** The steady successes that have stopped. */
   readonly usual: Span;
-  /** Requests failed beside them, so a failure since then may be anyone's. */
+  /** Requests also failed during the steady successes, so a later failure may come from anyone. */
   readonly hasNoise: boolean;
 };
 
@@ -19,17 +20,17 @@ type Period = { readonly from: Timestamp; readonly to: Timestamp };
 type Pause = Period & { readonly followsSteady: boolean };
 type Run = { readonly usual: Span; readonly pauses: readonly Pause[] };
 
-/** A client that comes at random misses this many turns once in 3,000 times. */
+/** A client that sends at random times misses this many expected requests in a row only once in 3,000 times. */
 const MIN_COUNT = 8;
 const MIN_STEADY_MS = 50_000;
 
-/** A client that has not paused for this long is no longer expected to. */
+/** Pauses further back than this are ignored: the client is no longer expected to pause like that. */
 const RECENT_MS = 300_000;
 
 /** A deployment may take this long between the old version's last request and the new one's first. */
 export const HANDOVER_MS = 120_000;
 
-/** Failing clients may back off to this share of their rate. */
+/** Failing clients may back off to this share of their usual rate. */
 const BACKOFF = 0.25;
 
 /** Whether the successes of these flows, taken together, have given way to failures. */
@@ -49,7 +50,7 @@ export function findStoppage(flows: readonly Flow[], leastMissed = MIN_COUNT): S
     ...[windowMs, 5 * windowMs].map((ms) => noiseIn(series, { from: usual.to - ms, to: usual.to }, interval)),
   );
   let count = 0;
-  // Once it was an outage it stays one, however far the client backs off.
+  // Once the failures have amounted to an outage, it stays an outage however far the client backs off.
   const isOutage = failures
     .toSorted((left, right) => left.to - right.to)
     .some((failed) => {
@@ -63,7 +64,9 @@ export function findStoppage(flows: readonly Flow[], leastMissed = MIN_COUNT): S
   return isOutage ? { usual, hasNoise: noise > 0 } : undefined;
 }
 
-/** The latest successes, as far back as it takes to know their rate and their pauses. Undefined unless they are steady. */
+/**
+ * The latest successes, going back far enough to know their rate and their pauses. Undefined unless they are steady.
+ */
 function lastRun(successes: readonly Span[]): Run | undefined {
   const [last, ...earlier] = successes.toSorted((left, right) => right.to - left.to);
   if (last === undefined) return undefined;
@@ -83,14 +86,14 @@ function isSteady({ count, from, to }: Span): boolean {
   return count >= MIN_COUNT && to - from >= MIN_STEADY_MS;
 }
 
-/** Failures per millisecond that took no success's place. A single one is no rate. */
+/** The rate of background failures per millisecond, which replaced no success. A single failure gives no rate. */
 function noiseIn(series: readonly Bucket[], period: Period, interval: number): number {
   const { from, to } = period;
   const count = total(between(series, from, to)).failed?.count ?? 0;
   return count <= 1 || wasOutage(series, period, interval) ? 0 : count / (to - from);
 }
 
-/** Successes were missing then too, and requests failed instead. */
+/** Whether successes were missing in this period too, and requests failed instead. */
 function wasOutage(series: readonly Bucket[], { from, to }: Period, interval: number): boolean {
   const due = (to - from) / interval;
   if (due < MIN_COUNT) return false;
