@@ -35,7 +35,7 @@ export type DiagnosisMemory = {
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly poll: (reads: Reads) => Promise<Evaluation>;
-  /** Reads `secretDelivery` now. A poll only takes the last reading. */
+  /** Reads `secretDelivery` now. A poll only uses the last reading. */
   readonly refreshDelivery?: ((cluster: string) => Promise<void>) | undefined;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last reported. Makes no request. */
@@ -64,7 +64,10 @@ export const DIAGNOSIS_NATIVE: readonly string[] = NAMES.flatMap((name) => (FACT
 /** A missing permission rarely appears soon, and each retry leaves a denied request in Vault's audit log. */
 const RETRY_DENIED_MS = 600_000;
 
-/** If a read is denied, a stored value up to this age is used. A terminal thus benefits from the server's token. */
+/**
+ * If a read is denied, a stored value up to this age is used. A terminal command can thus show what only the server's
+ * token may read.
+ */
 const MAX_VALUE_AGE_MS = 60_000;
 
 const MAX_POLL_MS = 60_000;
@@ -159,7 +162,7 @@ function createLogReader(): (
   let reader: Promise<EvidenceReader> | undefined;
   return async (reads, { at, leaderStatus, nodes }, certificates) => {
     const leader = leaderOf(leaderStatus);
-    // Only OpenBao's standbys serve requests.
+    // These nodes write no audit records. Among standbys, only OpenBao's serve requests.
     const idle = nodes
       .filter(({ name, status }) => name !== leader && (status?.state !== "standby" || status.health?.hasVaultOnlyKeys))
       .map(({ name }) => name);
@@ -173,7 +176,7 @@ function createLogReader(): (
   };
 }
 
-/** A memory that is not stored. */
+/** A memory that lasts only as long as the process. */
 export function createDiagnosisMemory(): DiagnosisMemory {
   const memories = new Map<string, ClusterMemory>();
   return { load: (cluster) => memories.get(cluster), save: (cluster, memory) => void memories.set(cluster, memory) };
@@ -185,7 +188,10 @@ type FactHistory = {
   readonly denials: Map<string, Denial>;
 };
 
-/** A fact that is late is unknown. It must not fail the others: time runs out exactly when a node hangs. */
+/**
+ * A fact that is not read in time is unknown. It must not make the other facts fail, because time runs out exactly when
+ * a node hangs.
+ */
 async function readFacts(reads: FactReads, history: FactHistory): Promise<ClusterState["facts"]> {
   const readings = new Map<FactName, Reading<unknown>>(NAMES.map((name) => [name, { unknown: NO_TIME_LEFT }]));
   const pending = NAMES.map(async (name) => readings.set(name, await readFact(name, reads, history)));
@@ -224,7 +230,7 @@ async function takeReading(
   reads: FactReads,
   last: Dated<unknown> | undefined,
 ): Promise<Reading<unknown>> {
-  // In parallel, so that metrics which hang do not take the time of the fact's other reads.
+  // The two run in parallel, so that a hanging read of the metrics does not use up the time of the fact's other reads.
   const [value, reusedFrom = Infinity] = await Promise.all([
     fact.read(reads, last),
     fact.comparesCounters && reads.nativeReusedFrom().catch(() => undefined),
@@ -297,8 +303,8 @@ function valuesToRemember(facts: ClusterState["facts"]): ClusterState["last"] {
 }
 
 /**
- * Remembers the cluster id once a majority of nodes agree on it. A single node that responds later may belong to
- * another cluster.
+ * Remembers the cluster id once a majority of nodes agree on it. Later, a node that responds alone can then be
+ * recognised as belonging to another cluster.
  */
 async function rememberIdentity(reads: Reads, { nodes }: Observation): Promise<void> {
   const { cluster } = reads;

@@ -10,7 +10,10 @@ export const SECOND_POLL_AFTER_MS = 2000;
 
 type WaitOptions = { readonly clock: Clock; readonly timers: Timers; readonly signal: AbortSignal };
 
-/** For a command that prints one result and exits, so that no later scrape corrects it. Polls at most three times. */
+/**
+ * For a command that prints one result and exits, where no later scrape can correct a mistake. Polls at most three
+ * times.
+ */
 export async function pollUntilDecided(
   poll: () => Promise<Evaluation>,
   { clock, timers, signal }: WaitOptions,
@@ -26,8 +29,8 @@ export async function pollUntilDecided(
 }
 
 /**
- * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is
- * unresponsive: the second poll would wait for it as long as the first.
+ * An election briefly looks like an outage, so a sudden critical problem is checked again. That is skipped if a node is
+ * unresponsive, because the second poll would wait for that node as long as the first did.
  */
 function needsSecondPoll({ problems, unknown, nodes }: Evaluation): boolean {
   const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
@@ -35,7 +38,10 @@ function needsSecondPoll({ problems, unknown, nodes }: Evaluation): boolean {
   return unknown.some(({ reason }) => reason === "needs-second-poll") || (isQuick && isSudden);
 }
 
-/** The read that distinguishes slow from blocked is still running. Only a blocked node justifies SIGKILL. */
+/**
+ * True while the read that distinguishes a slow node from a blocked one is still running. Only a blocked node justifies
+ * SIGKILL.
+ */
 function mayBeOnlySlow({ problems, auditing, nodes }: Evaluation): boolean {
   const isWaiting = auditing !== undefined && "value" in auditing && auditing.value.answer === "waits";
   const hasTimeouts = nodes.some(({ refusals }) => refusals.some(({ reason }) => reason === "timeout"));

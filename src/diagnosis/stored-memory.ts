@@ -24,13 +24,13 @@ export type StoredMemory = DiagnosisMemory & {
 type StoredMemoryOptions = {
   /** Without `save`, polls are remembered in this process only. */
   readonly store: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
-  /** sealwatch's version. Of another version's memory only the durable facts are used. */
+  /** sealwatch's version. If another version wrote the memory, only its durable facts are used. */
   readonly version: string;
   readonly timers: Timers;
   readonly logger: Logger;
 };
 
-/** At most one write per cluster in this time, unless its problems have changed. */
+/** A cluster's memory is written at most once in this time, unless its problems have changed. */
 const STORE_EVERY_MS = 15_000;
 
 /** Delays the write, so that the scrape is served before anything waits for the disk. */
@@ -94,9 +94,9 @@ function mergeMemories(before: ClusterMemory, now: ClusterMemory | undefined): C
   const facts = [...Object.entries(before.last), ...Object.entries(now.last)].toSorted(
     ([, left], [, right]) => left.at - right.at,
   );
-  // What the operations say depends on all earlier polls, so a poll that could not read the store does not replace them.
+  // The operations build on all earlier polls, so a poll that could not read the store must not replace them.
   const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
-  // Likewise a history that began before the stored one was loaded.
+  // For the same reason, the raft history that began earlier is kept.
   const trackedSince = ({ last }: ClusterMemory): number => last.raftHistory?.value.trackedSince ?? Infinity;
   const { raftHistory } = trackedSince(before) < trackedSince(now) ? before.last : now.last;
   return {
