@@ -1,12 +1,12 @@
-/** Each begins a value of JSON, or a tag of XML. */
+/** These characters begin a JSON value or an XML tag, so their count bounds the work of parsing. */
 const MARKS: readonly number[] = [...new TextEncoder().encode("<{[,")];
 
-/** The XML parsers need some thirty bytes for each character of the value that they are reading. */
+/** Limits one XML value, because the XML parsers need about 30 bytes of memory for each of its characters. */
 const MAX_VALUE_BYTES = 2 * 1024 * 1024;
 
 /**
- * Measures a body that an SDK will parse, which can take a hundred times its size. Given each chunk in turn, the
- * function says which limit is exceeded, if any.
+ * Limits a response body that an SDK will parse, because parsing can take a hundred times the body's size in memory.
+ * The returned function takes each chunk in turn, and says which limit is exceeded, if any.
  */
 export function createBodyLimit(
   maxBytes: number,

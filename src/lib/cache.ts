@@ -4,7 +4,7 @@ type CacheOptions = {
   readonly clock: Clock;
   /** Counted from the beginning of the read. */
   readonly forMs: number;
-  /** Spares a struggling server: a failure is cached as long as a result would be. */
+  /** Caches a failure for as long as a result, so that a struggling server is not queried again at once. */
   readonly keepsFailure?: boolean;
 };
 
@@ -26,8 +26,8 @@ export function cachedRead<T>(
 }
 
 /**
- * Concurrent callers share one read, however long it takes. Its result is then kept so long that reading fills at most
- * `share` of the time. A failure is not kept.
+ * Concurrent callers share one read, however long it takes. The result is then cached for long enough that reading
+ * takes at most `share` of the total time. A failure is not cached.
  */
 export function limitDutyCycle<T>(read: () => Promise<T>, share: number, clock: Clock): () => Promise<T> {
   let held: { readonly at: Timestamp; readonly response: Promise<T> } | undefined;

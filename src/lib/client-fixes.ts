@@ -1,4 +1,7 @@
-/* The fixed commands for a failing client. A name from the audit log enters one only validated and quoted (P18). */
+/**
+ * The command templates that fix a failing client. A name from the audit log is validated and quoted before it goes
+ * into a command (P18).
+ */
 import { isPlainSegment } from "./placeholders.ts";
 import { shellWord } from "./shell-word.ts";
 import { renderPolicyRule } from "./vault-policy.ts";
@@ -69,7 +72,7 @@ export type ClientFix = {
   readonly names: readonly string[];
 };
 
-/** Whether every name is certain to mean only itself, to a shell, a URL and a policy. */
+/** Whether no name has a character with a special meaning to a shell, in a URL or in a policy. */
 export function isSafeFix({ namespace, names }: ClientFix): boolean {
   const isPlainPath = (path: string): boolean => path.replace(/\/$/u, "").split("/").every(isPlainSegment);
   return (namespace === "" || isPlainPath(namespace)) && names.length > 0 && names.every(isPlainPath);
@@ -87,7 +90,7 @@ export function renderFix(
   return { purpose: TEMPLATES[kind].purpose, command: TEMPLATES[kind].render(cli, names) };
 }
 
-/** The form in which a check gives fixes to `fixCommand`: one on each line. */
+/** Serialises fixes, one on each line. A check passes them to `fixCommand` in this form. */
 export function writeFixes(fixes: readonly ClientFix[]): string {
   return fixes.map(({ kind, namespace, names }) => [kind, namespace, ...names].join(" ")).join("\n");
 }

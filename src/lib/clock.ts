@@ -4,7 +4,7 @@ export type Timestamp = number;
 /** The program's only source of time; `app/system.ts` has the real one. */
 export type Clock = {
   readonly now: () => Timestamp;
-  /** See `running-time.ts`. A simulated clock never stalls, and needs none. */
+  /** See `running-time.ts`. A simulated clock never stalls, so it can omit this. */
   readonly runningTime?: () => number;
 };
 
@@ -15,13 +15,13 @@ export function stopwatch(clock: Clock): () => number {
   return () => Math.round(read() - startedAt);
 }
 
-/** A shorter stall makes nobody give up, and spoils no reading of a clock. */
+/** A stall that is shorter than this causes no timeout, and does not distort a clock reading. */
 const HARMLESS_STALL_MS = 200;
 
 const MAX_ATTEMPTS = 3;
 
 /**
- * Does the work again, at most twice, if this process stalled during it and `mayBeSpoiled` says so of its result.
+ * Repeats the work, at most twice, if this process stalled during it and `mayBeSpoiled` returns true for the result.
  * ONLY FOR WORK THAT CHANGES NOTHING.
  */
 export async function repeatIfStalled<T>(
@@ -40,8 +40,8 @@ export async function repeatIfStalled<T>(
 }
 
 /**
- * The age of a cached value. One from the future is from before the clock was set back, so its age is unknown; it
- * counts as too old, or it would be kept until the clock has caught up.
+ * The age of a cached value. A timestamp in the future means that the clock was set back, so the age is unknown. Such a
+ * value counts as too old, because it would otherwise be kept until the clock has caught up.
  */
 export function cacheAge(at: Timestamp, now: Timestamp): number {
   return at > now ? Number.POSITIVE_INFINITY : now - at;
@@ -53,11 +53,11 @@ export type Ids = { readonly next: (kind: string) => string };
 /** `after` calls back once and returns the function that cancels it; `app/system.ts` has the real timers. */
 export type Timers = {
   readonly after: (milliseconds: number, callback: () => void) => () => void;
-  /** `after` in running time: see `running-time.ts`. Simulated timers never stall, and need none. */
+  /** Like `after`, but in running time (see `running-time.ts`). Simulated timers never stall, so they can omit this. */
   readonly limit?: Timers["after"];
 };
 
-/** Like `timers.after`, for the time that someone else may take: the stalls of this process do not count. */
+/** Like `timers.after`, for a timeout on another system: time in which this process is stalled does not count. */
 export function afterLimit(timers: Timers, milliseconds: number, callback: () => void): () => void {
   return timers.limit?.(milliseconds, callback) ?? timers.after(milliseconds, callback);
 }

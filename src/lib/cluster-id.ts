@@ -3,7 +3,7 @@ import type { Failure } from "./failure.ts";
 /** The cluster id that a node reports. A sealed node reports none, and a listener may hide it. */
 export type ClusterClaim = string | undefined;
 
-/** What is known of a cluster's id before its nodes are queried: `isPinned` says that it stands in the configuration. */
+/** A cluster's id as it is known before its nodes are queried. `isPinned` means that the configuration sets it. */
 export type KnownId = { readonly clusterId: string; readonly isPinned?: boolean };
 
 /**
@@ -56,7 +56,10 @@ type NodeClaim = {
   readonly health: { readonly clusterId: ClusterClaim } | undefined;
 };
 
-/** Only the diagnosis knows whether the node is a mistake, or the temporary cluster of a restore. */
+/**
+ * The advice refers to `status`, because only the diagnosis knows whether a node of another cluster is a mistake or the
+ * temporary cluster of a restore.
+ */
 export const OTHER_CLUSTER_ADVICE = "first fix the problem that sealwatch status names";
 
 export function disputeFailure(cluster: string, nodes: readonly NodeClaim[]): Failure {

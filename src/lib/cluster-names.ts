@@ -15,7 +15,7 @@ export function everyName({ usable, leftOut }: ClusterNames): readonly string[] 
   return [...new Set([...usable, ...leftOut])];
 }
 
-/** For a name that none of the usable clusters has. */
+/** Explains why a name is not one of the usable clusters. */
 export function whyNotUsable(names: ClusterNames, name: string): string {
   return names.leftOut.includes(name)
     ? `cluster ${name} has errors in the configuration; correct the lines that \`sealwatch config check\` lists`

@@ -2,7 +2,7 @@
 export const SETUP_TRAITS = ["shamir", "auto-unseal", "hosts", "kubernetes", "vault", "openbao"] as const;
 export type SetupTrait = (typeof SETUP_TRAITS)[number];
 
-/** How a cluster is set up. What is not known is undefined, and rules out no advice. */
+/** How a cluster is set up. An unknown property is undefined, and then advice for all of its values is shown. */
 export type ClusterSetup = {
   readonly seal?: "shamir" | "auto-unseal" | undefined;
   readonly platform?: "hosts" | "kubernetes" | undefined;

@@ -8,8 +8,9 @@ type Deadline = { readonly signal?: AbortSignal | undefined } & (
 );
 
 /**
- * Awaits work until the deadline, and then returns or throws what `otherwise` does. THE WORK IS NOT STOPPED, and what
- * it does later is ignored. Work that has ended already wins over a signal that has aborted already.
+ * Awaits the work until the deadline. After that, it calls `otherwise` and returns or throws its result. THE WORK IS
+ * NOT STOPPED, and its later result is ignored. If the work has already ended and the signal has already aborted, the
+ * work wins.
  */
 export async function withDeadline<T, Late>(
   work: Promise<T>,

@@ -1,8 +1,9 @@
-/*
- * Finds credentials in the errors of database drivers and storage clients. A driver quotes its connection string mostly
- * when that is malformed, so a password may hold unescaped delimiters. In doubt, more is hidden.
+/**
+ * Finds credentials in the errors of database drivers and storage clients. A driver usually quotes its connection
+ * string when that string is malformed, so a password may contain unescaped delimiters. In doubt, more text is hidden.
  *
- * Time is linear: a search either looks at a bounded window, or goes on behind what it has read.
+ * The running time is linear: each search either looks at a bounded window, or continues after the text that it has
+ * read.
  */
 
 export type Span = readonly [start: number, end: number];
@@ -23,13 +24,13 @@ export function spanOf({ index, 0: text }: RegExpExecArray): Span {
   return [index, index + text.length];
 }
 
-/** `measure` gives the length of the credential behind a label, or 0 if there is none. */
+/** `measure` returns the length of the credential after a label, or 0 if there is none. */
 function scan(line: string, label: RegExp, measure: (rest: string, label: RegExpExecArray) => number): readonly Span[] {
   const spans: Span[] = [];
   let covered = 0;
   for (const match of line.matchAll(label)) {
     const [, start] = spanOf(match);
-    // A value may have swallowed the next label, whose own value reaches further.
+    // This label may lie inside the previous value, and its own value may still end later than that one.
     const rest = start < covered ? line.slice(start, start + WINDOW) : line.slice(start);
     const end = start + measure(rest, match);
     if (end > start) spans.push([start, end]);
@@ -49,7 +50,7 @@ const SETTING = new RegExp(
 );
 const IS_PASSWORD = new RegExp(`^(?:${PASSWORD})$`, "iu");
 
-/** Vault's template, and what Go and JSON write for a field that is not set. */
+/** Values that are not secrets: Vault's `{{password}}` template, and what Go and JSON write for an unset field. */
 const NO_VALUE = /^(?:\{\{password\}\}|<nil>|\(\*[\w.]{1,60}\)\(nil\)|null)(?:[\s,;&"`\\}\]]|$)/u;
 
 /** `name=value` of libpq, ADO, ODBC, HCL and queries; `name: value` of JSON, YAML, headers and Go's structs. */
@@ -182,7 +183,7 @@ function dsnPasswordLength(rest: string, { 0: user }: RegExpExecArray): number {
   // An IAM token is longer than the window.
   const length = lengthToHost(head) ?? lengthOf(/^[^\s:]+(?::\d+[^\s:]+)?(?=@tcp\()/u, user.endsWith(":") ? rest : "");
   const [password, host] = [rest.slice(0, length), head.slice(length)];
-  // An image, a Go module, a host with its port, or a label before the connection string.
+  // These are not credentials: an image, a Go module, a host with its port, or a label before the connection string.
   if (/^@(?:sha256:|v\d+\.)/u.test(host) || /^\d{1,5}\W? |:\/\/|: \S*\w[:/]/u.test(password)) return 0;
   if (DSN_HOST.test(host) || /^\\*"[^"]*"$/u.test(password)) return length;
   const inFirstWord = password.includes(" ") ? lengthOf(/^\S*(?=@)/u, password) : length;
@@ -190,16 +191,16 @@ function dsnPasswordLength(rest: string, { 0: user }: RegExpExecArray): number {
   return user.endsWith("/") && rest.slice(0, inFirstWord).includes("/") ? 0 : inFirstWord;
 }
 
-/** A match is the credential alone. */
+/** Patterns that match only the credential, without its label. */
 const FRAGMENTS: readonly RegExp[] = [
   // Signed URLs, and a token in the place of the user.
   /(?<=https?:\/\/[^\s"?]{1,500}\?)(?:[^\s"`\\:]|:(?! )|\\{1,8}u0026)+/giu,
   /(?<=https?:\/\/)[^\s:/@"]+(?=@)/giu,
   /(?<=<password>)[^<]{1,256}(?=<\/)/giu,
   /(?<=\bPASSWORD \$\$).{1,256}?(?=\$\$)/giu,
-  // A secret access key of AWS: unlike a path, it has runs of capitals.
+  // An AWS secret access key. Unlike a path, it has consecutive capitals.
   /(?<![\w+/-])(?=[\w+/]{0,38}[A-Z]{2})(?=[\w+/]{0,39}[a-z])[A-Za-z\d+/]{40}(?![\w+/-])/gu,
-  // Parsers repeat the piece of a password at which they gave up.
+  // A parser's error quotes the part of the password at which parsing failed.
   /(?<=invalid port \\{0,15}":).{1,256}?(?=\\{0,15}" after host|$)/gu,
   /(?<=invalid URL escape \\{0,15}")%[^"\\]{0,2}/gu,
   /(?<=missing \\{0,15}"=\\{0,15}" after \\{0,15}").{1,256}?(?=\\{0,15}" in connection|$)/gu,
@@ -210,10 +211,16 @@ const FRAGMENTS: readonly RegExp[] = [
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/iu;
 const ID_LABEL = /(?:\/|(?:id|node|peer|server|voter|leader|sha-?256)\W{1,4})$/iu;
-/** A database user that Vault has created. People need its name to drop it. */
+/**
+ * Matches the start of a database user that Vault has created. That name is kept, because people need it to drop the
+ * user.
+ */
 const DYNAMIC_USER = /\b(?:role|user) \\{0,3}["']v[_-]$/iu;
 
-/** A key without a label. Consul's tokens are UUIDs; the names of hosts, pods and volumes have short parts. */
+/**
+ * Whether a word without a label looks like a key. UUIDs count, because Consul's tokens are UUIDs. The names of hosts,
+ * pods and volumes do not count, because their random parts are short.
+ */
 function isRandom({ 0: word, index, input }: RegExpExecArray): boolean {
   if (DYNAMIC_USER.test(input.slice(Math.max(0, index - 12), index + 2))) return false;
   if (UUID.test(word) || /^[\da-f]{64}$/u.test(word))

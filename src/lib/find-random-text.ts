@@ -1,7 +1,8 @@
-/*
- * Finds key shares and other random text across the slashes of a path. A share has no form there: Vault merges and trims
- * its slashes, makes it lower case in a policy's name, and puts hyphens into it in a display name. So each pair of
- * characters gets a score, roughly the bits by which it is likelier in base64 than in a name. Time is linear.
+/**
+ * Finds key shares and other random text in a path, even across slashes. In a path, a share has no fixed format: Vault
+ * merges and trims its slashes, lowercases it in a policy's name, and inserts hyphens in a display name. So each pair
+ * of characters gets a score, which says roughly how much likelier the pair is in base64 than in a name, in bits. The
+ * running time is linear.
  */
 import { spanOf, type Span } from "./find-credentials.ts";
 
@@ -22,7 +23,7 @@ function scoreOfPair(pair: string): number {
 
 const scoreCache = new Float32Array(128 * 128);
 
-/** The score of the pair that ends at `at`. One character over and over is filler or a mask, and counts nothing. */
+/** The score of the pair that ends at `at`. A repeated character is filler or a mask, and scores 0. */
 function scoreAt(text: string, at: number): number {
   const left = text.charCodeAt(at - 1);
   const right = text.charCodeAt(at);
@@ -30,7 +31,7 @@ function scoreAt(text: string, at: number): number {
   return (scoreCache[left * 128 + right] ||= scoreOfPair(text.slice(at - 1, at + 1)));
 }
 
-/** UUIDs and serial numbers are random too, and count as words. */
+/** Scores a word for randomness. UUIDs and serial numbers are random too, but they are scored as ordinary words. */
 function scoreOf(text: string, start = 0, end = text.length): number {
   let score = 0;
   let capitals = 0;
@@ -46,7 +47,7 @@ function scoreOf(text: string, start = 0, end = text.length): number {
     left = right;
   }
   if (isHex && end - start >= 4 && !(hasSmall && capitals > 0)) return start - end;
-  // Beside small letters, a name seldom has two capitals in a row.
+  // A name that has lower-case letters seldom has two capitals in a row.
   return hasSmall ? score + 2 * capitals : score;
 }
 
@@ -73,7 +74,7 @@ function mayBeRandom(text: string): boolean {
   return sum >= WHOLE_SHARE.minScore || text.includes("redacted");
 }
 
-/** The score of an earlier redaction, which may have left the ends of a share. */
+/** The score of an earlier redaction mark. It is high, because the ends of a share may remain around the mark. */
 const CERTAIN = 1000;
 const MIN_SCORE = 22;
 const SEPARATOR_SCORE = -2;
@@ -81,10 +82,13 @@ const SEPARATOR_SCORE = -2;
 /** Longer than a lease's id and than the random part of a database user's name. */
 export const SHARE_LENGTH = 28;
 
-/** A share has 43 or 44 characters, less the slashes that Vault has dropped. At this length a low score is enough. */
+/** A share has 43 or 44 characters, minus the slashes that Vault has dropped. At this length, a low score is enough. */
 const WHOLE_SHARE = { shortest: 40, longest: 44, minScore: 8 };
 
-/** A word, and what joins it to the next: a slash as paths, URLs and JSON write it, or what has replaced one. */
+/**
+ * A word and the separator after it. The separator is a slash as paths, URLs and JSON write it, or a character that has
+ * replaced a slash.
+ */
 const PIECE =
   /([<?]redacted[a-zA-Z ]{0,24}[>?]|[A-Za-z\d+]+)(?:((?:\\{0,8}\/|[%?](?:25)?2[BFbf]){1,4})|([ _-]{1,3}))?/gu;
 const PADDING = /^(?:=|[%?](?:25)?3[Dd])/u;
@@ -93,7 +97,10 @@ const HEX_SHARE = /(?<=\/|%2F)[\da-f]{64,66}(?![\da-z])/giu;
 type Piece = { readonly start: number; readonly end: number; readonly score: number; readonly hasCapital: boolean };
 type Run = readonly Piece[];
 
-/** The spans of at least `minLength` characters, or `SHARE_LENGTH` without mixed case. They may overlap. */
+/**
+ * Finds random spans of at least `minLength` characters. A span without mixed case needs `SHARE_LENGTH` characters. The
+ * spans may overlap.
+ */
 export function findRandomText(text: string, minLength: number): readonly Span[] {
   const inHex = text.length < 64 ? [] : [...text.matchAll(HEX_SHARE)].map(spanOf);
   if (!mayBeRandom(text)) return inHex;
@@ -116,7 +123,7 @@ export function readsAsWords(name: string): boolean {
   return name.split(/[^A-Za-z\d+]/u).every((word) => word.length < 12 || isWords(word) || /^\d{1,30}$/u.test(word));
 }
 
-/** The groups of joined words in which one may be random. */
+/** Splits the text into runs of joined words, and keeps the runs that may contain a random word. */
 function findRuns(text: string): readonly Run[] {
   const runs: Piece[][] = [];
   let [run, joinedAt, followsHyphen]: [Piece[], number, boolean] = [[], -1, false];
@@ -133,13 +140,13 @@ function findRuns(text: string): readonly Run[] {
   return runs.filter((pieces) => pieces.some(({ score }) => score > 0));
 }
 
-/** The names of pods and hosts have short random parts. */
+/** Short hyphenated words never score as random, because the names of pods and hosts have short random parts. */
 function scoreInPath(word: string, isHyphenated: boolean): number {
   if (isCamelCase(word)) return -word.length;
   return isHyphenated && /^[a-z\d]{1,12}$/u.test(word) ? Math.min(0, scoreOf(word)) : scoreOf(word);
 }
 
-/** Its words have four letters on average, which random text almost never has. */
+/** Whether a word is camel case with parts of at least four letters on average, which random text almost never is. */
 function isCamelCase(word: string): boolean {
   if (word.length < 10 || !/^[A-Z]?[a-z]+\d{0,4}(?:[A-Z][a-z]+\d{0,4})+$/u.test(word)) return false;
   return word.split(/(?=[A-Z])/u).length <= word.length / 4 && scoreOf(word) < word.length / 2;
@@ -149,23 +156,23 @@ function isRedaction({ score }: Piece): boolean {
   return score === CERTAIN;
 }
 
-/** Such as `k8s` or `mysql`. Only within a whole share does its score say anything. */
+/** A short lower-case word, such as `k8s` or `mysql`. It counts as random only inside a whole share. */
 function isAbbreviation(piece: Piece): boolean {
   return !piece.hasCapital && piece.end - piece.start < 10 && !isRedaction(piece);
 }
 
-/** A short piece of a share may resemble a word by chance, but seldom this much. */
+/** Whether a piece is clearly an ordinary word. A short piece of a share seldom scores this low by chance. */
 function isWord({ start, end, score }: Piece): boolean {
   return score <= (start - end) * 0.8;
 }
 
-/** The stretches with the highest sums, each with a neighbour that may belong to it. */
+/** The stretches of a run with the highest total scores. Each includes the adjacent pieces that may belong to it. */
 function findPeaks(run: Run): readonly Run[] {
   const peaks = new Map<number, number>();
   let [first, sum, best] = [0, 0, 0];
   for (const [index, piece] of run.entries()) {
     const score = isAbbreviation(piece) ? Math.min(0, piece.score) : piece.score;
-    // A dip this deep lies between two random texts.
+    // If the total drops this far, one random text has ended, and a new stretch begins.
     if (sum + SEPARATOR_SCORE <= Math.max(0, best - MIN_SCORE)) [first, sum, best] = [index, score, 0];
     else sum += SEPARATOR_SCORE + score;
     if (sum > best && sum >= MIN_SCORE) peaks.set(first, index);
@@ -195,12 +202,12 @@ function findWholeShares(run: Run): readonly Run[] {
 
 function isShare(length: number, score: number, hasCapital: boolean): boolean {
   const isWhole = length >= WHOLE_SHARE.shortest && score >= WHOLE_SHARE.minScore;
-  // In lower case, its first or last piece is often taken for a word.
+  // In a lower-case share, the first or last piece often looks like a word, so a shorter stretch counts too.
   const isMost = !hasCapital && length >= SHARE_LENGTH && score >= MIN_SCORE;
   return (isWhole || isMost) && length <= WHOLE_SHARE.longest;
 }
 
-/** Puts `mark` for each span. They may be unordered, and overlap. */
+/** Replaces each span with `mark`. The spans may be unordered, and may overlap. */
 export function replaceSpans(text: string, spans: readonly Span[], mark: string): string {
   let replaced = "";
   let position = 0;

@@ -26,10 +26,16 @@ export function isSameData(left: unknown, right: unknown): boolean {
   return Object.keys({ ...left, ...right }).every((key) => isSameData(left[key], right[key]));
 }
 
-/** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real response is near these. */
+/**
+ * A limit in bytes does not bound the heap, because `{},` takes twenty times its length in memory. No real response
+ * comes near these limits.
+ */
 const LIMITS = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
 
-/** Too short to do harm. It covers the longest audit record that is read, which a client must not be able to hide. */
+/**
+ * Text up to this length is always parsed, because it is too short to exhaust the heap. The longest audit record that
+ * is read fits, so a client cannot hide its request by making the record look like a JSON bomb.
+ */
 const ALWAYS_READ = 1_100_000;
 
 /** True if the text has so many tiny values that parsing and checking it could exhaust the heap. */

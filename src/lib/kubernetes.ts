@@ -44,7 +44,7 @@ export async function openKubernetes(login: KubernetesLogin, setting: string) {
   return { client, config, until };
 }
 
-/** Room for a thousand pods. The client would read a response of any size. */
+/** Enough for a list of a thousand pods. Without these limits, the client would read a response of any size. */
 const LIMITS = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
 
 class TooLarge extends Error {}

@@ -1,9 +1,12 @@
-/* People type their password where the user name belongs, and that name is a part of a login's path. */
+/** People sometimes type their password in place of the user name, and the user name is part of a login's path. */
 
-/** Not a role or user that is called `login`, the prefix of leases that an operator revokes, or a secret's name. */
+/**
+ * Matches a login path up to the user name. It does not match a role or user that is called `login`, a lease prefix
+ * that an operator revokes, or a secret's name.
+ */
 const LOGIN = String.raw`(?<![\w-]|(?:revoke|renew|lookup|data)[\w-]{0,8}/)auth/(?:[^\s/"\x60]{1,80}/){1,4}?(?<!/(?:roles?|users|groups|certs)/)login/`;
 
-/** A name may hold spaces and slashes, so within quotes it reaches to the closing one. */
+/** A user name may contain spaces and slashes, so inside quotes it extends to the closing quote. */
 const NAME_IN_TEXT = new RegExp(
   String.raw`(?<=(["\x60])[^\s"\x60]{0,200}(?: [^\s"\x60]{0,200})?)(${LOGIN})((?:(?!\\*\1)[^\n]){1,1024})|(${LOGIN})(\S+?(?=:? |$))`,
   "gimu",
@@ -28,7 +31,7 @@ export function findLoginName(path: string, mount: string): number {
   if (!HAS_LOGIN.test(path)) return -1;
   if (mount.startsWith("auth/") && path.startsWith(mount))
     return IN_MOUNT.test(path.slice(mount.length)) ? mount.length + "login/".length : -1;
-  // `vault kv` first asks which mount has a path.
+  // `vault kv` first looks up a path's mount under `sys/internal/ui/mounts/`, so a login path can appear there too.
   if (mount !== "" && !path.startsWith("sys/internal/ui/mounts/") && !path.startsWith("auth/")) return -1;
   const match = WITHOUT_MOUNT.exec(path) ?? WITHOUT_AUTH.exec(path);
   return match === null ? -1 : match.index + match[0].length;

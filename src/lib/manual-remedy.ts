@@ -17,11 +17,11 @@ export type Instruction = {
   readonly nodes: readonly string[];
   /** The cluster is meant to go down, or is being rebuilt. */
   readonly outage: boolean;
-  /** The problems whose prohibitions do not apply, because this is their fix. */
+  /** The problems whose prohibitions do not apply, because this instruction is their fix. */
   readonly despite?: readonly string[] | undefined;
 };
 
-/** As `despite` of a stop with an outage: nothing withdraws it. */
+/** In the `despite` of a stop with `outage`, this value means that no problem withdraws the instruction. */
 export const ALL_PROBLEMS = "all";
 
 /** The check by which a run queries the diagnosis about an instruction. */

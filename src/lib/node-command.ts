@@ -10,7 +10,7 @@ import { shellWord } from "./shell-word.ts";
 import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
 
 export type CommandContext = {
-  /** Vault's commands are given for an unknown product. `either` is for a runbook's page. */
+  /** If the product is unknown, Vault's commands are used. `either` gives the placeholders for a runbook's page. */
   readonly product: string | undefined;
   readonly site?: Site | undefined;
 };
@@ -81,7 +81,7 @@ const BUILDERS = {
         : moveDataAside(directory),
       `tar -C ${directory} -xzpf ${archive ?? SOME_ARCHIVE}`,
     ].join(" && "),
-  // The server's user owns the directory, and so may delete root's file.
+  // The server's user owns the directory, so the server can delete the file even if root created it.
   peers: ({ directory }, json) =>
     `(cd ${directory}/raft && printf %s ${shellWord(json.replaceAll(/[\p{C}\u2028\u2029]\s*/gu, ""))} > peers.json && chmod 644 peers.json)`,
   kmsTest: ({ binary }, seal) =>
@@ -97,7 +97,7 @@ const BUILDERS = {
     const object = `statefulset -n ${target.namespace} ${target.statefulSet}`;
     const scale = `kubectl scale ${object} --replicas=${/^\d+$/u.test(replicas) ? replicas : "NUMBER"}`;
     if (replicas !== "0") return scale;
-    // An admission policy refuses even a patch that changes nothing.
+    // An operator's admission policy refuses even a patch that changes nothing, so in that case only check the setting.
     return operatorOf(target).maintenance === undefined
       ? `kubectl patch ${object} --type merge --patch '${RETAIN_CLAIMS}' && ${scale}`
       : `kubectl wait ${object} --timeout=5s --for='${RETAINS_CLAIMS}' && ${scale}`;
@@ -158,7 +158,7 @@ function rejoin(target: Target, version: string): string | readonly string[] {
  * is never moved, even on the wrong host. In an empty directory, `mkdir` and `flock` create what `mv` needs.
  */
 function moveDataAside(directory: string): string {
-  // A wrong path must not pass for an empty directory.
+  // Refuse a directory that is neither empty nor raft's, so that a wrong path is not treated as a node without data.
   const isRaftPath = `{ test -z "$(ls -I lost+found -I node-id -I raft -I 'old-*')" || ls vault.db >/dev/null; }`;
   return `(cd ${directory} && ${isRaftPath} && mkdir -p raft && flock --verbose -w 30 vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")`;
 }

@@ -1,9 +1,9 @@
-/** What a run that is in charge of a cluster does to it. Runs store these names. */
+/** The kinds of procedure that a run in charge of a cluster can carry out. Runs store these names. */
 export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling", "upgrade"] as const;
 
 export type Procedure = (typeof PROCEDURES)[number];
 
-/** Which nodes each may take down at once. */
+/** How many nodes each procedure may take down at once. */
 export const NODES_DOWN: Readonly<Record<Procedure, "none" | "one" | "all">> = {
   online: "none",
   rolling: "one",

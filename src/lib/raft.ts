@@ -3,10 +3,13 @@ export function quorum(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** The problem of a node that raft does not list. As `despite`, it says that the node was emptied. */
+/** The problem of a node that raft does not list. In a task's `despite`, it means that the node's data was wiped. */
 export const NON_MEMBER = "non-member";
 
-/** The problem of a cluster without a leader. As `despite`, it says that the unsealed voters have failed to elect one. */
+/**
+ * The problem of a cluster without a leader. In a task's `despite`, it means that the unsealed voters have failed to
+ * elect a leader.
+ */
 export const NO_LEADER = "no-leader";
 
 /** A configured node. `raftNodeId` defaults to the node's name, which raft may not know. */

@@ -8,8 +8,8 @@ import { redact, REDACTED } from "./secret.ts";
 const COLOUR = /\u001B\[[\d;]{0,20}m/gu;
 
 /**
- * The one redaction of Vault's logs, errors and warnings. Call it where the text enters, BEFORE it is shortened or
- * searched. It hides more than `redact`, and would spoil a command such as `vault write … password=@FILE`.
+ * Redacts Vault's logs, errors and warnings. Call it where such text enters, BEFORE the text is shortened or searched.
+ * It hides more than `redact`, so it would damage a command such as `vault write … password=@FILE`.
  */
 export function redactServerText(text: string): string {
   return redact(plain(text.replaceAll(COLOUR, "")))
@@ -20,7 +20,10 @@ export function redactServerText(text: string): string {
 
 /** Limits the work on an error page of megabytes. */
 const MAX_MESSAGE = 16_384;
-/** Dropped before a cut, because the first half of a secret may not be recognised. */
+/**
+ * This many characters are dropped from the end of a truncated message, because a secret that was cut in half may not
+ * be recognised.
+ */
 const CUT_MARGIN = 1024;
 
 /** `redactServerText` for a single error or warning, which becomes one line. */
@@ -36,7 +39,7 @@ function redactLine(line: string): string {
 /** Hides key shares in the paths of a text, and what an earlier redaction has left of one. */
 export function redactShares(text: string, minLength = SHARE_LENGTH, mark = REDACTED): string {
   let redacted = text;
-  // Each round takes one more neighbour of a redaction, and a share has few.
+  // Each round extends a redaction by one adjacent piece, and a share has only a few pieces.
   for (let round = 0; round < 4; round++) {
     const spans = findRandomText(redacted, minLength);
     if (spans.length === 0) break;
@@ -45,7 +48,7 @@ export function redactShares(text: string, minLength = SHARE_LENGTH, mark = REDA
   return redacted;
 }
 
-/** For a server's own log, which does not show whether the name in a login's path is a user's. */
+/** Redacts the name in every login path. A server's own log does not show whether that name is a real user's. */
 export function redactLoginNames(text: string): string {
   return replaceLoginNames(text, () => REDACTED);
 }

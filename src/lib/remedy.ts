@@ -15,11 +15,11 @@ export type ForbiddableRemedy = (typeof FORBIDDABLE_REMEDIES)[number];
 export type Remedy = ForbiddableRemedy | "stop" | "wipe" | "join" | "discard";
 
 type RemedyTraits = {
-  /** Follows "Do not". */
+  /** Words the remedy as a phrase that can follow "Do not". */
   readonly act: (target: string) => string;
-  /** The prohibitions that withhold it. */
+  /** The remedy is withheld while a problem forbids any of these. */
   readonly blockedBy: readonly ForbiddableRemedy[];
-  /** It brings a node back with the data that the node has, or it gives data up. */
+  /** `keeps` if the remedy brings a node back with its existing data, and `loses` if it gives up data. */
   readonly data?: "keeps" | "loses";
 };
 

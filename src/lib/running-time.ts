@@ -7,12 +7,16 @@
 const TICK_MS = 20;
 
 /**
- * A signal's limit outlives the work that it was for. So that an idle process rests, the heartbeat waits for this share of
- * the time since the last new limit or stall. A stall adds at most that much to a wait.
+ * A signal's limit stays pending after its work has ended. To let an idle process rest, the heartbeat slows down: its
+ * interval is this fraction of the time since the last new limit or stall. A stall adds at most that interval to a
+ * wait.
  */
 const BACKOFF = 0.1;
 
-/** A reading that is later than this follows a stall. That counts as one beat, so limits end under constant throttling too. */
+/**
+ * A heartbeat that is late by more than this means a stall. The stall counts as one heartbeat interval, so that limits
+ * also expire under constant throttling.
+ */
 const LATE_MS = 30;
 
 /** Node fires a longer timer (over 24.8 days) at once. */

@@ -6,7 +6,10 @@ type Searched = Write & {
   readonly isPinned: boolean;
 };
 
-/** Keeps the changes that have every word, or folds them without one. A secret's path may be written as for `kv get`. */
+/**
+ * Keeps the changes that contain every search word. Without search words, it folds routine writes instead. A secret's
+ * path may be written as for `kv get`.
+ */
 export function searchChanges<C extends Searched>(changes: readonly C[], words: readonly string[]): readonly C[] {
   if (words.every((word) => word === "")) return foldChanges(changes);
   return changes.filter(({ says, path }) => {
@@ -19,7 +22,10 @@ export function pathSpellings(path: string): readonly string[] {
   return [path, path.replace(/\/(?:data|metadata|delete|undelete|destroy)\//u, "/")];
 }
 
-/** At most `limit`, in their order: the pinned ones, then the rarest. Denials must not push out their cause. */
+/**
+ * Keeps at most `limit` changes, in their original order. Pinned changes are chosen first, then the rarest. Denials are
+ * chosen last, so that they do not push out the change that caused them.
+ */
 export function limitChanges<C extends Searched>(changes: readonly C[], limit: number): readonly C[] {
   const rank = ({ isPinned, events }: C): number => (isPinned ? 0 : 1 + Number(events.includes("denials")));
   const kept = new Set(
@@ -30,10 +36,13 @@ export function limitChanges<C extends Searched>(changes: readonly C[], limit: n
   return changes.filter((change) => kept.has(change));
 }
 
-/** A caller that writes alike this often does it by routine. */
+/** This many similar writes by one caller count as a routine. */
 const MIN_ROUTINE = 3;
 
-/** Of each routine only the newest write stays, and says how many it stands for. `changes` has the newest first. */
+/**
+ * Keeps only the newest write of each routine, and adds the number of earlier writes to its text. `changes` must be
+ * sorted newest first.
+ */
 export function foldChanges<C extends Searched>(changes: readonly C[]): readonly C[] {
   const routines = Map.groupBy(
     changes.filter(({ events }) => events.length === 0),
@@ -48,7 +57,7 @@ export function foldChanges<C extends Searched>(changes: readonly C[]): readonly
   });
 }
 
-/** The callers take turns, and each begins with the newest write of every routine. */
+/** Interleaves the writes by caller. Within one caller's writes, the newest write of every routine comes first. */
 export function rarestFirst<W extends Write>(newestFirst: readonly W[]): readonly W[] {
   return inTurns(inTurns(newestFirst, routineOf), ({ caller }) => caller);
 }

@@ -3,7 +3,8 @@ type Quote = { readonly relevance: string; readonly problem?: string; readonly m
 
 /** The two quotes on the first failure behind a client problem; none if the audit log shows none. */
 export function clientQuotes<T extends Quote>(quotes: readonly T[], problem: string | null, mount = ""): readonly T[] {
-  // The metrics may page for what the log alone takes as a warning.
+  // `mount-failing` takes any quote of its mount: the metrics can raise it while the audit log alone shows a lesser
+  // problem.
   const isAny = problem === "mount-failing";
   return quotes.filter((quote) => (isAny || quote.problem === problem) && quote.mount === mount).slice(0, 2);
 }
@@ -13,7 +14,7 @@ export function briefQuotes<T extends Quote>(shown: readonly T[] = []): readonly
   return shown.filter(({ relevance }, index) => index === 0 || relevance === "client");
 }
 
-/** The quotes to show above some advice. A hint that has become that advice is not said twice. */
+/** The quotes to show above an action's advice. A quote's hint is dropped if the advice already contains it. */
 export function quotesAbove<T extends { readonly hint: string }>(
   action: { readonly logQuotes?: readonly T[] | undefined; readonly advice: string } | undefined,
 ): readonly T[] {

@@ -23,14 +23,14 @@ type Placement = {
   readonly kubernetes?: StatefulSetLocation & OperatorFacts;
 };
 
-/** A cluster's configuration is one. */
+/** What a placement is built from. A cluster's configuration has this shape. */
 type PlacementSource = {
   readonly nodes: readonly NodeLocation[];
   readonly entry?: { readonly name: string; readonly kind: string } | undefined;
   readonly kubernetes?: (StatefulSetLocation & { readonly pods?: ReadonlyMap<string, string> }) | undefined;
 };
 
-/** Copies only what commands need, because a run stores it. Undefined if that is nothing. */
+/** Copies only what commands need, because a run stores the result. Undefined if there is nothing to copy. */
 export function siteOf({ commands, keyHolders, raftPath }: Site = {}, source?: PlacementSource): Site | undefined {
   const site = {
     ...(commands && { commands }),
@@ -41,7 +41,7 @@ export function siteOf({ commands, keyHolders, raftPath }: Site = {}, source?: P
   return Object.keys(site).length === 0 ? undefined : site;
 }
 
-/** Adds what was read from the StatefulSet. A site without one stays as it is. */
+/** Adds what was read from the StatefulSet. A site without a StatefulSet is returned unchanged. */
 export function withOperator(site: Site | undefined, facts: OperatorFacts): Site | undefined {
   if (site?.placement?.kubernetes === undefined) return site;
   return { ...site, placement: { ...site.placement, kubernetes: { ...site.placement.kubernetes, ...facts } } };
@@ -87,12 +87,13 @@ export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: 
 /** `{node}`, but not the shell's `${node}`, curl's `%{time}` or a template's `{{node}}`. */
 export const PLACEHOLDER = /(?<![$%{])\{([A-Za-z]+)\}/gu;
 
-/** Means the same to every shell, between any quotes or none. */
+/** A value that means the same to every shell, with any quotes or without them. */
 const INERT = /^\w[\w+.:@-]*$/u;
 
 /**
- * Gives the lines for each node, or once if they name none. SAFETY: a placeholder may stand between quotes or behind
- * `ssh`, where quoting protects nothing, so any other value than an inert one is left to the reader as `NODE`.
+ * Fills in the lines for each node, or once if they name no node. SAFETY: a placeholder may stand between quotes or
+ * after `ssh`, where quoting gives no protection. So a value that does not match `INERT` is not filled in, and the
+ * reader sees `NODE` or `VERSION` instead.
  */
 export function fillCommand(lines: readonly string[], nodes: readonly string[], version = ""): string {
   const filled = (nodes.length === 0 ? [""] : nodes).map((node) =>

@@ -7,7 +7,9 @@ export type Capability = "create" | "read" | "update" | "delete" | "list" | "sud
 export type PolicyRule = {
   readonly path: string;
   readonly capabilities: readonly Capability[];
-  /** It is printed, but a token without it only sees less, and is not reported as too small. */
+  /**
+   * The rule is printed in the policy. A token without it only sees less, and is not reported as lacking permissions.
+   */
   readonly isOptional?: true;
 };
 

@@ -14,8 +14,8 @@ export const MAX_CHARACTERS = 256 * 1024;
 /** The limit for nesting. The parser would need seconds to refuse a deeper file itself. */
 const MAX_DEPTH = 200;
 /**
- * At most one line, item or bracket per ten characters of the size limit, because the parser is slow on many tiny
- * values. Hand-written files have half as many.
+ * A file may have one line, item or bracket for every ten characters of the size limit, because the parser is slow on
+ * many tiny values. Hand-written files have about half that density.
  */
 const CHARACTERS_PER_PIECE = 10;
 /** Aliases are limited because the parser searches the whole file for each. */
@@ -26,10 +26,7 @@ const MAX_STARS = 2000;
 const MAX_VALUES = 50_000;
 const MAX_FINDINGS = 20;
 
-/**
- * Decodes a YAML file as `decodeText` does, but lets bytes that are not UTF-8 stand in comments, where they change
- * nothing.
- */
+/** Decodes a YAML file like `decodeText`, but accepts invalid UTF-8 in comments, where it has no effect. */
 export function decodeYaml(bytes: Uint8Array): string {
   try {
     return decodeText(bytes);
@@ -170,8 +167,8 @@ function finding(file: string, position: { line: number; column: number }, messa
 }
 
 /**
- * Characters that look like a space and are letters to YAML. Web pages, chats and word processors put them into what
- * people copy.
+ * Characters that look like a space but that YAML treats as letters. They get into text that people copy from web
+ * pages, chats and word processors.
  */
 const SPACE_LOOKALIKES = /[\u00A0\u2000-\u200A\u202F\u3000]/gu;
 
@@ -185,7 +182,7 @@ type YamlParseResult =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly findings: readonly Finding[] };
 type SyntaxCause = SourcePosition & { readonly message: string };
 
-/** Causes for which the parser reports only a consequence. */
+/** Finds mistakes that the parser does not name, because it reports only the errors that follow from them. */
 function findSyntaxCauses(text: string): readonly SyntaxCause[] | undefined {
   const toCause = (message: string): readonly SyntaxCause[] => [{ line: 1, column: 1, message }];
   if (text.trimStart().startsWith("```")) return toCause("this is a Markdown code block; remove the lines with ```");
@@ -222,7 +219,7 @@ function findingPositions(findings: readonly Finding[]): readonly string[] {
   return findings.map(({ line, column }) => `${line}:${column}`);
 }
 
-/** Spaces around a name change the name; around a sentence they change nothing. */
+/** Normalises the spaces in sentences but not in single words, because a space around a name changes the name. */
 function normalizeSpaces(value: unknown): string {
   const tidy = (_key: string, held: unknown): unknown =>
     typeof held === "string" && /\s/u.test(held.trim()) ? held.trim().replaceAll(/\s+/gu, " ") : held;
@@ -230,8 +227,8 @@ function normalizeSpaces(value: unknown): string {
 }
 
 /**
- * The parser reports most tabs in an indentation itself. After an unquoted text it takes the line as a continuation,
- * and reports the line before instead.
+ * Finds tabs in the indentation near the first finding. The parser reports most such tabs itself. But after an unquoted
+ * text, it reads the line with the tab as a continuation, and reports the previous line instead.
  */
 function tabsNear(text: string, [first]: readonly Finding[]): readonly SyntaxCause[] {
   if (first === undefined || /\btabs?\b/u.test(first.message)) return [];

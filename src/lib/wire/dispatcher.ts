@@ -22,8 +22,8 @@ export type ConnectOptions = {
   /** Default: Node's own check of the certificate's names. */
   readonly checkName?: typeof checkServerIdentity;
   /**
-   * Default: no proxy. Only services that may lie outside the company's network get them: Slack, buckets, the issuer of
-   * ID tokens.
+   * Default: no proxy. The proxy variables apply only to services that may be outside the company's network: Slack,
+   * buckets and the issuer of ID tokens.
    */
   readonly proxies?: ProxyVariables | undefined;
   /** A proxy for every server, instead of those of `proxies`, with its key in the configuration. */
@@ -78,7 +78,7 @@ export function createFetch(options: ConnectOptions): (url: string | URL, init?:
   const dispatcher = createDispatcher(options);
   return async (url, init: RequestInit = {}) =>
     await fetch(url, { ...init, dispatcher }).catch((error: Error) => {
-      // Instead of "fetch failed".
+      // Throw the real cause instead of the generic "fetch failed".
       throw error.cause instanceof FailureError ? error.cause : error;
     });
 }
@@ -105,7 +105,7 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
   const { connectMs, tls = defaultTls, serverName, checkName, proxies = {}, lookup, onSocket } = options;
   const build = (secureContext?: SecureContext): buildConnector.connector =>
     buildConnector({
-      // `open` has the limit, in running time.
+      // No timeout here, because `open` applies the limit in running time.
       timeout: 0,
       allowH2: false,
       // Set explicitly. Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 would send the token to any server that responds.
@@ -116,7 +116,8 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
       ...(serverName === undefined || secureContext === undefined ? {} : { servername: serverName }),
     });
   const plain = build();
-  // A connector resumes TLS sessions, and a resumed session keeps the old certificates: renewed files need a new one.
+  // A connector resumes TLS sessions, and a resumed session keeps the old certificates. So renewed certificate files
+  // need a new connector.
   let secure: { readonly context: SecureContext; readonly connector: buildConnector.connector } | undefined;
   const secureConnector = (): buildConnector.connector => {
     const context = tls();

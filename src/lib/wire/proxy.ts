@@ -9,7 +9,10 @@ import { setLimit } from "../running-time.ts";
 const { request: requestHttp } = process.getBuiltinModule("node:http");
 const { request: requestHttps } = process.getBuiltinModule("node:https");
 
-/** The environment, of which `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` count, in lower case first. */
+/**
+ * The environment. Only `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` are read, and their lower-case forms take
+ * precedence.
+ */
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 
 /** A server to connect to. An IPv6 address has no brackets. */
