@@ -1,6 +1,9 @@
 import { z } from "zod";
 
-/** Weakest first: see, start and answer, approve, everything. Each role includes those before it. */
+/**
+ * The roles, weakest first. A viewer sees, a responder starts runs and answers, an approver approves, and an admin may
+ * do everything. Each role includes those before it.
+ */
 export const ROLES = ["viewer", "responder", "approver", "admin"] as const;
 
 export const Role = z.enum(ROLES);
@@ -16,7 +19,10 @@ export const NOBODY = "none";
 export type Person = {
   readonly id: string;
   readonly name: string;
-  /** Every account known at the time, such as `slack:U123`. Stored with starts, hand-overs and votes after 1.0.0. */
+  /**
+   * Every account known at the time, such as `slack:U123`. Releases after 1.0.0 store them with starts, handovers and
+   * votes.
+   */
   readonly accounts?: readonly string[];
   readonly login?: Login;
 };
@@ -25,7 +31,7 @@ export type Person = {
 export type Login = {
   /** `slack:ID`, `cli:USER`, `oidc:SUBJECT` or `proxy:SUBJECT`; or only the name of a listed person. */
   readonly account: string;
-  /** Those of the configured groups' claims that the ID token had. */
+  /** The claims in the ID token that match a configured group. */
   readonly claims?: readonly { readonly name?: string | undefined; readonly value: string }[];
   /** The groups that the person was found in. */
   readonly groups?: readonly string[];
@@ -48,11 +54,11 @@ export type Actor = Person & {
   readonly standing?: RoleProvenance;
   /** The person's assistant acts, not the person. Whatever the role, it may only start runs that read. */
   readonly isAssistant?: true;
-  /** The user of a terminal that has no configuration. They may steer only dry runs and runs that read. */
+  /** The user of a terminal that has no configuration. They may steer only dry runs and read-only runs. */
   readonly isOnlooker?: true;
 };
 
-/** The id stays the person's, so that they count as the starter of what their assistant starts. */
+/** The assistant keeps the person's id, so that the person counts as the starter of the assistant's runs. */
 export function assistantOf(person: Actor): Actor {
   return { ...person, name: `${person.name} (assistant)`, isAssistant: true };
 }

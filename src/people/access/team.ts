@@ -14,7 +14,10 @@ export type Approvals = {
   readonly groups: readonly string[];
 };
 
-/** The starter never passes alone a gate that is meant for someone else. */
+/**
+ * Whether the starter is barred from approving. `starterMayApprove` applies only to a gate with several approvals, so
+ * the starter never passes such a gate alone.
+ */
 export function excludesStarter(
   { notTheStarter, approvals }: Omit<Approvals, "role">,
   team: Team | undefined,
@@ -74,7 +77,7 @@ export function describeRemedies(team: Team, gate: Approvals): string {
   ].join(" ");
 }
 
-/** A listed or unlisted person, assuming that every lookup that could find them does. */
+/** The actor for a listed or unlisted person, assuming that every group lookup that could find the person succeeds. */
 function bestCaseActor(team: Team, listed: ListedPerson | undefined): Actor {
   const { name = "", email } = listed ?? {};
   const has = (surface: "slack" | "oidc"): boolean => listed === undefined || (listed[surface] ?? NOBODY) !== NOBODY;
