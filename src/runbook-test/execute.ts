@@ -153,7 +153,7 @@ class TestExecutor {
     while (this.#environment.underWay() > 0 && this.#environment.time.jump()) await this.#settle();
   }
 
-  /** Takes no time, so that the run meets the same cluster as without the crash. */
+  /** A restart takes no virtual time, so that the run finds the same cluster as without the crash. */
   async #restart(): Promise<void> {
     await this.#environment.store.holders.leave(this.#instance.holder);
     this.#instances++;

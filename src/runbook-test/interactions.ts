@@ -23,7 +23,7 @@ export function actionOf(interaction: Interaction): UserAction {
   return action;
 }
 
-/** Empty for an action of the clock or Alertmanager. */
+/** The people who perform an interaction. Empty if the clock or Alertmanager performs it. */
 export function actorsOf(interaction: Interaction): readonly string[] {
   const action = actionOf(interaction);
   if (action === "expire" || action === "alert") return [];

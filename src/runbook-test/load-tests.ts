@@ -30,7 +30,7 @@ export type TestSuite = {
 
 type LoadedTests = { readonly suites: readonly TestSuite[]; readonly findings: readonly Finding[] };
 
-/** `named` overrides a test file's `config`; `fallback` is used without either, if it is there. */
+/** `named` overrides a test file's `config`. If neither is given, `fallback` is used if that file exists. */
 type ConfigChoice = { readonly named?: string | undefined; readonly fallback?: string };
 
 /** Loads test files and directories of them, each with the runbook beside it. Never throws: problems are findings. */
@@ -97,7 +97,10 @@ async function loadOne(
 
 const NamesConfig = z.object({ config: z.string().min(1).optional() });
 
-/** Read apart from the rest of the test file, so that a mistake there does not make the runbook's calls unknown. */
+/**
+ * Reads `config` separately from the rest of the test file, so that a mistake elsewhere in the file does not make the
+ * runbook's custom calls unknown.
+ */
 async function readCustomCalls(
   file: string,
   text: string,

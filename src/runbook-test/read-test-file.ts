@@ -170,7 +170,9 @@ function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): read
   return [{ path: at, rule: "unknown-step", message }];
 }
 
-/** No run has a step with a misplaced round, so `neverReaches` would always hold for it. */
+/**
+ * Refuses a path with a round index in the wrong place. No run has such a step, so `neverReaches` would always pass.
+ */
 function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
   const unknown = stepProblems(path, at, entry);
   if (unknown.length > 0 || isRemoved(entry, path)) return unknown;

@@ -5,8 +5,8 @@ import type { ChangeAt, PreparedTest } from "./test-file.ts";
 export type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
 
 /**
- * Changes at steps that the recovery loop replaced happen at its next task or question that the test does not script,
- * or at the test's last skip, which may end the loop.
+ * A test may schedule a change at a step that the recovery loop has replaced. Such a change is triggered at the loop's
+ * next task or question that the test does not script, or at the test's last skip, which may end the loop.
  */
 export function orphanedTriggers(
   { entry, test }: PreparedTest,
@@ -25,7 +25,7 @@ export function orphanedTriggers(
     .map(({ when, is }) => ({ step: when, is }));
 }
 
-/** The recovery loop's second `restart[0]` is what a release called `restart[1]`. */
+/** The path that earlier releases used for a step. The recovery loop's second `restart[0]` was called `restart[1]`. */
 export function releasedPath({ entry }: PreparedTest, path: string, events: readonly RunEvent[]): string {
   const [, loop, rest] = /^(.*\brestart)\[0\](.*)$/u.exec(path) ?? [];
   if (loop === undefined || !isShippedRecovery(entry, path)) return path;
@@ -33,8 +33,9 @@ export function releasedPath({ entry }: PreparedTest, path: string, events: read
 }
 
 /**
- * Leaves out what the start before the question about a loss adds to a test that expects the question first: its
- * commands, and the failures of reading the pod a second time.
+ * Some runbooks now ask people to start a node before they ask whether it is lost (`LOSS_QUESTIONS`). For a test that
+ * expects the question first, this removes what the start task adds: its commands, and the failures of reading the pod
+ * a second time.
  */
 export function withoutLeadingStart(prepared: PreparedTest, events: readonly RunEvent[]): readonly RunEvent[] {
   const start = events.findIndex((event) => event.type === "ManualBegun" && precedesLossQuestion(prepared, event.step));

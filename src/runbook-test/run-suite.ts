@@ -26,7 +26,7 @@ type TestResult = {
   readonly crashes: number;
   /** How many of those executions ended with a call whose effect people had to check. */
   readonly leftToPeople: number;
-  /** Refusals at steps that a shipped runbook no longer asks. */
+  /** The expected refusals that were not tested, because the shipped runbook no longer prompts at their steps. */
   readonly unchecked?: readonly string[];
 };
 
@@ -62,7 +62,9 @@ export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise
   return { file, runbook: entry.runbook.id, tests, coverage };
 }
 
-/** Leaves out what differs between the releases of shipped runbooks. */
+/**
+ * Compares an execution with the test's expectations, ignoring what differs between releases of the shipped runbooks.
+ */
 function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonly Difference[] {
   const { entry, test } = prepared;
   const events = withoutLeadingStart(prepared, execution.events).filter(

@@ -31,22 +31,31 @@ import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";
 type InteractionResult =
   { readonly did: "nothing" | "something" | "ended" } | { readonly did: "problem"; readonly why: string };
 
-/** The scripted users of a test. They perform its interactions in order, but follow an included shipped runbook's order. */
+/**
+ * The scripted users of a test. They perform the test's interactions in order, except that inside an included shipped
+ * runbook they follow that runbook's order.
+ */
 export type UserDriver = {
   /** Performs the next interaction, if the run has reached it. */
   readonly act: (run: OpenRun, instance: Instance) => Promise<InteractionResult>;
   /** Describes the interactions that the run never reached. */
   readonly leftOver: (run: OpenRun | FinishedRun | undefined) => readonly string[];
-  /** Describes the refusals that were not tried, which in a test that passes means that their step is not asked. */
+  /**
+   * Describes the expected refusals that were not tried. In a passing test, this means that the run no longer prompts
+   * at their steps.
+   */
   readonly unchecked?: () => readonly string[];
 };
 
 /** An interaction is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
-/** A stand-in leaves a step of the recovery loop after the cluster has had this long to change. */
+/** How long the cluster gets to change before the scripted users decline an unscripted step of the recovery loop. */
 const SETTLE_MS = 60_000;
-/** A test may count on time alone to end a runbook's own task, as with a slow election. */
+/**
+ * The same wait for a runbook's own watched task, which a test may expect to end by time alone, as with a slow
+ * election.
+ */
 const OWN_TASK_MS = 600_000;
 
 export function createScriptedUsers({ test, users, entry }: PreparedTest, environment: TestEnvironment): UserDriver {
@@ -110,7 +119,10 @@ class ScriptedUsers implements UserDriver {
     return interaction;
   }
 
-  /** Gets past a step that a shipped runbook has gained, to where the test expects the run. */
+  /**
+   * Returns an interaction that gets past a step that is new in a shipped runbook, so that the run reaches the step
+   * that the test expects.
+   */
   #passNewStep(run: OpenRun): Interaction | undefined {
     const { phase } = run;
     if (phase.name === "asking" && isUnscriptedKmsTest(this.#context, phase.step))
@@ -122,7 +134,7 @@ class ScriptedUsers implements UserDriver {
       : undefined;
   }
 
-  /** Declines what a shipped runbook's recovery asks beyond the test's script, once nothing else can happen. */
+  /** Declines a step of a shipped runbook's recovery that the test does not script, once nothing else can happen. */
   #leaveRecovery(run: OpenRun): Interaction | undefined {
     const { phase } = run;
     const { entry, environment } = this.#context;
@@ -136,7 +148,10 @@ class ScriptedUsers implements UserDriver {
     return declineAt(phase, isUnknownRecovery(this.#context, phase.step));
   }
 
-  /** The same default in every round would never end the loop, and a pending change may withdraw the step. */
+  /**
+   * Whether to wait instead of giving a default answer in the recovery loop. The same default in every round would
+   * never end the loop, and a pending change to the cluster may withdraw the step.
+   */
   #awaitsCluster(run: OpenRun, step: string): boolean {
     const { entry, environment } = this.#context;
     const mayChange = run.phase.name === "asking" && environment.pendingChanges() > 0;
@@ -157,15 +172,15 @@ class ScriptedUsers implements UserDriver {
     const next = this.#unplayed().find(
       ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#context.entry, at),
     );
-    // The step at which the test aborts may not be asked any more, and the run would go on to a gate.
+    // The run may no longer prompt at the step where the test aborts. Abort here, or the run would continue to a gate.
     const aborts =
       next?.abort !== undefined && next.refused === undefined && isShippedPrompt(this.#context.entry, next.at);
     return aborts ? { ...next, at: phase.step } : defaultInteraction(phase);
   }
 
   /**
-   * A missing interaction is reported only after each stop condition has been polled again, also by an instance that
-   * must first take over.
+   * Reports a missing interaction, but only after each stop condition has been polled again. The wait leaves time for a
+   * new instance to take the run over first.
    */
   #miss(run: OpenRun): InteractionResult {
     const { time, events } = this.#context.environment;
@@ -273,7 +288,7 @@ class ScriptedUsers implements UserDriver {
   }
 }
 
-/** A gate or a failure at a step that the test knows is the test's to handle. */
+/** Rejects or skips the current step. A gate or a failure is declined only if the test does not mention its step. */
 function declineAt(
   { name, step: at }: Exclude<OpenRun["phase"], { name: "between" }>,
   isUnknown: boolean,

@@ -30,12 +30,18 @@ function isInBase(entry: CatalogEntry, path: string): boolean {
   return !isAdded(entry, path) && (stepAtPath(entry, path) !== undefined || wasRemoved(entry, path));
 }
 
-/** A step of the recovery loop, into which a shipped runbook leads on where a release stopped. */
+/**
+ * Whether the path is a step of the recovery loop. Shipped runbooks now continue into that loop where earlier releases
+ * stopped.
+ */
 export function isShippedRecovery(entry: CatalogEntry, path: string): boolean {
   return isInShipped(entry, path) && isRepeated(entry, path) && marksOf(stepAtPath(entry, path)).addedAt === undefined;
 }
 
-/** Such a step that the test neither acts at nor expects a gate or a failure of. */
+/**
+ * Whether the path is a step of the recovery loop at which the test has no interaction, expected gate or expected
+ * failure.
+ */
 export function isUnknownRecovery({ entry, test }: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
   const named = [
     ...test.people.map(({ at }) => at),
@@ -49,19 +55,25 @@ export function isOwnWatchedTask(entry: CatalogEntry, path: string): boolean {
   return step !== undefined && "manual" in step && step.watch !== undefined && marksOf(step).part !== "recovery-loop";
 }
 
-/** Whether `step` starts the stopped nodes that a release restarted at `released`. */
+/** Whether `step` starts the stopped nodes that an earlier release restarted at the step `released`. */
 export function isStartFor(step: string, released: string): boolean {
   const prefix = /^(.*)\brestart(?:\[\d+\])?\.again$/u.exec(released)?.[1];
   return prefix !== undefined && [`${prefix}start_node`, `${prefix}bring_back`].includes(step);
 }
 
-/** The start with which a runbook now begins, and the question about a loss with which it began up to 1.2.0. */
+/**
+ * Maps the start task with which a runbook now begins to the question about a lost node with which it began up to
+ * 1.2.0.
+ */
 const LOSS_QUESTIONS: Readonly<Record<string, string>> = {
   "lost-peer/start_node": "gone",
   "no-leader/start_node": "way",
 };
 
-/** Whether `path` is such a start, and the test expects the question first. People then answer that the machine is gone. */
+/**
+ * Whether `path` is a start task in `LOSS_QUESTIONS`, and the test expects the question first. The scripted users then
+ * answer that the machine is gone.
+ */
 export function precedesLossQuestion({ entry, test }: Pick<PreparedTest, "entry" | "test">, path: string): boolean {
   const id = LOSS_QUESTIONS[shippedName(entry, path)];
   if (id === undefined) return false;
@@ -84,7 +96,9 @@ export function isUnscriptedJoin(test: Pick<PreparedTest, "entry" | "test">, pat
   return shippedName(test.entry, path).endsWith("join_empty") && isUnknownRecovery(test, path) && !isNamed;
 }
 
-/** The recovery loop restarts one node in each round, so a released `restart[1]` is `restart[0]` again. */
+/**
+ * The recovery loop restarts one node in each round, so the `restart[1]` of an earlier release becomes `restart[0]`.
+ */
 export function withCurrentPaths(test: PreparedTest["test"], entry: CatalogEntry): PreparedTest["test"] {
   const current = (path: string): string =>
     isShippedRecovery(entry, path) ? path.replace(/\brestart\[\d+\](?=\.\w+$)/u, "restart[0]") : path;
@@ -138,7 +152,7 @@ export function isExcused(
   if (!isInShipped(entry, interaction.at)) return false;
   if (isNowOptional(entry, interaction.at) || wasRemoved(entry, interaction.at)) return true;
   if (interaction.refused !== undefined) return false;
-  // A release may leave out what depended on a skipped step.
+  // After a skip, a newer release may leave out the steps that depended on the skipped step.
   const hasSkipped = played.some(({ at, skip, refused }) => skip !== undefined && !refused && isInShipped(entry, at));
   return (
     (interaction.skip !== undefined && hasSkipped) ||
@@ -150,7 +164,10 @@ export function isGone(entry: CatalogEntry, path: string): boolean {
   return isInShipped(entry, path) && stepAtPath(entry, path) === undefined;
 }
 
-/** A question or a task without a watch, which a release may ask at another moment or not at all. */
+/**
+ * Whether the path is a shipped question, or a shipped task without a watch. Another release may show these at a
+ * different time, or not at all.
+ */
 export function isShippedPrompt(entry: CatalogEntry, path: string): boolean {
   const step = stepAtPath(entry, path);
   return (
@@ -163,14 +180,17 @@ function shippedName(entry: CatalogEntry, path: string): string {
   return isInShipped(entry, path) ? `${runbookOf(entry, parentOf(path)?.path)}/${path.split(".").at(-1)}` : "";
 }
 
-/** Steps that a release began even with nothing to do, and the step that shows that the run came as far. */
+/**
+ * Steps that earlier releases began even with nothing to do. Each maps to the step that now shows that the run got as
+ * far.
+ */
 const REACHED_WITH: Readonly<Record<string, string>> = {
   "kms-unavailable/restart": "done",
   "no-leader/fine": "done",
   "sealed-node/already": "done",
 };
 
-/** A release let these time out on a stopped node, for which they no longer wait. */
+/** In earlier releases these waits timed out on a stopped node. They no longer wait for such a node. */
 const SHORTENED_WAITS = new Set(["no-leader/members", "kms-unavailable/back"]);
 
 function wasReplaced(entry: CatalogEntry, path: string, events: readonly RunEvent[]): boolean {

@@ -174,7 +174,7 @@ async function changeNode(simulation: Simulation, { what, name, extra }: NodeCha
 /** Vault serves these without writing to an audit device. */
 const NOT_AUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/init"];
 
-/** Within the timeout of a check's read, and beyond it. */
+/** `slow` is within the timeout of a check's read, and `very slow` is beyond it. */
 const SLOW_MS = { slow: 1500, "very slow": 2500 };
 
 /** HashiCorp Vault waits 10 s for a device to log the request, and 10 s for the response. */

@@ -27,7 +27,10 @@ export type Reply =
   | { readonly kind: "refused" }
   | { readonly kind: "frozen"; readonly thawed: Promise<void> };
 
-/** Stands for the limit of any ordinary call. The callers' own limits are in real time, and never expire in a test. */
+/**
+ * The timeout of any ordinary call, in virtual time. The callers' own limits are in real time, and never expire in a
+ * test.
+ */
 const TIMEOUT_MS = 2000;
 
 /** Delivers requests to simulated nodes inside the process. */

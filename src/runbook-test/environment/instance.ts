@@ -24,10 +24,10 @@ import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 export type Instance = {
   readonly service: RunningService;
   readonly holder: string;
-  /** Whether work is under way that ends without virtual time moving on. */
+  /** Whether work is in progress that will finish without virtual time advancing. */
   readonly isWorking: () => boolean;
   readonly died: Promise<void>;
-  /** Ends it like a kill signal. */
+  /** Ends the process as a kill signal would. */
   readonly end: () => void;
 };
 
@@ -120,7 +120,10 @@ function killableTimers({ time }: TestEnvironment, lifetime: Lifetime): Timers {
   };
 }
 
-/** A run begins with the product known, as on a server that saw the cluster before its faults. Checks query the nodes. */
+/**
+ * Makes the product known when a run starts, as on a server that saw the cluster before its faults. After the start,
+ * checks query the nodes.
+ */
 function knownAtStart(
   cluster: VaultCluster,
   { events }: TestEnvironment,

@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { ClusterLogs, NodeLog } from "../../server-log/node-log.ts";
 import { createSummarizer } from "../../server-log/summary.ts";
 
-/** An error that a node logs again and again. It has already repeated when the test names it. */
+/** An error that a node logs repeatedly. When a test sets the error, it already counts as repeated. */
 export type RepeatedError = { readonly text: string; readonly since: Timestamp };
 
 const EVERY_MS = 10_000;

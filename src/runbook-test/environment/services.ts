@@ -22,7 +22,7 @@ export type MemorySnapshots = SnapshotStore & {
 export function createMemorySnapshots(names: readonly string[]): MemorySnapshots {
   let verifying = 0;
   const verify: typeof readSnapshot = async (file, options) => {
-    // The download may wait for virtual time, so it ends first.
+    // Finish the download first, because it may wait for virtual time, which does not advance during a verification.
     const chunks = await Array.fromAsync(file);
     verifying++;
     try {

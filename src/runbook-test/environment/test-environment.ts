@@ -28,14 +28,20 @@ const FAULT_AGE_MS = 60_000;
 
 /** A call that arrived at a node, a service or a program, and so may have changed something. */
 export type RecordedCall = {
-  /** `vault.step-down on vault-0`; a path in place of the action when no step had requested it. A custom call is filled in. */
+  /**
+   * Such as `vault.step-down on vault-0`. If no step requested the call, the request's path replaces the action. A
+   * custom call is shown with its values filled in.
+   */
   readonly text: string;
   /** Step, action and path of a call that must not happen twice; undefined if the action may be repeated. */
   readonly once: string | undefined;
   readonly at: Timestamp;
 };
 
-/** Lets a call reach its target. `arrived` is undefined if it did not; `target` tells the requests of one step apart. */
+/**
+ * Delivers a call to its target. `arrived` is undefined if the call did not arrive. `target` distinguishes the requests
+ * of one step.
+ */
 type DeliverCall<T> = (attempt: AttemptEvent | undefined) => {
   readonly reply: T;
   readonly arrived: { readonly text: string; readonly target: string } | undefined;
@@ -59,7 +65,9 @@ export type TestEnvironment = {
   readonly crashed: () => boolean;
   /** The type of the last event that was stored before the crash. */
   readonly lastEvent: () => string | undefined;
-  /** The step whose call may have been in progress at the crash, if nothing may be able to tell what it did. */
+  /**
+   * The step whose call may have been in progress at the crash, if the effect of that call may be impossible to verify.
+   */
   readonly diedInCallOf: () => string | undefined;
   readonly appends: () => readonly (readonly RunEvent[])[];
   /** The step of each call that was sent, whether it arrived or not. */
@@ -107,7 +115,7 @@ export async function createTestEnvironment(
   prepared: PreparedTest,
   crash: CrashPoint | undefined,
 ): Promise<TestEnvironment> {
-  // The first request would load it, and its turn would then depend on the disk.
+  // Load the module now. Otherwise the first request would load it, and the order of events would depend on the disk.
   await loadNodeVault();
   const { setting, entry, checks, actions } = prepared;
   const time = createVirtualTime(TEST_START - FAULT_AGE_MS);
