@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** As an `offer`, the runbook that the run was started with. */
+/** In an `offer`, this value means the runbook that the run was started with. */
 export const SELF = "self";
 
 const RunbookId = z.string().min(1);
@@ -18,12 +18,12 @@ export type Declared = {
   readonly warning?: boolean | undefined;
 };
 
-/** What a rendered text means for the screen. Events store it beside the text. */
+/** How a rendered text is shown on screen. Events store the annotations beside the text. */
 export type Annotations = {
   readonly offers?: readonly string[];
   /** Replaces the text on the first screen. Details, JSON and runbook tests have the text itself. */
   readonly summary?: string;
-  /** It reports an approved call that failed, and that a person may make instead. */
+  /** The text reports an approved call that failed, and that a person may make instead. */
   readonly fallback?: true;
   /** With `fallback`: nothing failed, because people make every call on this cluster. */
   readonly byHand?: true;

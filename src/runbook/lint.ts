@@ -92,7 +92,7 @@ export function lintRunbook(
   surroundings: LintOptions = {},
 ): readonly Finding[] {
   const { runbook, assembledSteps, origins, mistakes } = parsed;
-  // Steps are missing then, and the rules would only report what follows from that.
+  // After an assembly mistake, steps are missing, and the rules would only report the consequences.
   if (mistakes.length > 0) return distinct(mistakes);
   const { library = EMPTY_LIBRARY, groups, counts = () => true } = surroundings;
   const { of, typesOf } = createOutputsCompiler(declarations, library.get);
@@ -171,7 +171,8 @@ export function lintValidParts(
 
 function mayFollow({ path, message }: RunbookProblem, { paths, names }: InvalidParts): boolean {
   const isInside = paths.some((damaged) => damaged.every((part, index) => part === path[index]));
-  // Only what a message quotes is at fault. Its other words, and the known names that it lists, are not.
+  // Only the names that a message quotes can be at fault. Its other words, and the known names that it lists, are
+  // ignored.
   const quotedNames = new Set(
     message
       .match(/"[^"]*"/gu)

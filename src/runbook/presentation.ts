@@ -4,7 +4,7 @@ import { Text } from "./text.ts";
 
 /* Keys that change how a run is shown, never what it does. None has a default, so stored runbooks stay as they are. */
 
-/** Slack cuts a longer text on a button. */
+/** Slack truncates a button's text after 75 characters. */
 export const Label = z.string().min(1).max(75);
 
 const Flag = z.union([z.boolean(), z.string().min(1)], "true, false or a condition");

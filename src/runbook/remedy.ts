@@ -48,7 +48,8 @@ function confirmationOf(
 function usualLoss(kind: ManualRemedy, nodes: readonly string[]): string | false {
   if (kind === "wipe") return `This erases the data of ${nodes.length === 0 ? "every node" : nodes.join(", ")}.`;
   if (kind === "discard") return "This discards data for good.";
-  // Of three survivors, two with older data can elect a leader. A remedy that names none may have three.
+  // Among three survivors, two with older data can elect a leader. A remedy that names no nodes may have three
+  // survivors.
   const more = nodes.length === 0 || nodes.length > 2 ? ", and perhaps those that most survivors lack" : "";
   return kind === "peers.json" && `With peers.json, writes that only the lost nodes had are lost for good${more}.`;
 }

@@ -50,7 +50,10 @@ export function scopeOf({ before, loops }: Pick<OwnStep, "before" | "loops">, so
   };
 }
 
-/** The rule reserved-name refuses the other names. */
+/**
+ * Whether expressions can read the loop's item by its name. The rule `reserved-name` reports the names that they
+ * cannot.
+ */
 function hasReadableItem({ as }: ForEachStep): boolean {
   return !RESERVED_NAMES.has(as) && !TYPE_NAMES.has(as);
 }
@@ -101,7 +104,7 @@ function outputType(step: Step, { declarations: { checks, actions }, typesOf }: 
   if ("causes" in step) return CAUSES;
   if ("forEach" in step) return COUNTS;
   const called = calledBy(step);
-  // It has no values, but `has(steps.ID)` distinguishes a task that was confirmed from one that was skipped.
+  // The result has no values, but `has(steps.ID)` distinguishes a confirmed task from a skipped one.
   if (called === undefined) return "manual" in step ? { object: {} } : undefined;
   const declared = (called.kind === "check" ? checks : actions).get(called.name);
   return declared === undefined ? "any" : zodObjectType(declared.output);

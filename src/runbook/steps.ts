@@ -61,7 +61,10 @@ export function goalsOf(book: RunbookWithIncludes, block: string | undefined): R
   return inner === undefined ? [] : goalSteps(inner).map((check) => ({ ...check, id: childPath(block, check.id) }));
 }
 
-/** Whether a task's two labels answer a question. Version 1.2.0 asked "Is it gone for good?" without declaring that. */
+/**
+ * Whether a task's done and skip labels are the two answers to a question. Runbooks of 1.2.0 asked "Is it gone for
+ * good?" without declaring `decision`, so those tasks are recognised by their id.
+ */
 export function isDecision(step: Step | undefined): boolean {
   if (step === undefined || !("manual" in step)) return false;
   return (
@@ -116,8 +119,8 @@ export function changesSomething(book: RunbookWithIncludes): boolean {
 }
 
 /**
- * `no-leader` was released without calls, so it may be started read-only and included with `lock: none`. The calls of
- * its recovery loop fail in a read-only run, and take the lock in any other.
+ * `no-leader` was first released without calls, so it may still be started read-only and included with `lock: none`.
+ * The calls of its recovery loop fail in a read-only run, and take the cluster's lock in any other run.
  */
 export function isOptionalCall(book: RunbookWithIncludes, path: string): boolean {
   const starts = allSteps(book).flatMap(({ path: at, step }) =>

@@ -136,7 +136,7 @@ export function chainsOf(text: string | readonly Choice[]): readonly (readonly L
 
 const OWN_LINE = /^(?:- |\d+[.] |```)/u;
 
-/** Sentences run on, except that a list item or a block of code stands on lines of its own. */
+/** Joins sentences with spaces, except that a list item or a code block gets its own lines. */
 export function joinSentences(sentences: readonly { readonly template: string; readonly text: string }[]): string {
   let joined = "";
   for (const { template, text } of sentences) {

@@ -4,7 +4,10 @@ import type { MaskedText } from "./expression/mask-values.ts";
 import { splitTemplate } from "./expression/split-template.ts";
 import { parseTree, visitTree } from "./expression/syntax-tree.ts";
 
-/* The only patterns over a runbook's prose. They apply to files without `explicit: true`, and never see a value. */
+/**
+ * This file has all the patterns that infer meaning from a runbook's prose. They apply to files without
+ * `explicit: true`, and never see an interpolated value.
+ */
 
 const MENTION =
   /\b(?:start|run|use|with|see)\s+(?:this\s+runbook|(?:the\s+)?runbook\s+[`*"]?(?<id>[a-z][a-z0-9-]*)(?![\w-]))/giu;
@@ -60,7 +63,10 @@ export function inferTask(masked: string, commands: readonly string[]): Pick<Ann
   };
 }
 
-/** A value may be a sentence of its own, whose full stop is masked. So may a line without one. */
+/**
+ * Adds the full stops that the masked text lacks. A masked value may be a whole sentence, and a line may end a sentence
+ * without a full stop.
+ */
 function withSentenceEnds(masked: string): string {
   return masked.replaceAll(/_(?=\s\W?[A-Z][a-z])|[a-z](?=\n[A-Z][a-z])/gu, ".");
 }
@@ -75,13 +81,18 @@ const REMEDY_PATTERNS: Readonly<Record<ForbiddableRemedy, RegExp>> = {
   start: /\bstart (?!the runbook)|\bbring .*\bback\b/iu,
 };
 
-/** A plain `byHand` line is read in an explicit file too, so that a forgotten declaration removes no guard. */
+/**
+ * Infers the remedies that a text asks for. This also applies to a plain `byHand` line in an explicit file, so that a
+ * forgotten declaration does not remove a guard.
+ */
 export function inferRemedies(text: string): readonly ForbiddableRemedy[] {
   const instructions = text.replaceAll(/\bDo not .*?(?:[.] |$)/gu, "");
   return FORBIDDABLE_REMEDIES.filter((remedy) => REMEDY_PATTERNS[remedy].test(instructions));
 }
 
-/** Of an expression only the author's words count: its strings and the functions that write commands. */
+/**
+ * In an expression, only the author's own words are searched: its strings and the names of the functions that it calls.
+ */
 export function inferTemplateRemedies(template: string): readonly ForbiddableRemedy[] {
   const parts = splitTemplate(template).map((part) => {
     if (part.kind === "text") return part.text;

@@ -31,7 +31,7 @@ export function wordingHints(file: string, text: string): readonly Finding[] {
   }));
 }
 
-/** Every plain line gets a hint, because the patterns miss a remedy in other words. */
+/** Every plain `byHand` line gets a hint, because the patterns miss a remedy that is worded differently. */
 function byHandHints({ byHand = [] }: WrittenRunbook): readonly Hint[] {
   return byHand.flatMap((line, index) => {
     if (typeof line !== "string") return [];

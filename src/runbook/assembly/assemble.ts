@@ -18,9 +18,10 @@ export type AssembledRunbook = Source &
 const NO_PARTS: Parts = { names: [], get: () => undefined, section: () => undefined };
 
 /**
- * Inlines the steps of blocks, parts and extensions, and turns `onFault` and the plain conditions into what the engine
- * knows. None of these shows in the path of a step, so a step that moves into one keeps its name for people, tests and
- * stored runs. With `keepsPoints`, a part has placeholders for its points. Never throws.
+ * Inlines the steps of blocks, parts and extensions, and turns `onFault` and the plain conditions into steps and
+ * conditions that the engine knows. None of these appears in a step's path, so a step that is moved into a block or
+ * part keeps its name for people, tests and stored runs. With `keepsPoints`, a part keeps placeholders for its
+ * extension points. Never throws.
  */
 export function assemble(
   file: RunbookFile,
@@ -81,7 +82,10 @@ function recoveriesIn(all: readonly AssembledStep[]): Outline["recoveries"] {
   );
 }
 
-/** A part cannot know where it is used. Outside a block with `onFault`, its stop ends only its own block. */
+/**
+ * Reports each stop with `ends: fault` that has no `onFault` block around it. A part's stop is exempt, because a part
+ * cannot know where it is used. Outside an `onFault` block, such a stop ends only its own block.
+ */
 function unhandledFaults(id: string, all: readonly AssembledStep[]): readonly Finding[] {
   const message = 'no block with "onFault" is around this stop, inside the same loop; add one, or write "ends: block"';
   return all
@@ -103,7 +107,10 @@ function unknownPoints({ written: { id }, extensions, points }: Assembly): reado
   );
 }
 
-/** The rule duplicate-step-id blames the later step, which may be in a file that the author cannot change. */
+/**
+ * Reports duplicate ids at the step that the author can change. The lint rule `duplicate-step-id` would blame the later
+ * step, which may be in someone else's file.
+ */
 function clashes(all: readonly AssembledStep[]): readonly Finding[] {
   return all.flatMap((each, index) => {
     const { id, part } = each.step;
@@ -116,7 +123,7 @@ function clashes(all: readonly AssembledStep[]): readonly Finding[] {
   });
 }
 
-/** Of two steps with one id, the one of higher rank must give way. */
+/** If two steps have the same id, the step with the higher rank is reported. */
 function rankOf({ step: { part, addedAt } }: AssembledStep): number {
   return (addedAt === undefined ? 0 : 2) + (part === undefined ? 0 : 1);
 }

@@ -37,7 +37,7 @@ const STOP_TITLES = {
   fault: "Has a fault appeared?",
 };
 
-/** Puts the check of a `stop` before the steps that it holds for. `context` is that of the `stop`. */
+/** Puts the check of a `stop` before the steps that the stop covers. `context` is the context of the `stop`. */
 export function expandStop(
   id: string,
   stop: Stop,
@@ -82,7 +82,7 @@ function missingKey({ check, ends = "run", say }: Stop, { faultText }: Context):
     : undefined;
 }
 
-/** Of several stops, each holds for the later ones too. */
+/** If a block has several stops, each stop also covers the checks of the later stops. */
 export function withStops({ id, stop }: Block, body: Body, context: Context): readonly AssembledStep[] {
   const all = Array.isArray(stop)
     ? stop.map((each, index) => ({ each, id: each.id, at: [...context.at, "stop", index] }))

@@ -10,7 +10,7 @@ import type { PagePosition } from "./outline.ts";
 /** The position at which an entry is expanded, and what its enclosing blocks pass on to it. */
 export type Context = Origin &
   PagePosition & {
-    /** The author's, with those of the sections. */
+    /** The runbook's `names`, including those of its sections. */
     readonly names: Names;
     readonly mistakes: Finding[];
     readonly conditions: readonly Condition[];

@@ -63,7 +63,10 @@ export function expandAll(entries: readonly Entry[], around: Context, assembly: 
   });
 }
 
-/** Every page but its own shows the recovery as one line. */
+/**
+ * Whether the entry uses the shared recovery loop. Every runbook's page shows that loop as one line, except the page of
+ * the recovery runbook itself.
+ */
 function isSharedRecovery(entry: Entry, { written }: Assembly): boolean {
   return "use" in entry && entry.use === RECOVERY.part && written.id !== RECOVERY.runbook;
 }
@@ -102,7 +105,10 @@ function expandLoop(loop: Loop, context: Context, assembly: Assembly): Assembled
   return { ...placeStep(plainStep({ ...step, steps: inner.map((each) => each.step) }, context), context), inner };
 }
 
-/** `markerId` names the block's `repeat`. In a loop it differs from the id, which the loop's own step has. */
+/**
+ * `markerId` is the id of the block's `repeat` marker. In a loop it differs from the block's id, because the loop's own
+ * step has that id.
+ */
 function expandBlock(block: Block, markerId: string, context: Context, assembly: Assembly): readonly AssembledStep[] {
   const { id, repeat, onFault } = block;
   const watchId = `${id}_${block.stop === undefined ? "stop" : "fault"}`;
@@ -124,7 +130,7 @@ function expandUse(use: Use, context: Context, assembly: Assembly): readonly Ass
     const message = `${name}${PART_SUFFIX}.yaml has findings, or uses itself; correct it first`;
     return refuse(context, "broken-part", ["use"], message);
   }
-  // Parts multiply, so they are counted before they are copied.
+  // Nested parts multiply the number of steps, so count the steps before copying them.
   used.count += allEntries(("written" in part ? part.written : part.runbook).steps).length;
   if (used.count > MAX_STEPS)
     return refuse(context, "too-many-steps", ["use"], `the parts have more than ${MAX_STEPS} steps`);

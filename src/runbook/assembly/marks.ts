@@ -5,21 +5,21 @@ import type { Repeat } from "./written.ts";
 export type Marks = {
   /** The part that the step comes from. */
   readonly part?: string;
-  /** The point at which a team added it. */
+  /** The extension point at which a team added the step. */
   readonly addedAt?: string;
   /** That part or extension has `explicit: true`. */
   readonly explicit?: true;
-  /** The step is the `stop` of a block or loop: it holds for these steps beside it, and for all inside them. */
+  /** The step is the `stop` of a block or loop. It covers these sibling steps, and all steps inside them. */
   readonly stops?: { readonly steps: readonly string[]; readonly every: number; readonly endsBlock?: true };
   /** The step is the marker before the steps of a `repeat`. Its result has the round and these values. */
   readonly remembers?: readonly string[];
-  /** The step is the marker after them. `block` is the id of the one before. */
+  /** The step is the marker after the steps of a `repeat`. `block` is the id of the marker before them. */
   readonly repeat?: Repeat & { readonly block: string };
-  /** The step is one of these markers, or between them. */
+  /** The step is a marker of a `repeat`, or lies between its markers. */
   readonly repeated?: true;
-  /** The step is a `stop` with `ends: fault`, until a block with `onFault` takes it. */
+  /** The step is a `stop` with `ends: fault`. The enclosing block with `onFault` removes this mark. */
   readonly reportsFault?: true;
-  /** The step stands for a point of a part, until a runbook uses the part. */
+  /** The step is a placeholder for an extension point of a part, until a runbook uses the part. */
   readonly placeholderFor?: string;
 };
 

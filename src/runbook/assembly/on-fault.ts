@@ -13,7 +13,9 @@ const FAULT_TEXT = "${result.summary} The run continues when the cluster has rec
 const WATCH_EVERY_MS = 5000;
 const MAX_ROUNDS = 20;
 
-/** `id` is the block's, `marker` that of its `repeat`, and `watchId` that of the `stop` that watches it. */
+/**
+ * `id` is the block's id, `marker` is the id of its `repeat`, and `watchId` is the id of the `stop` that watches it.
+ */
 type Handler = {
   readonly id: string;
   readonly marker: string;
@@ -68,7 +70,10 @@ function watched(
   return expandStop(id, stop, () => body(context), below(context, "onFault"));
 }
 
-/** No node is spared here, so one that the steps have left down is recovered too. */
+/**
+ * The check and the include that recover the cluster. The check excludes no node, so a node that the block's steps have
+ * left down is recovered too.
+ */
 function recovery(block: string, { id, include, when }: OnFault, context: Context): readonly AssembledStep[] {
   const { source, at } = context;
   const own = when === undefined ? [] : [{ source, at: [...at, "when"], text: when }];
@@ -87,7 +92,7 @@ function recovery(block: string, { id, include, when }: OnFault, context: Contex
   ];
 }
 
-/** A stop holds only for its own block, so each step after that block needs a condition. */
+/** A stop covers only its own block. So each step after that block gets a condition that skips it after a fault. */
 function skipAfterFaults(steps: readonly AssembledStep[]): readonly AssembledStep[] {
   const stops: AssembledStep[] = [];
   return steps.map((each) => {

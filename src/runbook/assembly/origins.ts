@@ -37,7 +37,7 @@ export function joinConditions(conditions: readonly Condition[]): string | undef
   return conditions.length < 2 ? conditions[0]?.text : conditions.map(({ text }) => bracketed(text)).join(AND);
 }
 
-/** A comment would swallow a bracket on its line. */
+/** Puts an expression in parentheses. After a `//` comment, the closing parenthesis needs a new line. */
 export function bracketed(expression: string): string {
   return `(${expression}${expression.includes("//") ? "\n" : ""})`;
 }
@@ -48,7 +48,10 @@ export function findingAt({ source, at }: Origin, rule: string, problem: Runbook
   return { file: source.file, ...position, rule, message: redact(message) };
 }
 
-/** A constant input makes some conditions of a part constant, and that is no mistake. */
+/**
+ * Rules that are not reported inside a part. A constant input makes some of a part's conditions constant, which is not
+ * a mistake.
+ */
 const FINE_IN_PARTS: ReadonlySet<string> = new Set(["unreachable-step", "unreachable-sentence"]);
 
 const CONDITION_KEYS: ReadonlySet<unknown> = new Set(["when", ...Object.keys(plainConditionKeys)]);

@@ -13,21 +13,21 @@ export type Line = {
   /** What the author wrote. Without it, the line shows the title of its step. */
   readonly summary?: string;
   readonly only?: SetupTrait;
-  /** It has a condition that the page cannot put into words. */
+  /** The line has a condition that the page cannot describe in words. */
   readonly isConditional?: true;
-  /** It stands for a block or a part, which has no title. */
+  /** The line stands for a block or a part, which has no title. */
   readonly isGroup?: true;
   readonly repeats?: true;
   readonly commands: readonly OutlineCommand[];
 };
 
-/** `steps` has the paths of the steps that it covers, without those of its own `lines`. */
+/** `steps` has the paths of the steps that the line covers, except for the steps of its nested `lines`. */
 export type OutlineLine = Line & { readonly steps: readonly string[]; readonly lines: readonly OutlineLine[] };
 
 /** The procedure as its author has structured it. It is made at loading, and no run stores it. */
 export type Outline = {
   readonly lines: readonly OutlineLine[];
-  /** The runbooks that a block with `onFault` includes, by the id of the step that does. */
+  /** The runbooks that blocks with `onFault` include, by the id of the including step. */
   readonly recoveries: Readonly<Record<string, string>>;
 };
 
@@ -43,7 +43,10 @@ export function lineOf(entry: Exclude<Entry, Point>): Line {
   };
 }
 
-/** A command is never shown without its condition. So if one has a condition that is not `only`, none is shown. */
+/**
+ * A command is never shown without its condition, and the page can show only the condition `only`. So if any command
+ * has another condition, no command is shown.
+ */
 function plainCommands(commands: ManualStep["commands"]): readonly OutlineCommand[] {
   const plain = commands.map((command, index): OutlineCommand | undefined => {
     if (typeof command === "string") return { run: command };
@@ -96,7 +99,9 @@ export function enter(level: Level, line: Line, isFolded: boolean): PagePosition
   return isListed && !isSummarized ? { lines, level: { parents: lines, isSummarized } } : { lines: parents, level };
 }
 
-/** Places the lines of a part's steps at its `use`. A folded part keeps only those of the steps that a team has added. */
+/**
+ * Places the lines of a part's steps at its `use`. A folded part keeps only the lines of steps that a team has added.
+ */
 export function partLines(
   { lines: outer, level }: PagePosition,
   isFolded: boolean,

@@ -72,7 +72,7 @@ function traitCondition(trait: SetupTrait, context: Context): readonly string[] 
   const readers = context.earlier.filter(
     (each) => "check" in each && checks.includes(each.check) && marksOf(each).stops === undefined,
   );
-  // A part's step may have been left out by a condition that the author does not see.
+  // Prefer the author's own step, because a condition that the author does not see may skip a part's step.
   const step = readers.findLast((each) => marksOf(each).part === undefined) ?? readers.at(-1);
   if (step !== undefined) return [`${sign}steps.${step.id}.${output}`];
   return refuse(context, RULE, [], `"only: ${trait}" needs an earlier step with "check: ${checks[0]}"; add one`);
@@ -85,7 +85,9 @@ export function lowerConditions<T extends Conditional>(entry: T, context: Contex
   return { ...rest, ...(when !== undefined && { when }) } as T;
 }
 
-/** Does the same for every sentence and command inside a step, but not for the steps of a loop. */
+/**
+ * Turns the plain conditions of every sentence and command in a step into `when`. The steps of a loop are left alone.
+ */
 export function lowerTexts<T>(value: T, context: Context): T {
   if (Array.isArray(value))
     return value.map((item: unknown, index) => lowerItem(item, { ...context, at: [...context.at, index] })) as T;
@@ -99,7 +101,7 @@ export function lowerTexts<T>(value: T, context: Context): T {
 
 function lowerItem(item: unknown, context: Context): unknown {
   if (!isRecord(item) || !("only" in item || "needs" in item || "unless" in item)) return lowerTexts(item, context);
-  // A joined condition would have no position in the file.
+  // The two are not combined, because findings could not point to a position in the file for the combined condition.
   if ("when" in item) refuse(context, RULE, ["when"], 'beside "when", write the whole condition under "when"');
   return lowerConditions(item as Conditional, context);
 }

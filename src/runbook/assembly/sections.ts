@@ -14,7 +14,7 @@ export type Declarations = {
   readonly mistakes: readonly Finding[];
 };
 
-/** The runbook's own come first, and those of its sections in the order of their use. */
+/** The runbook's own declarations come first, followed by those of its sections in the order of their use. */
 export function collectDeclarations(
   runbook: RunbookFile,
   section: (name: string) => RunbookFile | undefined,

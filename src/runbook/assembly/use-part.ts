@@ -15,9 +15,9 @@ type UseContext = {
   readonly part: Runbook;
   /** The expression that each input stands for. */
   readonly inputs: Map<string, string>;
-  /** The id of each `repeat`, by that of its last marker. */
+  /** The id of each `repeat`, by the id of its closing marker. */
   readonly blocks: ReadonlyMap<string, string | undefined>;
-  /** Their paths begin at the `use`. */
+  /** The paths of these problems are relative to the `use`. */
   readonly problems: RunbookProblem[];
 };
 

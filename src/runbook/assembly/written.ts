@@ -161,7 +161,7 @@ export type Entry = Exclude<Step, ForEachStep> | Loop | Block | Use | Point;
 export type WrittenRunbook = z.infer<typeof WrittenRunbook>;
 export type Extension = z.infer<typeof Extension>;
 
-/** With those inside blocks and loops. */
+/** All entries, including those inside blocks and loops. */
 export function allEntries(entries: readonly Entry[]): readonly Entry[] {
   return entries.flatMap((entry) => [entry, ...("steps" in entry ? allEntries(entry.steps) : [])]);
 }

@@ -44,7 +44,7 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
   const [part, extensions] = [files.get(INHERITED.part), recoveryExtensions(files.get(INHERITED.from))];
   if (part?.ok !== true || extensions.length === 0) return plain.lint;
   const { lint } = createLinter(new Map(files).set(INHERITED.part, { ...part, extensions }), rules, listed, plain);
-  // Steps that were written for another runbook must not keep this one from loading.
+  // If the inherited steps are invalid here, load this runbook without them, because they were written for another one.
   return (name) => {
     const inheriting = lint(name);
     if (inheriting.ok) return inheriting;
@@ -54,7 +54,7 @@ export function createFileLinter(files: Files, rules: Rules, listed: readonly st
   };
 }
 
-/** A file's extensions, cut down to the inherited point. */
+/** A file's extensions, reduced to the steps that they add at `INHERITED.point`. */
 function recoveryExtensions(read: ReadFile | undefined): readonly ExtensionFile[] {
   return (read?.ok === true ? read.extensions : []).flatMap((file) => {
     const steps = file.extension.add[INHERITED.point];
@@ -66,7 +66,10 @@ function recoveryExtensions(read: ReadFile | undefined): readonly ExtensionFile[
 
 type Linter = { readonly files: Files; readonly parts: Parts; readonly lint: FileLinter };
 
-/** A runbook with its own steps at the inherited point takes its parts from `plain`. */
+/**
+ * A runbook that has its own steps at `INHERITED.point` takes its parts from `plain`, the linter without inherited
+ * steps.
+ */
 function createLinter(files: Files, rules: Rules, listed: readonly string[], plain?: Linter): Linter {
   const sourcesOf = (name: string): Omit<Linter, "lint"> =>
     plain && name !== INHERITED.part && recoveryExtensions(files.get(name)).length > 0 ? plain : { files, parts };
@@ -120,7 +123,7 @@ function createLinter(files: Files, rules: Rules, listed: readonly string[], pla
   return { files, parts, lint };
 }
 
-/** A section is linted only through its runbook, so that reports why the section cannot be read. */
+/** A section is linted only as part of its runbook, so the runbook reports why a section cannot be read. */
 function unreadSections(name: string, files: Files): readonly Finding[] {
   return filesUsedBy(name, files, (part) => ownerOf(part) !== undefined).flatMap((each) => {
     const read = files.get(each);
@@ -128,7 +131,10 @@ function unreadSections(name: string, files: Files): readonly Finding[] {
   });
 }
 
-/** `meanwhile` ends the recursion if files include or use each other, which the linter reports. */
+/**
+ * `meanwhile` is the result while a name is being computed. It ends the recursion if files include or use each other in
+ * a cycle, which the linter reports.
+ */
 function cached<T>(meanwhile: T, compute: (name: string) => T): (name: string) => T {
   const known = new Map<string, T>();
   return (name) => {
@@ -159,7 +165,10 @@ function wholeText(first: string, files: Files): string {
   return texts.map(({ name, text }, index) => (index === 0 ? text : `${NEXT_FILE}${name}\n${text}`)).join("");
 }
 
-/** This file, and those of the parts that it uses, directly or through other parts that `count`. */
+/**
+ * This file, and the files of the parts that it uses directly or indirectly. Only parts that pass `counts` are
+ * followed.
+ */
 function filesUsedBy(first: string, files: Files, counts: (part: string) => boolean = () => true): readonly string[] {
   const names = new Set([first]);
   for (const name of names) {

@@ -16,9 +16,12 @@ export type CatalogEntry = LintedRunbook & {
   readonly layer?: number;
   /** The file of the same name in an earlier folder, which is not used. */
   readonly replaces?: string;
-  /** The file to which `file` adds steps. `layer` is then that file's, so an extension changes no alert's runbook. */
+  /**
+   * The file that `file` extends with steps. `layer` is then the extended file's layer, so an extension does not change
+   * which runbook an alert gets.
+   */
   readonly extends?: string;
-  /** The ids of the included runbooks that come with sealwatch, unless this one does too. */
+  /** The ids of the included runbooks that are shipped with sealwatch. Absent if this runbook is shipped too. */
   readonly shippedIncludes?: readonly string[];
 };
 
@@ -45,7 +48,10 @@ export type CatalogSource = Folders & {
   readonly groups?: readonly string[];
   /** Load only these files, and those that they include. */
   readonly only?: readonly string[];
-  /** The shipped files as they are now, already validated. They are used unless another folder has a say in them. */
+  /**
+   * The current shipped files, already validated. Each is used unless another folder replaces or extends a file that
+   * went into it.
+   */
   readonly shipped?: Validated | undefined;
   readonly readText?: (file: string) => Promise<string>;
 };
@@ -112,7 +118,7 @@ type FileLocation = Omit<CatalogEntry, keyof LintedRunbook>;
 /** The effective file, followed by the files of the same name that it overrides. */
 type FileLocations = readonly [FileLocation, ...FileLocation[]];
 
-/** A file that is wanted for itself never comes from a folder that only supplies includes. */
+/** A file that is loaded in its own right (`isWanted`) never comes from a folder that only supplies includes. */
 function findLocations(name: string, listing: Listing, directory: string, isWanted: boolean): FileLocations {
   const holding = listing.holding(name);
   const [folder = { path: directory, layer: 0 }, earlier] = holding.filter(({ layer }) => layer >= 0 || !isWanted);

@@ -28,14 +28,17 @@ export type Files = ReadonlyMap<string, ReadFile>;
 type FileSource = {
   /** The names of all files in the folders. */
   readonly known: readonly string[];
-  /** The files of this name, the one that counts first. */
+  /** The files with this name, in order of precedence. */
   readonly filesNamed: (name: string) => readonly string[];
   readonly readText: ReadText | undefined;
 };
 
 type ReadText = (file: string) => Promise<string>;
 
-/** Steps that a team adds to this runbook at this point guard peers.json, so every user of the part inherits them. */
+/**
+ * The steps that a team adds to `no-leader` at `before-recovery` guard the recovery with `peers.json`. So every runbook
+ * that uses the recovery part inherits them.
+ */
 export const INHERITED = { from: "no-leader.yaml", point: "before-recovery", part: partFile(RECOVERY.part) };
 
 /** Reads and parses the wanted files and those that they include or use, each once. Never throws. */

@@ -121,7 +121,7 @@ export function builtInValues({
   };
 }
 
-/** May also be true of a runbook that only has such a word in its prose. */
+/** Whether the runbooks may read the product. It searches their text, so a word in their prose also gives true. */
 export function mayReadProduct(runbooks: unknown): boolean {
   return /(?<![\w.])(?:product|program|service|[a-z]\w*Command)\b/u.test(
     JSON.stringify(runbooks).replaceAll("\\n", " "),
@@ -180,7 +180,10 @@ function writeSeconds(time: bigint | number): string {
   return length === 0 ? "0s" : `${time < 0 ? "-" : ""}${formatDuration(length * 1000)}`;
 }
 
-/** As seconds this is in the year 5138, as milliseconds in 1973. */
+/**
+ * A Unix time from this value on is read as milliseconds. As seconds it would be in the year 5138, and as milliseconds
+ * it is in 1973.
+ */
 const FIRST_MILLISECONDS = 1e11;
 
 function readTime(time: string | bigint): Timestamp {

@@ -50,7 +50,7 @@ export function describeValue(expression: string, vocabulary: Vocabulary): strin
   return isCondition ? clause(tree, true, vocabulary).text : noun(tree, vocabulary);
 }
 
-/** `joint` is set if the text has several clauses, which need parentheses among others. */
+/** `joint` is set if the text joins several clauses. Such a text needs parentheses inside a larger clause. */
 type Clause = { readonly text: string; readonly joint?: "and" | "or" };
 
 /** A negation moves inwards, because people misread "not (this and that)". */
@@ -73,7 +73,7 @@ function operands(node: ASTNode, op: "&&" | "||"): readonly ASTNode[] {
   return node.op === op ? node.args.flatMap((side) => operands(side, op)) : [node];
 }
 
-/** "Step 4 ran" goes without saying beside a fact that only step 4 can give. */
+/** "Step 4 ran" is implied by any other condition that reads a result of step 4. */
 function isImplied(node: ASTNode, all: readonly ASTNode[], { expand }: Vocabulary): boolean {
   const tested = hasArgumentOf(node);
   if (tested === undefined) return false;
@@ -164,7 +164,7 @@ export function sizeArgumentOf(node: ASTNode): ASTNode | undefined {
   return node.op === "call" && node.args[0] === "size" ? node.args[1][0] : undefined;
 }
 
-/** A backtick would end the code. */
+/** Formats text as inline code. Backticks are replaced, because they would end the code span. */
 function code(text: string): string {
   return `\`${text.trim().replaceAll(/\s+/gu, " ").replaceAll("`", "'")}\``;
 }

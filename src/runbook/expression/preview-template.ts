@@ -43,7 +43,7 @@ export function previewTemplate(template: string, { known, commands, vocabulary 
   return parts.join("");
 }
 
-/** An answer is known by the id of its question. */
+/** The placeholder for an answer also shows the id of its question. */
 function placeholder(chain: Chain): string {
   return `<${chain.slice(chain.at(-1) === "answer" ? -2 : -1).join(" ")}>`;
 }

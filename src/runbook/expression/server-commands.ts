@@ -10,7 +10,7 @@ export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
 
 const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers", "kmsTest"]);
 
-/** The type of their only argument. */
+/** The commands that take no node, with the type of their only argument. */
 const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
   scale: ["int"],
   operator: ["string"],
@@ -37,7 +37,10 @@ export function callCommand(name: NodeCommand, context: CommandContext, first: u
     : nodeCommand(name, [first].flat().map(String), context, second);
 }
 
-/** SAFETY: only such a call gives text that needs no quoting. An expression around it could add anything. */
+/**
+ * SAFETY: only a direct call of a command function gives text that needs no quoting. An expression around the call
+ * could add anything.
+ */
 export function isCommandCall(node: ASTNode): boolean {
   return node.op === "call" && COMMAND_FUNCTIONS.has(node.args[0]);
 }

@@ -2,7 +2,9 @@ import { ALL_PROBLEMS } from "../../lib/manual-remedy.ts";
 import { givenType } from "../compiled.ts";
 import type { Rule } from "./rule.ts";
 
-/** Without its node, the guard would take the person's own work for a new failure. */
+/**
+ * A remedy must name its node. Otherwise the guard would mistake the person's own work on that node for a new failure.
+ */
 export const remedyNode: Rule = {
   name: "remedy-node",
   summary:
