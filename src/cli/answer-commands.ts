@@ -31,7 +31,6 @@ export type AnswerArguments = {
 /** A subcommand that answers a run. It applies to the run's current step or gate. */
 type AnswerCommand = {
   readonly name: string;
-  readonly description: string;
   /** Decides its options; `approval` has --phrase, --plan and --break-glass. */
   readonly takes: "reason" | "reason-if-unknown" | "approval" | "text" | "nothing";
   readonly request: (run: OpenRun | FinishedRun, by: Actor, given: AnswerArguments) => RunRequest;
@@ -41,25 +40,21 @@ type AnswerCommand = {
 export const answerCommands: readonly AnswerCommand[] = [
   {
     name: "approve",
-    description: "approve the call that waits at the run's gate",
     takes: "approval",
     request: approval,
   },
   {
     name: "reject",
-    description: "reject the call that waits at the run's gate",
     takes: "reason",
     request: (run, by, { reason, gate }) => ({ type: "reject", runId: run.id, gateId: gateOf(run, gate), by, reason }),
   },
   {
     name: "answer",
-    description: "answer the run's question",
     takes: "text",
     request: (run, by, { text }) => ({ type: "answer", runId: run.id, step: stepOf(run), by, value: text }),
   },
   {
     name: "change-answer",
-    description: "ask the last question again, if nothing was done on its answer",
     takes: "nothing",
     request: (run, by) => {
       const question = run.status === "open" ? changeableAnswer(run) : undefined;
@@ -68,13 +63,11 @@ export const answerCommands: readonly AnswerCommand[] = [
   },
   {
     name: "confirm",
-    description: "confirm that the current manual step is done",
     takes: "nothing",
     request: (run, by) => ({ type: "confirm-manual", runId: run.id, step: stepOf(run), by }),
   },
   {
     name: "retry",
-    description: "retry a stuck step, or a call that had no effect",
     takes: "reason-if-unknown",
     request: (run, by, { reason }) => ({
       type: "retry",
@@ -86,37 +79,31 @@ export const answerCommands: readonly AnswerCommand[] = [
   },
   {
     name: "reopen",
-    description: "continue with a call although the run's alert has resolved",
     takes: "nothing",
     request: (run, by) => ({ type: "reopen", runId: run.id, step: stepOf(run), by }),
   },
   {
     name: "skip",
-    description: "skip the step that is stuck or waiting",
     takes: "reason",
     request: (run, by, { reason }) => ({ type: "skip", runId: run.id, step: stepOf(run), by, reason }),
   },
   {
     name: "mark-done",
-    description: "record that a call with an unknown outcome did take effect",
     takes: "reason",
     request: (run, by, { reason }) => ({ type: "mark-done", runId: run.id, step: stepOf(run), by, reason }),
   },
   {
     name: "abort",
-    description: "abort the run, in any state; abort again to skip its final checks",
     takes: "reason",
     request: (run, by, { reason }) => ({ type: "abort", runId: run.id, by, reason }),
   },
   {
     name: "join",
-    description: "join the run, and get a catch-up",
     takes: "nothing",
     request: (run, by) => ({ type: "join", runId: run.id, by }),
   },
   {
     name: "take-over",
-    description: "take charge of the run; the person in charge cannot approve its gates",
     takes: "nothing",
     request: (run, by) => ({ type: "assign", runId: run.id, by, to: { id: by.id, name: by.name } }),
   },
@@ -185,7 +172,6 @@ const EXTRA_ARGUMENTS: Readonly<Record<string, string>> = {
 function addAnswerCommand(program: Command, cli: Cli, answer: AnswerCommand): void {
   const command = program
     .command(`${answer.name} <run>${EXTRA_ARGUMENTS[answer.name] ?? ""}`)
-    .description(answer.description)
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
@@ -213,23 +199,29 @@ const ABOUT_A_STEP: ReadonlySet<string> = new Set([
 
 function addOptions(command: Command, { name, takes }: AnswerCommand): void {
   if (ABOUT_A_STEP.has(name))
-    command.option("--prompt <id>", "the id that was printed with the step; refused if the run has moved on since");
-  if (takes === "reason") command.requiredOption("--reason <text>", "your reason, for the run's timeline");
+    command.option("--prompt <id>", "Act only if the run is still at the step that sealwatch printed with this id");
+  if (takes === "reason") command.requiredOption("--reason <text>", "Record this reason in the run's timeline");
   if (takes === "reason-if-unknown")
-    command.option("--reason <text>", "your reason; required if the outcome of the step's call is unknown");
+    command.option(
+      "--reason <text>",
+      "Say how you know that the call did not take effect. Required if the call's outcome is unknown",
+    );
   if (takes !== "approval") return;
   command
-    .option("--phrase <text>", "the cluster's name, if the gate asks you to type it")
+    .option(
+      "--phrase <text>",
+      "Give the cluster's name, which a destructive change requires. Without this option, sealwatch asks you in the terminal",
+    )
     .option(
       "--plan <hash>",
-      "the hash of the plan that you saw (at least 8 characters); refused if the plan has changed",
+      "Approve only if the planned change still has this hash. Give at least 8 characters of the hash that the gate showed",
     )
     .option(
       "--break-glass",
-      "pass the gate alone in an emergency, if the configuration allows it; needs --reason",
+      "Approve alone in an emergency. It needs --reason, and `access.breakGlass` must be enabled",
       false,
     )
-    .option("--reason <text>", "why you cannot wait for the other approvals");
+    .option("--reason <text>", "Say why you need --break-glass");
 }
 
 function toAnswerArguments(
@@ -275,7 +267,6 @@ function withPrompt(request: RunRequest, prompt: string | undefined): RunRequest
 function addNoteCommand(program: Command, cli: Cli): void {
   program
     .command("note <run> <text...>")
-    .description("add a note to an open run, or to an incident: name the incident, its cluster or a run that has ended")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
@@ -290,11 +281,13 @@ function addNoteCommand(program: Command, cli: Cli): void {
 function addHandOver(program: Command, cli: Cli): void {
   program
     .command("hand-over <run>")
-    .description("put another person in charge of the run")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
-    .requiredOption("--to <name>", "a person from access.people with at least the role responder")
+    .requiredOption(
+      "--to <name>",
+      "Put this person in charge. They must be listed in `access.people`, with at least the role responder",
+    )
     .addOption(jsonOption())
     .action(async (runId: string, options: WithConfig & { to: string }, command: Command) => {
       const { handOver } = await import("./run/answer-run.ts");
@@ -306,13 +299,10 @@ function addHandOver(program: Command, cli: Cli): void {
 function addAttach(program: Command, cli: Cli): void {
   program
     .command("attach <run> <file>")
-    .description(
-      "attach a file as evidence: stores its digest, and its text if it is short; refuses a text with secrets",
-    )
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
-    .option("--name <text>", "the name to show; default: the file's name")
+    .option("--name <text>", "Show the file under this name. Default: the file's own name")
     .addOption(jsonOption())
     .action(async (runId: string, path: string, options: WithConfig & { name?: string }, command: Command) => {
       const { attachFile } = await import("./run/answer-run.ts");

@@ -13,17 +13,21 @@ export function addDoctorCommand(program: Command, cli: Cli): void {
   const { io, env, done } = cli;
   program
     .command("doctor [cluster]")
-    .description(
-      "check nodes, tokens and every configured service, and show what to change; exit code 1 if there is a problem",
-    )
     .addOption(
-      new Option("--test-alert", "also send an alert through Alertmanager to sealwatch; it pages no one")
+      new Option("--test-alert", "Also send a test alert through Alertmanager to sealwatch. The alert pages no one")
         .conflicts(["hardening", "tokenFile"])
         .default(false),
     )
-    .option("--hardening", "go through the hardening checklist instead; exit code 1 if a point is bad", false)
+    .option(
+      "--hardening",
+      "Check the cluster against the hardening checklist instead. The exit code is 1 if an item fails",
+      false,
+    )
     .addOption(
-      new Option("--token-file <file>", "check the hardening with this token (`sealwatch policy hardening`)").implies({
+      new Option(
+        "--token-file <file>",
+        "Run the hardening checks with the Vault token in this file. `sealwatch policy hardening` prints the policy that the token needs",
+      ).implies({
         hardening: true,
       }),
     )

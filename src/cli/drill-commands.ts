@@ -6,15 +6,14 @@ import type { DrillRestoreFlags } from "./subcommands/drill-restore.ts";
 export function addDrillCommands(program: Command, cli: Cli): void {
   program
     .command("drill")
-    .description("run a disaster recovery drill")
     .command("restore")
-    .description(
-      "restore a backup into an isolated scratch server, and compare it with the cluster; exit code 1 if the drill fails, 2 if it cannot start",
+    .requiredOption(
+      "--from <destination>",
+      "Restore from the backup destination with this name in `clusters[].backups`",
     )
-    .requiredOption("--from <destination>", "the name of one of the cluster's backups in the configuration")
-    .option("--cluster <name>", "the cluster; required if there are several")
-    .option("--snapshot <name>", "the file to restore; default: the newest")
-    .option("--report <file>", "also write a report in Markdown")
+    .option("--cluster <name>", "Test a backup of this cluster. Required if you have several clusters")
+    .option("--snapshot <name>", "Restore the snapshot with this name. Default: the newest snapshot")
+    .option("--report <file>", "Also write a Markdown report to this file")
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .action(async ({ config, ...flags }: DrillRestoreFlags & { readonly config: string }) => {

@@ -5,10 +5,13 @@ import type { IncidentsFlags } from "./subcommands/incidents.ts";
 export function addIncidentsCommand(program: Command, cli: Cli): void {
   program
     .command("incidents")
-    .argument("[id]", "an incident, one of its runs, or a cluster for its open or latest incident")
-    .description("list incidents, open ones first, or show the timeline of one")
-    .addOption(new Option("--postmortem", "draft its post-mortem in Markdown").conflicts(["json", "statusUpdate"]))
-    .addOption(new Option("--status-update", "print a short text for application owners").conflicts("json"))
+    .argument("[id]")
+    .addOption(
+      new Option("--postmortem", "Draft the incident's post-mortem in Markdown").conflicts(["json", "statusUpdate"]),
+    )
+    .addOption(
+      new Option("--status-update", "Print a short update on the incident for application owners").conflicts("json"),
+    )
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))

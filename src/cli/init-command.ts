@@ -8,33 +8,56 @@ const SHIPPERS: readonly ShipperName[] = ["opentelemetry", "fluent-bit", "vector
 export function addInitCommand(program: Command, cli: Cli): void {
   program
     .command("init")
-    .description(
-      "read the cluster at VAULT_ADDR or BAO_ADDR, and write a configuration, a script for Vault, files for Prometheus and Alertmanager, and a page for their review; changes nothing in Vault, and overwrites no file",
-    )
-    .option("--approver <name>", "a person who may approve; with Slack, NAME=MEMBER_ID; repeatable", collect)
-    .option("--watch-only", "give sealwatch no right to change anything; runbooks then show people each command")
-    .option("--name <name>", "the cluster's name in alerts and approvals; default: its cluster_name")
     .option(
-      "--node <name=url>",
-      "a node and its own address; default: those that the cluster lists; repeatable",
+      "--approver <name>",
+      "Let this person approve changes. With Slack, write NAME=MEMBER_ID. Repeat this option for each person. The first person becomes the admin",
       collect,
     )
-    .option("--prometheus <url>", "your Prometheus")
-    .option("--alertmanager <url>", "your Alertmanager")
-    .option("--prometheus-config <file>", "write a copy of this prometheus.yml with the additions")
-    .option("--alertmanager-config <file>", "write a copy of this alertmanager.yml with the additions")
-    .option("--slack-channel <id>", "the channel for cards, such as C0123ABCD; also writes the app's manifest")
-    .option("--no-direct-messages", "with Slack: only mention people in the channel")
-    .addOption(
-      new Option("--log-shipper <name>", "also write each node's fragment for this shipper of its log").choices(
-        SHIPPERS,
-      ),
+    .option("--watch-only", "Give sealwatch read access only. Runbooks then show each command for a person to run")
+    .option("--name <name>", "Use this name for the cluster in alerts and approvals. Default: Vault's cluster_name")
+    .option(
+      "--node <name=url>",
+      "Name a node and its own API address. Repeat this option for each node. Default: the nodes that the cluster reports",
+      collect,
     )
-    .option("--listen <host:port>", "default: 127.0.0.1:9410, or 0.0.0.0:9410 if one of those two is on another host")
-    .option("--external-url <url>", "the https address at which people reach sealwatch; default: on loopback")
-    .option("--helm <namespace>", "write values for the Helm chart instead, for a release in this namespace")
-    .option("--image <repository>", "with --helm: where you have pushed sealwatch's image")
-    .option("--pod-namespace <namespace>", "with --helm: the Kubernetes namespace of Vault's pods")
-    .option("--out <directory>", "where to write the files", ".")
+    .option("--prometheus <url>", "Use the Prometheus at this URL")
+    .option("--alertmanager <url>", "Use the Alertmanager at this URL")
+    .option(
+      "--prometheus-config <file>",
+      "Write a copy of this prometheus.yml that includes sealwatch's scrape job and rules",
+    )
+    .option(
+      "--alertmanager-config <file>",
+      "Write a copy of this alertmanager.yml that includes sealwatch's routes, receiver and inhibition rules",
+    )
+    .option(
+      "--slack-channel <id>",
+      "Post alerts and runs in the Slack channel with this id, such as C0123ABCD. init then also writes the Slack app's manifest",
+    )
+    .option(
+      "--no-direct-messages",
+      "Send no direct messages in Slack. sealwatch then only mentions people in the channel",
+    )
+    .addOption(
+      new Option(
+        "--log-shipper <name>",
+        "Also write the configuration with which this log shipper sends each node's logs to sealwatch",
+      ).choices(SHIPPERS),
+    )
+    .option(
+      "--listen <host:port>",
+      "Let sealwatch listen on this address. Default: 127.0.0.1:9410, or 0.0.0.0:9410 if Prometheus or Alertmanager is on another host",
+    )
+    .option(
+      "--external-url <url>",
+      "Set the https address at which people reach sealwatch. Default: a loopback address",
+    )
+    .option(
+      "--helm <namespace>",
+      "Write Helm values for a release in this Kubernetes namespace, instead of a configuration file",
+    )
+    .option("--image <repository>", "Pull sealwatch's image from this repository. It needs --helm")
+    .option("--pod-namespace <namespace>", "Look for Vault's pods in this Kubernetes namespace. It needs --helm")
+    .option("--out <directory>", "Write the files into this directory", ".")
     .action(async (flags: InitFlags) => cli.done(await (await import("./subcommands/init.ts")).init(cli, flags)));
 }

@@ -3,10 +3,12 @@ import type { ConfigSettings } from "../app/load-settings.ts";
 import type { ServeFlags } from "../app/monitoring.ts";
 import { packageVersion } from "../lib/package/files.ts";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
-import type { SearchFlags } from "./audit-log/parse-search.ts";
+import { addAuditLogCommands } from "./audit-log-commands.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
-import { overview } from "./help.ts";
+import { addHelp } from "./help/add-help.ts";
+import { HELP_FORMAT } from "./help/format.ts";
+import { overview } from "./help/overview.ts";
 import { addIncidentsCommand } from "./incidents-command.ts";
 import { addInitCommand } from "./init-command.ts";
 import { type Io, EXIT, reportFailure } from "./io.ts";
@@ -52,8 +54,10 @@ function printsDocument(command: Command): boolean {
 // Subcommands are imported only when they run, so that `config check`, say, loads neither Slack nor a database.
 export function createProgram(cli: Cli): Command {
   const program = new Command("sealwatch")
-    .description("Monitors Vault and OpenBao from the outside, and guides the person on call through the repair.")
     .version(packageVersion())
+    .configureHelp(HELP_FORMAT)
+    .helpOption("-h, --help", "Show this help")
+    .helpCommand("help [command]", "Show the help for a command")
     .exitOverride()
     .configureOutput({ writeOut: (text) => cli.io.out(text.trimEnd()), writeErr: (text) => cli.io.err(text.trimEnd()) })
     .showHelpAfterError("(see sealwatch --help)")
@@ -73,6 +77,7 @@ export function createProgram(cli: Cli): Command {
   addAlertsCommand(program, cli);
   addSlackCommands(program, cli);
   addAuditLogCommands(program, cli);
+  addHelp(program);
   return program;
 }
 
@@ -80,18 +85,20 @@ function addServerCommands(program: Command, cli: Cli): void {
   const { io, env, signal, done } = cli;
   program
     .command("serve")
-    .description("run the exporter, the Slack bot, the Alertmanager webhook and the web UI")
     .addOption(configOption(env))
     .option(
       "--web-config-file <file>",
-      "TLS and login settings in exporter-toolkit's format; overrides exporter.webConfigFile",
+      "Read the TLS and basic auth settings from this file, in the format of Prometheus' exporter-toolkit. It overrides `exporter.webConfigFile`",
     )
     .option(
       "--health-listen <address>",
-      "also answer /-/healthy and /-/ready on this host:port or Unix socket, without TLS or login; default: SEALWATCH_HEALTH_LISTEN",
+      "Also serve /-/healthy and /-/ready on this host:port or Unix socket, without TLS or authentication. You can set SEALWATCH_HEALTH_LISTEN instead",
       env["SEALWATCH_HEALTH_LISTEN"],
     )
-    .option("--compat-metrics", "also export the nine metrics of the grapeshot/vault_exporter family")
+    .option(
+      "--compat-metrics",
+      "Also export the nine metrics of grapeshot/vault_exporter, so that existing dashboards keep working",
+    )
     .action(async ({ config, ...flags }: { config: string } & ServeFlags) => {
       const { serve } = await import("./subcommands/serve.ts");
       done(await serve(io, config, env, flags));
@@ -99,11 +106,17 @@ function addServerCommands(program: Command, cli: Cli): void {
   addDoctorCommand(program, cli);
   program
     .command("demo")
-    .description("try sealwatch on this machine: starts a cluster, the exporter, the bot and a stand-in for Slack")
-    .option("--tour", "play a night of faults in the terminal, then exit", false)
-    .option("--vault-bin <path>", "start a real cluster with this bao or vault binary instead of the simulated one")
-    .option("--upgrade-bin <path>", "with --vault-bin: the newer binary, for playing the upgrade")
-    .option("--port <number>", "port for the metrics and the web UI; 0 picks a free one", "9410")
+    .option("--tour", "Play a scripted series of failures and repairs in the terminal, then exit", false)
+    .option(
+      "--vault-bin <path>",
+      "Start a real cluster with this vault or bao binary, instead of the simulated cluster",
+    )
+    .option("--upgrade-bin <path>", "Use this newer binary when you try the upgrade runbook. It needs --vault-bin")
+    .option(
+      "--port <number>",
+      "Serve the metrics and the web UI on this port. With 0, sealwatch picks a free port",
+      "9410",
+    )
     .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {
       const { demo } = await import("./subcommands/demo.ts");
       done(await demo(io, options, signal));
@@ -113,9 +126,7 @@ function addServerCommands(program: Command, cli: Cli): void {
 function addSetupCommands(program: Command, { io, env, done }: Cli): void {
   program
     .command("config")
-    .description("check the configuration")
     .command("check [file]")
-    .description("validate a configuration file; exit code 2 if it has errors")
     .addOption(configOption(env))
     .addOption(jsonOption())
     .action(async (file: string | undefined, { config, json }: WithConfig) => {
@@ -124,14 +135,17 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
     });
   program
     .command("policy [part]")
-    .description(
-      "print a Vault policy that sealwatch needs: exporter, runbooks or all (for its own token), operator (for the login that mints tokens), actions (for the minted tokens), snapshots (for the login that takes them), drill (for a restore drill), hardening (for doctor --hardening) or investigation (for audit-log search); or kubernetes (the Roles of its service account); or kubernetes-auth or approle-auth (a script that makes the auth method, policies and roles for its logins)",
-    )
     .addOption(configOption(env))
     .addOption(jsonOption())
-    .option("--service-account <namespace/name>", "for kubernetes-auth: the account that logs in")
-    .option("--audience <audience>", "for kubernetes-auth: the audience of that account's token")
-    .option("--cluster <name>", "for those scripts: the cluster, if there are several")
+    .option("--service-account <namespace/name>", "Let this service account log in. It applies only to kubernetes-auth")
+    .option(
+      "--audience <audience>",
+      "Require this audience in the service account's token. It applies only to kubernetes-auth",
+    )
+    .option(
+      "--cluster <name>",
+      "Print the approle-auth or kubernetes-auth script for this cluster. Required if you have several clusters",
+    )
     .action(async (part: string | undefined, { config, json, ...flags }: WithConfig & LoginFlags) => {
       const { printPolicy } = await import("./subcommands/policy.ts");
       const { printLoginScript } = await import("./login-script.ts");
@@ -149,8 +163,8 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
     });
   program
     .command("docs", { hidden: true })
-    .description("write the generated files of a checkout")
-    .option("--check", "only check that they are up to date", false)
+    .description("Write the generated files of a checkout")
+    .option("--check", "Only check that the files are up to date", false)
     .action(async ({ check }: { check: boolean }) => {
       const { runGenerator } = await import("./subcommands/docs.ts");
       done(await runGenerator(io, check));
@@ -160,17 +174,33 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
 function addAlertsCommand(program: Command, { io, env, done }: Cli): void {
   program
     .command("alerts")
-    .description("print the alert rules for Prometheus, with your changes")
     .option(
       "--set <name=value>",
-      "change a threshold, or ALERT.for, ALERT.severity or ALERT.enabled; repeatable",
+      "Change a threshold, or set ALERT.for, ALERT.severity or ALERT.enabled for one alert. You can repeat this option",
       collect,
     )
-    .option("--url <address>", "where people reach sealwatch, for the alerts' links; default: externalUrl")
-    .option("-c, --config <file>", "configuration with externalUrl (default: sealwatch.yaml, if it is there)")
-    .option("--speed <factor>", "for a test cluster: divide every waiting time and range by this", "1")
-    .option("--out <directory>", "write one file for each subject there, instead of printing one for all")
-    .addOption(new Option("--list", "list the alerts with their thresholds").default(false).conflicts("out"))
+    .option(
+      "--url <address>",
+      "Link the alerts to sealwatch at this address. Default: `externalUrl` in the configuration",
+    )
+    .option(
+      "-c, --config <file>",
+      "Read `externalUrl` from this configuration file. Default: sealwatch.yaml, if it exists",
+    )
+    .option(
+      "--speed <factor>",
+      "Divide every duration in the rules by this factor, so that alerts fire sooner on a test cluster",
+      "1",
+    )
+    .option(
+      "--out <directory>",
+      "Write the rules into this directory instead of printing them, with one file for each subject. Files of the same names are overwritten",
+    )
+    .addOption(
+      new Option("--list", "List the alerts with their severities and thresholds, instead of printing the rules")
+        .default(false)
+        .conflicts("out"),
+    )
     .addOption(jsonOption().conflicts("out"))
     .action(async (flags: AlertsFlags) => {
       const { alerts } = await import("./subcommands/alerts.ts");
@@ -182,10 +212,9 @@ const CHANNEL_KINDS = ["public", "private", "both"] satisfies ChannelKinds[];
 
 export function addSlackCommands(program: Command, cli: Cli): void {
   const { io, env, done } = cli;
-  const slack = program.command("slack").description("set up the Slack app");
+  const slack = program.command("slack");
   slack
     .command("check")
-    .description("check tokens, scopes, channels, groups and people with Slack; exit code 1 if there is a problem")
     .addOption(configOption(env))
     .addOption(jsonOption())
     .action(async ({ config, json }: WithConfig) => {
@@ -194,14 +223,19 @@ export function addSlackCommands(program: Command, cli: Cli): void {
     });
   slack
     .command("manifest")
-    .description("print the app manifest for this configuration, ready to paste into Slack")
     .addOption(configOption(env))
     .addOption(
-      new Option("--mode <mode>", "how Slack reaches sealwatch; default: slack.mode").choices(["socket", "http"]),
+      new Option(
+        "--mode <mode>",
+        "Choose how Slack reaches sealwatch. Without this option, `slack.mode` in the configuration decides",
+      ).choices(["socket", "http"]),
     )
-    .option("--url <https>", "the URL at which Slack reaches sealwatch in http mode; default: externalUrl")
+    .option(
+      "--url <https>",
+      "Let Slack reach sealwatch at this URL in http mode. Default: `externalUrl` in the configuration",
+    )
     .addOption(
-      new Option("--channels <kind>", "whether the bot's channels are public or private")
+      new Option("--channels <kind>", "Request the scopes for this kind of channel")
         .choices(CHANNEL_KINDS)
         .default("public"),
     )
@@ -209,50 +243,5 @@ export function addSlackCommands(program: Command, cli: Cli): void {
     .action(async ({ config, ...options }: { config: string } & SlackManifestOptions) => {
       const { slackManifest } = await import("./subcommands/slack-manifest.ts");
       done(await slackManifest(io, config, options));
-    });
-}
-
-export function addAuditLogCommands(program: Command, { io, env, signal, done }: Cli): void {
-  program
-    .command("audit-log")
-    .description("search Vault's audit logs")
-    .command("search")
-    .description(
-      "show who accessed what: each token's requests, errors, mounts and operations, but never a value; with --list, save the live tokens for vault.revoke-list",
-    )
-    .requiredOption("--file <file>", "log file of one audit device, plain or gzip; - reads stdin; repeatable", collect)
-    .option("--from <time>", "only records from this time on: 2026-01-31T03:02:00Z, or 90m for 90 minutes ago")
-    .option("--to <time>", "only records before this time")
-    .option("--path <prefix>", "only requests whose path starts with this, written as for the API or for `kv get`")
-    .option(
-      "--operation <name>",
-      "only this operation: read, create, update, list …, or get, put, write; repeatable",
-      collect,
-    )
-    .option("--display-name <name>", "only this display name, with or without the prefix token-; repeatable", collect)
-    .option("--entity <id>", "only this entity id; repeatable", collect)
-    .option("--accessor <accessor>", "only the token with this accessor, as a search prints it; repeatable", collect)
-    .option(
-      "--hash-of <file>",
-      "only records that contain a value from this file (accessors, tokens or secrets, one per line; - reads stdin); Vault is asked to hash them",
-    )
-    .option(
-      "--device <name>",
-      "the audit device that wrote the log; --hash-of needs it, and --list tries each without it",
-    )
-    .option("--failed", "only requests that got an error, or found nothing")
-    .option("--paths", "also count the requests per path", false)
-    .option(
-      "--list <name>",
-      "find the matching tokens that are still live, and save them under this name for vault.revoke-list",
-    )
-    .option("--most-tokens <number>", "compare at most this many live tokens", "50000")
-    .option("--cluster <name>", "the cluster to ask; required if there are several")
-    .option("--token-file <file>", "file with your own token; - reads stdin; default: the cluster's read token")
-    .addOption(configOption(env))
-    .addOption(jsonOption())
-    .action(async ({ config, ...flags }: SearchFlags & { readonly config: string }) => {
-      const { auditLogSearch } = await import("./subcommands/audit-log-search.ts");
-      done(await auditLogSearch({ io, env, signal, stdin: process.stdin, configFile: config }, flags));
     });
 }

@@ -18,14 +18,14 @@ export type Cli = {
 export type WithConfig = { readonly config: string; readonly idTokenFile?: string; readonly json: boolean };
 
 export function configOption(env: Env): Option {
-  return new Option("-c, --config <file>", "configuration file").default(defaultConfigFile(env));
+  return new Option("-c, --config <file>", "Read this configuration file").default(defaultConfigFile(env));
 }
 
 /** For subcommands that work without a configuration; see `withCalls`. */
 export function callsOption(): Option {
   return new Option(
     "-c, --config <file>",
-    "configuration whose `calls` the runbooks use (default: sealwatch.yaml, if it is there)",
+    "Read the custom `calls` that the runbooks use from this configuration file. Default: sealwatch.yaml, if it exists",
   );
 }
 
@@ -35,22 +35,25 @@ export function defaultConfigFile(env: Env): string {
 
 /** Takes a file and never the token itself, because other processes can read arguments. */
 export function idTokenOption(env: Env): Option {
-  const option = new Option("--id-token-file <file>", "file with your personal token, or an ID token of access.oidc");
+  const option = new Option(
+    "--id-token-file <file>",
+    "Identify yourself with the personal token or OIDC ID token in this file",
+  );
   const file = env["SEALWATCH_ID_TOKEN_FILE"];
   return file === undefined || file === "" ? option : option.default(file);
 }
 
-export function serverOption(env: Env): Option {
-  const option = new Option(
-    "--server <url>",
-    "address of a running sealwatch to ask, so that you need no configuration; see login",
-  );
+export function serverOption(
+  env: Env,
+  description = "Use the sealwatch server at this URL instead of a configuration file. See `sealwatch login`",
+): Option {
+  const option = new Option("--server <url>", description);
   const server = env["SEALWATCH_SERVER"];
   return server === undefined || server === "" ? option : option.default(server);
 }
 
 export function jsonOption(): Option {
-  return new Option("--json", "print JSON").default(false);
+  return new Option("--json", "Print the result as JSON").default(false);
 }
 
 /** Runs a subcommand about runs with the loaded configuration, and records its exit code. */

@@ -20,7 +20,6 @@ export function addPeopleCommands(program: Command, cli: Cli): void {
   addSilence(program, cli);
   program
     .command("mcp")
-    .description("let an assistant read clusters, alerts, runs and runbooks (Model Context Protocol on standard input)")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .action(
@@ -28,7 +27,6 @@ export function addPeopleCommands(program: Command, cli: Cli): void {
     );
   program
     .command("completion")
-    .description("print the script that completes sealwatch's commands in a shell")
     .addArgument(new Argument("<shell>").choices(Object.keys(COMPLETION_SCRIPTS)))
     .action((shell: string) => cli.io.exact(COMPLETION_SCRIPTS[shell] ?? ""));
   program.command("complete [words...]", { hidden: true }).action(async (words: readonly string[]) => {
@@ -39,15 +37,10 @@ export function addPeopleCommands(program: Command, cli: Cli): void {
 }
 
 function addSignIn(program: Command, cli: Cli): void {
-  const descriptions = {
-    login: "sign in at a running sealwatch, to see its clusters and steer its runs from this terminal",
-    logout: "end that sign-in",
-  } as const;
   for (const name of ["login", "logout"] as const)
     program
       .command(name)
-      .description(descriptions[name])
-      .addOption(serverOption(cli.env).makeOptionMandatory())
+      .addOption(serverOption(cli.env, "Use the sealwatch server at this URL").makeOptionMandatory())
       .addOption(jsonOption())
       .action(async (options: LoginOptions) =>
         cli.done(await (await import("./subcommands/login.ts"))[name](cli, options)),
@@ -55,31 +48,28 @@ function addSignIn(program: Command, cli: Cli): void {
 }
 
 function addSilence(program: Command, cli: Cli): void {
-  const silence = program.command("silence").description("list, make and remove silences in Alertmanager");
-  const add = (usage: string, description: string): Command =>
+  const silence = program.command("silence");
+  const add = (usage: string): Command =>
     silence
       .command(usage)
-      .description(description)
       .addOption(configOption(cli.env))
       .addOption(idTokenOption(cli.env))
       .addOption(serverOption(cli.env))
       .addOption(jsonOption());
-  add("list", "list the silences that name a configured cluster").action(
-    async (options: WithConfig, command: Command) => {
-      const { listSilences } = await import("./subcommands/silence.ts");
-      await withClusterTerminal(cli, command, async (terminal) => await listSilences(terminal, options.json));
-    },
-  );
-  add("add <cluster>", "silence a cluster's alerts, for the pager too")
-    .option("--node <name>", "only the alerts of this node")
-    .option("--alert <name>", "only this alert")
-    .option("--for <time>", "how long, from 1m to alertmanager.api.maxSilence", "1h")
-    .requiredOption("--reason <text>", "your reason, for Alertmanager and the channel")
+  add("list").action(async (options: WithConfig, command: Command) => {
+    const { listSilences } = await import("./subcommands/silence.ts");
+    await withClusterTerminal(cli, command, async (terminal) => await listSilences(terminal, options.json));
+  });
+  add("add <cluster>")
+    .option("--node <name>", "Silence only the alerts of this node")
+    .option("--alert <name>", "Silence only the alert with this name")
+    .option("--for <time>", "Keep the silence for this long, from 1m up to `alertmanager.api.maxSilence`", "1h")
+    .requiredOption("--reason <text>", "Record this reason as the silence's comment")
     .action(async (cluster: string, options: WithConfig & SilenceFlags, command: Command) => {
       const { addSilence: make } = await import("./subcommands/silence.ts");
       await withClusterTerminal(cli, command, async (terminal) => await make(terminal, cluster, options));
     });
-  add("remove <silence>", "expire a silence now").action(async (id: string, options: WithConfig, command: Command) => {
+  add("remove <silence>").action(async (id: string, options: WithConfig, command: Command) => {
     const { removeSilence } = await import("./subcommands/silence.ts");
     await withClusterTerminal(cli, command, async (terminal) => await removeSilence(terminal, id, options.json));
   });

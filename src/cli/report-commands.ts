@@ -22,15 +22,20 @@ function addStatus(program: Command, cli: Cli): void {
   const { env } = cli;
   program
     .command("status [cluster]")
-    .description(
-      "show each cluster's problems, what to do about them, and the state of its nodes; exit code 1 if a node is unavailable or a problem is critical",
-    )
     .addOption(configOption(env))
     .addOption(idTokenOption(env))
     .addOption(serverOption(env))
     .addOption(jsonOption())
-    .option("--watch", "refresh every five seconds until Ctrl-C; with --json, print a line for each change", false)
-    .option("--login", "log in with clusters[].auth in a script too; at a terminal it always does", false)
+    .option(
+      "--watch",
+      "Refresh every five seconds until you press Ctrl-C. With --json, print one line for each change",
+      false,
+    )
+    .option(
+      "--login",
+      "Log in to Vault with `clusters[].auth` even in a script. By default, status logs in only in a terminal, so that polling does not create a token each time",
+      false,
+    )
     .action(async (cluster: string | undefined, flags: StatusFlags, command: Command) => {
       const { status } = await import("./subcommands/status.ts");
       await withClusterTerminal(cli, command, async (terminal) => await status(terminal, cluster, flags));
@@ -41,9 +46,6 @@ function addExpiry(program: Command, cli: Cli): void {
   const { env } = cli;
   program
     .command("expiry [cluster]")
-    .description(
-      "list by date when PKI issuers, CRLs, named tokens, certificates, KMS keys and the licence expire, and which secrets are due for rotation; exit code 1 if some could not be read",
-    )
     .addOption(configOption(env))
     .addOption(idTokenOption(env))
     .addOption(serverOption(env))
@@ -62,15 +64,14 @@ function addWhy(program: Command, cli: Cli): void {
   const { io, env, done } = cli;
   program
     .command("why [caller-or-path...]")
-    .description(
-      "explain why a client fails, and what fixes it; without an argument, list what is new; exit code 1 if something fails or is unknown",
-    )
-    .option("--cluster <name>", "only this cluster")
+    .option("--cluster <name>", "Look only at this cluster")
     .option(
       "--policies <names>",
-      "explain the path for a token with these policies, such as default,shop; uses VAULT_ADDR and your own token",
+      "Explain whether a token with these policies may use the path. Separate the names with commas. sealwatch reads the policies from VAULT_ADDR with your own Vault token",
     )
-    .addOption(new Option("--operation <name>", "the operation for --policies; default: read").choices(OPERATIONS))
+    .addOption(
+      new Option("--operation <name>", "Let --policies check this operation instead of read").choices(OPERATIONS),
+    )
     .addOption(configOption(env))
     .addOption(idTokenOption(env))
     .addOption(serverOption(env))
@@ -94,15 +95,18 @@ function addChanges(program: Command, cli: Cli): void {
   const { env } = cli;
   program
     .command("changes [cluster]")
-    .description(
-      "list recent administrative writes and security events from the audit log, never a value; exit code 1 if some may be missing",
+    .option(
+      "--from <time>",
+      "List only changes from this time on. Write 2026-01-31T03:02:00Z, or 90m for 90 minutes ago",
     )
-    .option("--from <time>", "only from this time on: 2026-01-31T03:02:00Z, or 90m for 90 minutes ago")
-    .option("--to <time>", "only before this time")
-    .option("--path <prefix>", "only paths that start with this, written as for the API or for `kv get`")
-    .option("--caller <text>", "only callers whose name contains this, or who have this address")
-    .option("--event <kind>", "only this kind of security event, such as root-token or sensitive-path")
-    .option("--limit <number>", "only the newest; default: 50, or all with --json")
+    .option("--to <time>", "List only changes before this time")
+    .option(
+      "--path <prefix>",
+      "List only paths that start with this prefix. Write it as for the API or for `vault kv get`",
+    )
+    .option("--caller <text>", "List only callers whose name contains this text, or who have this IP address")
+    .option("--event <kind>", "List only this kind of security event, such as root-token or sensitive-path")
+    .option("--limit <number>", "List at most this many of the newest changes. Default: 50, or all changes with --json")
     .addOption(configOption(env))
     .addOption(idTokenOption(env))
     .addOption(serverOption(env))

@@ -29,18 +29,21 @@ type RunOptions = WithConfig & { readonly dryRun: boolean; readonly drill: boole
 function addRun(program: Command, cli: Cli): Command {
   return program
     .command("run")
-    .argument("<runbook>", "its id, or words such as: leader loss")
-    .argument("[inputs...]", "a cluster, a node or name=value, in any order")
-    .description("start a runbook in this terminal, for example: run sealed-node vault-2")
+    .argument("<runbook>")
+    .argument("[inputs...]")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
     .option(
       "--dry-run",
-      "change nothing: show the planned calls, the approvals they need, and whether their preconditions hold",
+      "Change nothing. Show the API calls that the run would make, the approvals that they need, and whether their preconditions hold",
       false,
     )
-    .option("--drill", "mark this run as a drill; its calls are real", false)
+    .option(
+      "--drill",
+      "Label the run as an exercise. Approved changes are still made in the real cluster. To test a backup, use `sealwatch drill restore` instead",
+      false,
+    )
     .addOption(jsonOption())
     .action(async (runbook: string, assignments: readonly string[], options: RunOptions, command: Command) => {
       const { startRun } = await import("./run/start-run.ts");
@@ -56,13 +59,12 @@ function addRun(program: Command, cli: Cli): Command {
 function addCallHelp(program: Command, cli: Cli): void {
   program
     .command("call-help <run>")
-    .description("call people to the run, by mention and direct message in Slack")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
-    .option("--to <names>", "responders from access.people, separated by commas")
-    .option("--escalate", "call slack.escalateTo", false)
-    .option("--reason <text>", "what you need")
+    .option("--to <names>", "Call these people from `access.people`. Separate the names with commas")
+    .option("--escalate", "Call the escalation contact, which is set in `slack.escalateTo`", false)
+    .option("--reason <text>", "Say what you need help with")
     .addOption(jsonOption())
     .action(async (runId: string, options: HelpOptions, command: Command) => {
       const { callForHelp } = await import("./run/answer-run.ts");
@@ -84,12 +86,11 @@ type VerifyOptions = WithConfig & { readonly file?: string; readonly head?: stri
 function addVerify(run: Command, cli: Cli): void {
   run
     .command("verify [run]")
-    .description("verify the hash chain of a run's timeline, stored or exported; exit code 1 if an entry was changed")
     .addOption(configOption(cli.env))
-    .option("--file <export.json>", "verify this exported run instead of a stored one; needs no configuration")
+    .option("--file <export.json>", "Verify this JSON export instead of a stored run. It needs no configuration")
     .option(
       "--head <hash>",
-      "a head hash that you noted, its first 12 characters, or the link that ends the Slack thread; it must be in the chain",
+      "Also check that the timeline contains this hash, which detects a rewrite of the whole chain. Give at least 12 characters of a hash that you noted earlier, or the link at the end of the run's Slack thread",
     )
     .addOption(jsonOption())
     .action(async (runId: string | undefined, _options: VerifyOptions, command: Command) => {
@@ -110,13 +111,19 @@ type ExportOptions = WithConfig & { readonly format?: string; readonly output?: 
 function addExport(run: Command, cli: Cli): void {
   run
     .command("export <run>")
-    .description("export a run: every step, gate, person and timeline entry, with their hashes")
     .addOption(serverOption(cli.env))
-    .option("--postmortem", "draft its incident's post-mortem instead: impact, cause, decisions, follow-ups", false)
+    .option(
+      "--postmortem",
+      "Draft a post-mortem of the run's incident instead, with impact, cause, decisions and follow-ups",
+      false,
+    )
     .addOption(configOption(cli.env))
-    .option("--format <name>", "markdown for reading, or json for `run verify --file` (default: markdown)")
+    .option(
+      "--format <name>",
+      "Choose markdown for reading, or json for `sealwatch run verify --file`. Default: markdown",
+    )
     .addOption(jsonOption())
-    .option("-o, --output <file>", "write to this file, which must not exist yet")
+    .option("-o, --output <file>", "Write to this file, which must not exist yet")
     .action(async (runId: string, _options: ExportOptions, command: Command) => {
       // The parent command `run` also has --json, and consumes it wherever it appears.
       const options = command.optsWithGlobals<ExportOptions>();
@@ -139,12 +146,11 @@ function addExport(run: Command, cli: Cli): void {
 function addFollow(program: Command, cli: Cli): void {
   program
     .command("follow <run>")
-    .description("follow an open run, and continue it if the process that was running it is gone")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
     .addOption(jsonOption())
-    .option("--details", "print every step, and help with the current one")
+    .option("--details", "Print every step, full error messages, and the help for the current step")
     .action(async (runId: string, { json, details }: WithConfig & { details?: boolean }, command: Command) => {
       const { followOpenRun } = await import("./run/start-run.ts");
       await withAnyTerminal(cli, command, async (terminal) => await followOpenRun(terminal, runId, json, details));
@@ -154,12 +160,11 @@ function addFollow(program: Command, cli: Cli): void {
 function addRuns(program: Command, cli: Cli): void {
   program
     .command("runs")
-    .description("list runs, newest first")
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
-    .option("--limit <number>", "list at most this many", "20")
+    .option("--limit <number>", "List at most this many runs", "20")
     .action(async (options: WithConfig & { limit: string }, command: Command) => {
       const limit = Number(options.limit);
       if (!Number.isInteger(limit) || limit < 1) {
@@ -175,7 +180,6 @@ function addRuns(program: Command, cli: Cli): void {
 function addLocks(program: Command, cli: Cli): void {
   program
     .command("locks")
-    .description("list the locked clusters: which run holds the lock, for how long, and who is in charge")
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .action(async (options: WithConfig) => {
@@ -184,10 +188,9 @@ function addLocks(program: Command, cli: Cli): void {
     });
   program
     .command("break-lock <cluster>")
-    .description("take a cluster's lock away from the run that holds it (admins only); recorded in the run's timeline")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
-    .requiredOption("--reason <text>", "your reason, for the run's timeline")
+    .requiredOption("--reason <text>", "Record this reason in the run's timeline")
     .addOption(jsonOption())
     .action(async (cluster: string, options: WithConfig & { reason: string }) => {
       const { breakLock } = await import("./subcommands/run-locks.ts");

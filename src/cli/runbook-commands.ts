@@ -7,15 +7,18 @@ import type { RunbookTestOptions } from "./subcommands/runbook-test.ts";
 
 export function addRunbookCommands(program: Command, cli: Cli): void {
   const { io, env, done } = cli;
-  const runbook = program.command("runbook").description("list, read, write, lint, test and upgrade runbooks");
+  const runbook = program.command("runbook");
   addList(runbook, cli);
   addNewAndShow(runbook, cli);
   runbook
     .command("lint [paths...]")
-    .description("check runbook files or directories for mistakes; exit code 2 if there are any")
     .addOption(callsOption())
     .addOption(jsonOption())
-    .addOption(new Option("--sarif", "print SARIF 2.1.0, for code scanning").default(false).conflicts("json"))
+    .addOption(
+      new Option("--sarif", "Print the result as SARIF 2.1.0, for code scanning tools")
+        .default(false)
+        .conflicts("json"),
+    )
     .action(
       async (paths: readonly string[], { config, json, sarif }: { config?: string; json: boolean; sarif: boolean }) => {
         const { runbookLint } = await import("./subcommands/runbook-lint.ts");
@@ -25,14 +28,13 @@ export function addRunbookCommands(program: Command, cli: Cli): void {
     );
   runbook
     .command("test [paths...]")
-    .description("run the tests in *.test.yaml against a simulated cluster; exit code 1 if a test fails")
     .option(
       "-c, --config <file>",
-      "configuration with the runbooks' `calls` and `exec`; default: the one that a test file names",
+      "Read the runbooks' `calls` and `exec` from this configuration file. Default: the configuration that each test file names",
     )
-    .option("--only <name>", "run only the tests whose name contains this")
-    .option("--crash-everywhere", "repeat each test with a crash of sealwatch at every possible point", false)
-    .option("--coverage", "list the branches that no test took; exit code 1 if there are any", false)
+    .option("--only <name>", "Run only the tests whose name contains this text")
+    .option("--crash-everywhere", "Repeat each test with a simulated crash of sealwatch at every possible point", false)
+    .option("--coverage", "List the runbooks' branches that no test took. The exit code is 1 if there are any", false)
     .addOption(jsonOption())
     .action(
       async (paths: readonly string[], { only, ...flags }: Omit<RunbookTestOptions, "paths" | "defaultConfig">) => {
@@ -42,9 +44,12 @@ export function addRunbookCommands(program: Command, cli: Cli): void {
     );
   runbook
     .command("upgrade <paths...>")
-    .description("rewrite the conditions (? :) in runbooks' texts as sentences with when, and keep the comments")
-    .option("--check", "write nothing; exit code 1 if a file would change", false)
-    .addOption(new Option("--print", "print the result instead of writing it").default(false).conflicts("check"))
+    .option("--check", "Change no file. The exit code is 1 if a file needs to be rewritten", false)
+    .addOption(
+      new Option("--print", "Print the rewritten runbook instead of changing its file")
+        .default(false)
+        .conflicts("check"),
+    )
     .addOption(jsonOption().conflicts("print"))
     .action(async (paths: readonly string[], { check, print, json }: Record<"check" | "print" | "json", boolean>) => {
       const { runbookUpgrade } = await import("./subcommands/runbook-upgrade.ts");
@@ -55,8 +60,10 @@ export function addRunbookCommands(program: Command, cli: Cli): void {
 function addList(runbook: Command, { io, env, done }: Cli): void {
   runbook
     .command("list [words...]")
-    .description("list the runbooks, or those that match the words; exit code 1 if there are none")
-    .option("-c, --config <file>", "configuration with your runbooks (default: sealwatch.yaml, if it is there)")
+    .option(
+      "-c, --config <file>",
+      "Also list your own runbooks, which this configuration file names. Default: sealwatch.yaml, if it exists",
+    )
     .addOption(jsonOption())
     .action(async (searchTerms: readonly string[], options: Omit<ShowOptions, "full">) => {
       const { runbookList } = await import("./subcommands/runbook-list.ts");
@@ -67,15 +74,27 @@ function addList(runbook: Command, { io, env, done }: Cli): void {
 function addNewAndShow(runbook: Command, { io, env, signal, done }: Cli): void {
   runbook
     .command("new [id]")
-    .description("ask a few questions, and write a runbook with its test; a flag answers its question")
-    .option("--title <text>", "the title that people see")
-    .option("--kind <kind>", "what it does: look (and stop), manual (give a person work) or action (behind a gate)")
-    .option("--work <text>", "for manual: what the person has to do")
-    .option("--action <name>", "for action: which one, such as vault.snapshot-save or a call of your own")
-    .option("--example <input=value>", "for a call of your own: a value for its test; repeatable", collect)
-    .option("--approvals <number>", "for action: how many people must approve; default: as its danger requires")
-    .option("--alert <name>", "the alert that it answers; default: none")
-    .option("--directory <path>", "where to write the two files", "runbooks")
+    .option("--title <text>", "Give the runbook this title")
+    .option(
+      "--kind <kind>",
+      "Choose what the runbook does: `look` (check the cluster and stop), `manual` (give a person a task) or `action` (make a change after approval)",
+    )
+    .option("--work <text>", "Describe the person's task. Use it with --kind manual")
+    .option(
+      "--action <name>",
+      "Name the change to make, such as vault.snapshot-save or one of your custom calls. Use it with --kind action",
+    )
+    .option(
+      "--example <input=value>",
+      "Give an input of your custom call this value in the test. You can repeat this option",
+      collect,
+    )
+    .option(
+      "--approvals <number>",
+      "Require this many approvals for the action. Default: the minimum for the action's danger level",
+    )
+    .option("--alert <name>", "Offer the runbook when the alert with this name fires")
+    .option("--directory <path>", "Write the runbook and its test into this directory", "runbooks")
     .addOption(jsonOption())
     .addOption(callsOption())
     .action(async (id: string | undefined, { config, ...given }: NewFlags & { readonly config?: string }) => {
@@ -92,11 +111,10 @@ function addNewAndShow(runbook: Command, { io, env, signal, done }: Cli): void {
     });
   runbook
     .command("show <id-or-file>")
-    .description("show a runbook as a procedure: its steps with their commands, and what sealwatch may change")
-    .option("--full", "show every step instead, with its conditions, texts and gate", false)
+    .option("--full", "Show every step in detail instead, with its conditions, texts and approvals", false)
     .option(
       "-c, --config <file>",
-      "configuration with your runbooks and calls (default: sealwatch.yaml, if it is there)",
+      "Find your own runbooks and custom calls through this configuration file. Default: sealwatch.yaml, if it exists",
     )
     .addOption(jsonOption())
     .action(async (name: string, options: ShowOptions) => {

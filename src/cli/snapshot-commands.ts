@@ -6,7 +6,7 @@ import type { InspectFlags } from "./subcommands/snapshot-inspect.ts";
 import type { RetentionFlags } from "./subcommands/snapshot-retention.ts";
 
 export function addSnapshotCommands(program: Command, cli: Cli): void {
-  const snapshot = program.command("snapshot").description("work with raft snapshots");
+  const snapshot = program.command("snapshot");
   addSave(snapshot, cli);
   addInspect(snapshot, cli);
   addFetch(snapshot, cli);
@@ -16,9 +16,11 @@ export function addSnapshotCommands(program: Command, cli: Cli): void {
 function addSave(snapshot: Command, cli: Cli): void {
   snapshot
     .command("save [file]")
-    .description("take a verified snapshot from the active node, into a file or a destination of the cluster")
-    .option("--cluster <name>", "the cluster, if there are several")
-    .option("--to <destination>", "a name in clusters[].backups (default: the first that stores files)")
+    .option("--cluster <name>", "Use this cluster. Required if you have several clusters")
+    .option(
+      "--to <destination>",
+      "Save to the backup destination with this name in `clusters[].backups`. Default: the first destination that stores files",
+    )
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .action(async (file: string | undefined, flags: WithConfig & { cluster?: string; to?: string }) => {
@@ -36,12 +38,18 @@ function addSave(snapshot: Command, cli: Cli): void {
 function addInspect(snapshot: Command, cli: Cli): void {
   snapshot
     .command("inspect [file-or-url]")
-    .description(
-      "verify a snapshot from a file, - (stdin), or an https, s3, gs or azure URL, and say what a restore needs; exit code 1 if it is not intact, 2 if it cannot be read",
+    .option(
+      "--from <destination>",
+      "Read from this backup destination. The argument then names a file in it. Without an argument, sealwatch reads the newest backup",
     )
-    .option("--from <destination>", "read the newest backup of this destination, or the named file in it")
-    .option("--cluster <name>", "the destination's cluster; required if several have a destination of that name")
-    .option("-c, --config <file>", "configuration with the destinations (default: sealwatch.yaml, if it is there)")
+    .option(
+      "--cluster <name>",
+      "Use this cluster's destination. Required if several clusters have a destination of that name",
+    )
+    .option(
+      "-c, --config <file>",
+      "Read the backup destinations from this configuration file. Default: sealwatch.yaml, if it exists",
+    )
     .addOption(jsonOption())
     .action(async (source: string | undefined, flags: InspectFlags) => {
       const { snapshotInspect } = await import("./subcommands/snapshot-inspect.ts");
@@ -52,10 +60,9 @@ function addInspect(snapshot: Command, cli: Cli): void {
 function addFetch(snapshot: Command, cli: Cli): void {
   snapshot
     .command("fetch <file>")
-    .description("copy the newest intact snapshot into a new file; exit code 1 if there is none")
-    .option("--cluster <name>", "the cluster whose backups are searched; required if there are several")
-    .option("--from <destination>", "search only this destination of clusters[].backups")
-    .option("--snapshot <name>", "take this file name or key instead of the newest")
+    .option("--cluster <name>", "Search the backups of this cluster. Required if you have several clusters")
+    .option("--from <destination>", "Search only the backup destination with this name in `clusters[].backups`")
+    .option("--snapshot <name>", "Fetch the snapshot with this file name or object key, instead of the newest snapshot")
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .action(async (file: string, { config, ...flags }: FetchFlags & WithConfig) => {
@@ -71,9 +78,8 @@ function addFetch(snapshot: Command, cli: Cli): void {
 function addRetention(snapshot: Command, cli: Cli): void {
   snapshot
     .command("retention")
-    .description("preview what take.keep would remove after the next snapshot, and why the rest stays; removes nothing")
-    .option("--cluster <name>", "the cluster, if there are several")
-    .option("--from <destination>", "only this destination of clusters[].backups")
+    .option("--cluster <name>", "Use this cluster. Required if you have several clusters")
+    .option("--from <destination>", "Show only the backup destination with this name in `clusters[].backups`")
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
     .action(async ({ config, ...flags }: RetentionFlags & WithConfig) => {

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { redact } from "../lib/secret.ts";
-import { COMMAND_NAMES } from "./help.ts";
+import { COMMAND_NAMES } from "./help/overview.ts";
 import type { Io } from "./io.ts";
 
 /** Breaks what goes to a terminal between words. What is piped stays as it is. */

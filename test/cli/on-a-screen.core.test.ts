@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { COMMAND_NAMES } from "../../src/cli/help.ts";
+import { COMMAND_NAMES } from "../../src/cli/help/overview.ts";
 import { createProgram, main } from "../../src/cli/main.ts";
 import { wrapLine, wrapping } from "../../src/cli/wrap.ts";
 import { call, captureIo } from "./captured-io.ts";
