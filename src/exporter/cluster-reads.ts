@@ -76,7 +76,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     nativeReusedFrom: async () => {
       if (cache === undefined) return undefined;
       const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);
-      // Passthrough reads the page at the configured address.
+      // The native passthrough reads the metrics page at the configured address, so that cache entry counts too.
       const pageOf = (name = ""): CacheRequester | undefined => cacheContext.got.get(readName(name, sysMetrics))?.by;
       const by = pageOf(node.name) ?? pageOf(cluster.oneAddress?.entry()?.name);
       return by === requester ? undefined : by?.at;

@@ -24,13 +24,13 @@ export type Family = {
 export type FamilyDeclaration = Pick<Family, "name" | "help" | "type"> & { readonly labels: readonly string[] };
 
 /**
- * There is one for each cluster, collector and scrape. A collector gives each of its own calls a share of the deadline
- * (`callBudget`).
+ * There is one context for each cluster, collector and scrape. A collector gives each of its own calls a share of the
+ * deadline (`callBudget`).
  */
 export type CollectContext = Reads & {
   /**
-   * The token-free probes of all nodes, read once so that a page does not contradict itself. A node of another cluster
-   * counts as unreachable.
+   * The token-free probes of all nodes, read once so that the metrics of a scrape do not contradict each other. A node
+   * of another cluster counts as unreachable.
    */
   readonly probes: () => Promise<readonly NodeProbe[]>;
   /**
@@ -62,9 +62,9 @@ export type Collector = {
   /** Names of Vault's own metrics, without the prefix, that it wants from `context.native`. */
   readonly native?: readonly string[];
   /**
-   * Names of those families that are still true when a single node is probed (`/probe?target=CLUSTER/NODE`). The
-   * collector then runs on a cluster of that one node, and its other families are dropped. Only for collectors that
-   * need no token.
+   * The names of the families that stay true when a single node is probed (`/probe?target=CLUSTER/NODE`). The collector
+   * then runs on a cluster of that one node, and its other families are dropped. Only for collectors that need no
+   * token.
    */
   readonly perNode?: readonly string[];
   readonly background?: BackgroundWork;
@@ -78,7 +78,7 @@ export type CollectorOutcome = {
   readonly families: readonly Family[];
   readonly durationMs: number;
   readonly failure: Failure | undefined;
-  /** Why something is missing that this deployment cannot show. It is no fault of the collector. */
+  /** Why some data is missing that this deployment cannot show. That is not a failure of the collector. */
   readonly outOfSight?: Failure | undefined;
 };
 
@@ -125,7 +125,7 @@ export function wasRequestedBefore(requestedAt: Timestamp, known: Timestamp): bo
   return requestedAt < known && known - requestedAt <= MAX_SCRAPE_MS;
 }
 
-/** The nodes' probes and that of a configured load balancer, which has the same series. */
+/** The probes of the nodes and of a configured load balancer, which gets the same series as a node. */
 export async function addressProbes({
   probes,
   balancerProbes,
