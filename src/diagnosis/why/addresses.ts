@@ -1,12 +1,14 @@
 import { WRAPPING_CALLER } from "../../audit-log/activity/credentials.ts";
 import type { Flow } from "../../audit-log/activity/flows.ts";
 
-/** Nothing in its requests says who has sent them. */
+/** True if nothing in the flow's requests says who sent them. */
 export function isNameless({ caller }: Pick<Flow, "caller">): boolean {
   return caller === "" || caller === WRAPPING_CALLER;
 }
 
-/** By address, the one caller that has last succeeded from it. A shared address, such as a proxy's, is left out. */
+/**
+ * Maps each address to the one caller that last succeeded from it. A shared address, such as a proxy's, is left out.
+ */
 export function findSoleCallers(flows: readonly Flow[]): ReadonlyMap<string, string> {
   const callers = new Map<string, string>();
   for (const { lastAddress, caller } of flows)

@@ -1,4 +1,4 @@
-/* Everything unusual about a cluster's clients, without a threshold. None of it pages anyone. */
+/* Finds everything unusual about a cluster's clients, without a threshold. These findings page nobody. */
 import { idOf, isMonitoring, toId, verifiedOf, type Flow } from "../../audit-log/activity/flows.ts";
 import { endOf, lastOf } from "../../audit-log/activity/series.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -15,7 +15,7 @@ import { explainHandshakes, explainSilence, findSilences, type Silence } from ".
 export type Anomaly = Trouble & {
   readonly flows: readonly Flow[];
   readonly addresses: readonly string[];
-  /** When it last showed. */
+  /** When the anomaly was last seen. */
   readonly until: Timestamp;
   readonly explain: (context: WhyContext) => Account;
 };
@@ -25,7 +25,7 @@ export type AnomalySources = {
   readonly alerting: readonly FailureGroup[];
   /** The time of the newest record; undefined if the log is not up to date, so that nobody can be called silent. */
   readonly readUpTo: Timestamp | undefined;
-  /** Leaves out the other flows before the limit applies. */
+  /** Selects the flows to examine. The others are left out before the limit applies. */
   readonly isWanted: (flow: Flow) => boolean;
 };
 
@@ -33,7 +33,7 @@ const MAX_FLOWS = 300;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/** What began this soon after the log did may have been going on before. */
+/** A failure that began this soon after the start of the log may have been going on before. */
 const START_MS = 10_000;
 
 export function findAnomalies(sources: AnomalySources, context: WhyContext): readonly Anomaly[] {
@@ -84,7 +84,10 @@ export function findAnomalies(sources: AnomalySources, context: WhyContext): rea
   );
 }
 
-/** The caller's own failures come before a stranger's in its name. One success ends a failure that had none in between. */
+/**
+ * The caller's own failures take priority over someone else's failures in its name. If an episode had no success
+ * between its failures, a single success ends it.
+ */
 function toFailing(flow: Flow, now: Timestamp): FailingFlow | undefined {
   const own = verifiedOf(flow);
   const series = lastOf(own, "failed") > lastOf(own, "ok") ? own : flow.series;
@@ -145,7 +148,7 @@ function ofLostKeys(flows: readonly Flow[], { now }: WhyContext): readonly Anoma
   }));
 }
 
-/** An address is over once a request from it has succeeded, and no handshake has failed for a while. */
+/** An address's failures are over once a request from it has succeeded, and no handshake has failed for a while. */
 function ofHandshakes(context: WhyContext): readonly Anomaly[] {
   const { now, serverLogs, activity } = context;
   const coveredFrom = Math.min(...[...serverLogs.values()].map(({ summary }) => summary?.coveredFrom ?? Infinity));
@@ -173,7 +176,7 @@ function ofHandshakes(context: WhyContext): readonly Anomaly[] {
   );
 }
 
-/** A monitor reads whatever its token may, and takes a refusal for an answer. sealwatch is one. */
+/** Finds monitors, such as sealwatch. A monitor reads whatever its token allows, so refusals are normal for it. */
 export function findMonitors(flows: readonly Flow[]): ReadonlySet<string> {
   return new Set(flows.filter((flow) => isMonitoring(flow) && flow.caller !== "").map(({ caller }) => caller));
 }

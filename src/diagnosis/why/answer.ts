@@ -6,29 +6,35 @@ import type { LogQuote } from "../logs/log-quote.ts";
 
 /** What a person can do. */
 export type Remedy = {
-  /** It has no text of a log, so alerts may carry it. */
+  /** This contains no log text, so alerts may carry it. */
   readonly advice: string;
   /** The narrowest policy stanza that allows the request. */
   readonly stanza?: string | undefined;
   readonly fixes: readonly ClientFix[];
 };
 
-/** Whole sentences, with untrusted text in backticks (P18). No number in them grows, so a card is not edited at every poll. */
+/**
+ * Whole sentences, with untrusted log text in backticks. They contain no number that grows, so that a card is not
+ * edited at every poll.
+ */
 export type Account = Remedy & {
-  /** Who, what and since when. It has no full stop, because `error` may follow. */
+  /** Who, what and since when. The headline has no full stop, because `error` may follow. */
   readonly headline: string;
-  /** Of a failure, the headline without its time. */
+  /** For a failure: the headline without its time. */
   readonly summary?: string;
   readonly error: string;
-  /** How often it usually succeeds, and from where. */
+  /** How often the client usually succeeds, and from where. */
   readonly detail: string;
   readonly facts: readonly string[];
 };
 
 /**
- * The most likely first. `broken`: it worked, and now does not. `new`: it began after the log did, and has never worked.
- * `doubtful`: it may be meant. `standing`: it has never worked, and may be as old as the log.
- * `dormant`: it was last seen long ago.
+ * The most likely first.
+ * - `broken`: the request worked before, and now does not.
+ * - `new`: it began after the log did, and has never worked.
+ * - `doubtful`: the failure may be intended.
+ * - `standing`: it has never worked, and may be as old as the log.
+ * - `dormant`: it was last seen long ago.
  */
 export const RANKS = ["alerting", "broken", "new", "doubtful", "standing", "dormant", "over"] as const;
 export type Rank = (typeof RANKS)[number];
@@ -42,7 +48,7 @@ export type Trouble = {
   readonly since: Timestamp;
 };
 
-/** All of its text is log text (P18), except `advice`. */
+/** All of an entry's text except `advice` is log text, which is only for readers who may see logs. */
 export type WhyEntry = Account &
   Trouble & {
     readonly callers: readonly string[];
@@ -50,15 +56,15 @@ export type WhyEntry = Account &
   };
 
 export type WhyAnswer = {
-  /** The most likely first. Those that are over come last, and have no advice. */
+  /** The most likely first. Entries that are over come last, and have no advice. */
   readonly entries: readonly WhyEntry[];
-  /** How many more there are. */
+  /** How many more entries there are. */
   readonly more: number;
-  /** How many were left out because they are not new. */
+  /** How many entries were left out because they are not new. */
   readonly dormant: number;
   /** What was found if there is no entry, and what was left out. Names are in backticks. */
   readonly notes: readonly string[];
-  /** No record is known to be unread. */
+  /** No audit record is known to have been skipped. */
   readonly isComplete: boolean;
 };
 
@@ -66,7 +72,7 @@ export type WhyAnswer = {
 export type ClientExplainer = {
   /** Reads from Vault what the answer needs. Never throws. */
   readonly answer: (query: string) => Promise<WhyAnswer>;
-  /** The quotes on the trouble that has one of these ids, from what has been read before. */
+  /** The quotes for the trouble that has one of these ids. It uses only what was already read from Vault. */
   readonly quotesOn: (ids: readonly string[]) => readonly LogQuote[];
   /** Those of the ids whose trouble has ended in a success. */
   readonly recovered: (ids: readonly string[]) => readonly string[];

@@ -1,4 +1,4 @@
-/* What else began at the moment at which a client's trouble did. These are facts, and no cause. */
+/* Finds what else began at the same moment as a client's trouble. These are reported as facts, and not as causes. */
 import type { Timestamp } from "../../lib/clock.ts";
 import type { FailedHandshakes } from "../../server-log/handshakes.ts";
 import { isSecondary } from "../logs/secondary.ts";
@@ -6,18 +6,18 @@ import { quote } from "../policies/quote-policy.ts";
 import type { WhyContext } from "./context.ts";
 import { formatTime } from "./format.ts";
 
-/** From the last request that was good to the first that was not, or that was due. */
+/** The time from the last good request to the first request that failed, or that was due and did not come. */
 export type Onset = { readonly from: Timestamp; readonly to: Timestamp };
 
 const SLACK_MS = 2000;
 
-/** For a client that comes rarely, only the time right before its failure counts. */
+/** For a client that sends requests rarely, only this time right before its failure counts. */
 const MAX_WINDOW_MS = 30_000;
 
-/** A client meets a new certificate only when it next connects, and a poll sees it only when it next runs. */
+/** A client sees a new certificate only when it next connects, and sealwatch sees it only at the next poll. */
 const CERTIFICATE_MS = { before: 3_600_000, after: 60_000 } as const;
 
-/** The first error or warning of each burst that began then. */
+/** Quotes one server log message that began during the onset: the first error, or else the first warning. */
 export function describeLogLines({ from, to }: Onset, { serverLogs }: WhyContext): readonly string[] {
   const start = Math.max(from, to - MAX_WINDOW_MS) - SLACK_MS;
   return [...serverLogs]
@@ -48,7 +48,7 @@ export function describeCertificates({ from, to }: Onset, { certificates, now }:
     });
 }
 
-/** Those of all nodes, the newest first. */
+/** The failed handshakes of all nodes, the newest first. */
 export function listHandshakes({ serverLogs }: Pick<WhyContext, "serverLogs">): readonly FailedHandshakes[] {
   return [...serverLogs.values()]
     .flatMap(({ summary }) => summary?.handshakes ?? [])

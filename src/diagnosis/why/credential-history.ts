@@ -14,7 +14,7 @@ export function describeCredential({ first, failed }: FailingFlow, now: Timestam
   if (credential === undefined) return end;
   if (credential.kind === "login-field")
     return [`It sends the same secret that Vault has accepted from ${formatTime(credential.firstAt, now)} until then.`];
-  // A client that logs in, or fetches a lease, has it from Vault itself.
+  // A client that logs in, or fetches a lease, gets the credential from Vault itself.
   const issuer = /\/login(?:\/|$)/u.test(origin) || credential.kind === "lease" ? "" : credential.issuedBy;
   const { issuedAt, ttlMs } = credential;
   const life = ttlMs ? ` for ${formatDuration(ttlMs)}` : "";

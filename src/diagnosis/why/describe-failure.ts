@@ -1,4 +1,4 @@
-/* The first lines on a failure: who fails where, with which error, how often and from where. */
+/* The first lines about a failure: who fails where, with which error, how often and from where. */
 import { digestOf } from "../../audit-log/activity/digest.ts";
 import { isClientPath, MAX_ADDRESSES, verifiedOf, type Flow } from "../../audit-log/activity/flows.ts";
 import { holdsSecrets } from "../../audit-log/activity/outcome.ts";
@@ -15,7 +15,7 @@ import { displayPath, formatTime } from "./format.ts";
 import { nameOfCaller } from "./identity-names.ts";
 import { candidateErrors } from "./known-errors.ts";
 
-/** The one that failed first leads. */
+/** The flow that failed first is the first element. */
 export type FailureGroup = readonly [ExplainedFlow, ...ExplainedFlow[]];
 
 export function callersOf(group: FailureGroup): readonly string[] {
@@ -24,7 +24,7 @@ export function callersOf(group: FailureGroup): readonly string[] {
 
 const VERBS: Readonly<Record<string, string>> = { login: "log in at", update: "write to" };
 
-/** A device that is enabled again has a new salt. */
+/** Hashes expire, because a device that is enabled again has a new salt. */
 const HASH_MAX_AGE_MS = 3_600_000;
 
 /** The audit log has only the hash of the error that the client got. */
@@ -69,7 +69,7 @@ function describeCallers(group: FailureGroup, context: WhyContext): string {
   );
   if (group.every((each) => !callers.includes(each.flow.caller)))
     return `An unknown client${named && `, probably ${named},`}`;
-  // Anyone can put a name into a login. An alert has ruled out a stranger.
+  // Anyone can put a name into a login. For a failure that raised an alert, an impostor is already ruled out.
   return isAlerting || lastOf(verifiedOf(flow), "failed") >= failed.from
     ? named
     : `A client that claims to be ${named}`;
@@ -93,7 +93,7 @@ function locationOf(flow: Flow): string {
   return flow.operation === "login" && flow.mount !== "" ? flow.mount : displayPath(flow);
 }
 
-/** Has Vault hash the errors that this kind of mount is known to give, and compares them with the logged hash. */
+/** Asks Vault to hash the errors that this kind of mount is known to return, and compares them with the logged hash. */
 function recoverError(group: FailureGroup, { auditDevice, lookup }: WhyContext): string | undefined {
   const [{ flow, first }] = group;
   if (auditDevice === undefined || first.stage !== "mount" || first.hashedError === "") return undefined;
@@ -116,7 +116,7 @@ function describePast(group: FailureGroup, { gapAt, activity, now }: WhyContext)
   return rate * 3600 < 1 ? "" : `It usually succeeds ${formatRate(rate)}.`;
 }
 
-/** Per second. A part of the log that was skipped would lower it. */
+/** The usual successes per second. A skipped part of the log would lower the rate, so only the time after it counts. */
 function usualRateOf({ usual, flow, replaces }: ExplainedFlow, gapAt: number): number {
   const isSplit = usual !== undefined && gapAt > usual.from && gapAt < usual.to;
   const span = isSplit ? total(between((replaces ?? flow).series, gapAt, usual.to)).ok : usual;

@@ -7,10 +7,12 @@ import { DENIAL_ADVICE, explainDenial, type Denial, type DenialAccount } from ".
 import type { ExplainedFlow } from "./find-cause.ts";
 import { describeMounts, findKvMismatch, findSimilarPath, type PathHint } from "./path-hints.ts";
 
-/** Its remedy replaces the one of the failure's cause. */
+/** A finding's remedy replaces the remedy of the failure's cause. */
 export type Finding = { readonly facts: readonly string[]; readonly remedy?: Remedy | undefined };
 
-/** The CLI asks here which engine a path has. Vault allows that to a token with any right below the mount. */
+/**
+ * The CLI asks this path which engine a mount has. Vault allows that to a token with any permission below the mount.
+ */
 const PREFLIGHT = "sys/internal/ui/mounts/";
 
 const WRONG_PATH: Remedy = { advice: "Correct the path in the client's configuration.", fixes: [] };
@@ -39,7 +41,7 @@ function requestOf({ flow, first }: ExplainedFlow): Request {
   return { namespace: flow.namespace, path: first.path ?? flow.path, operation: first.operation ?? flow.operation };
 }
 
-/** For a request that no mount or no secret answers. */
+/** Examines a request whose path has no mount or no secret. */
 function examinePath(failing: ExplainedFlow, context: WhyContext): Finding {
   const { first, flow, cause } = failing;
   const request = requestOf(failing);
@@ -98,7 +100,10 @@ function findMeantPath(
   return mismatch ?? (verdict === "no-rule" ? findSimilarPath(request, context) : undefined);
 }
 
-/** Policies that were not read say less than a known cause. Those that allow the request refute only their own change. */
+/**
+ * Whether the policy verdict replaces a known cause. Policies that were not read never do. Policies that allow the
+ * request refute only the cause `policy-changed`.
+ */
 function outweighsCause(verdict: DenialAccount["verdict"], cause: ExplainedFlow["cause"]): boolean {
   if (cause === "unknown") return true;
   return verdict === "allowed" ? cause === "policy-changed" : verdict !== "unread";

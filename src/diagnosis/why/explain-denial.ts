@@ -15,11 +15,11 @@ import { within, type Looked } from "./lookups.ts";
 
 export type Denial = Omit<AclRequest, "product" | "hasEntity"> & {
   readonly policies: readonly string[];
-  /** Where its policies are; undefined if the log has not shown its issue. */
+  /** The namespace of the token's policies; undefined if the log has not shown the token being issued. */
   readonly tokenNamespace: string | undefined;
-  /** Its id. Empty if the token has none, and undefined if that is not known. */
+  /** The id of the token's entity. Empty if the token has none, and undefined if that is not known. */
   readonly entity: string | undefined;
-  /** The policies to which a stanza had best be added, the best first. */
+  /** The best policies to add a stanza to, in order of preference. */
   readonly preferred: readonly string[];
 };
 
@@ -33,7 +33,7 @@ export type DenialAccount = Omit<Remedy, "advice"> & {
 
 const MAX_GROUPS = 20;
 
-/** A name that was redacted or shortened is not the policy's. */
+/** A name that was redacted or shortened is not the policy's real name. */
 const ALTERED = /[?…]|^\.+$/u;
 
 /** Reads the token's policies, and says which rule decides and which stanza would allow the request. */
@@ -93,7 +93,10 @@ function readPolicy(
   return policy === undefined ? { why: "unparsed" } : { value: { ...policy, name, namespace } };
 }
 
-/** A token works in its own namespace and below. Every namespace has a policy `default`. */
+/**
+ * A token works in its own namespace and below, so its policies are sought there and upwards. `default` proves nothing,
+ * because every namespace has it.
+ */
 function guessNamespace({ namespace, policies }: Denial, context: PolicyContext): string {
   const segments = namespace.split("/").slice(0, -1);
   const outward = [
@@ -123,7 +126,7 @@ function describeUnread(
   return [held, `To name the rule that decides, the token that reads Vault needs this line: ${quote(line)}.`];
 }
 
-/** It is read only if a template needs it. */
+/** The token's identity, which is read only if a template needs it. */
 function identityFor(
   policies: readonly NamedPolicy[],
   { entity: id }: Denial,
@@ -150,7 +153,10 @@ type Findings = {
   readonly denial: Denial;
 };
 
-/** Every token has `default`, so nothing is added to it. Nor can a stanza be appended to JSON. */
+/**
+ * No stanza is added to `default`, because every token has that policy. A stanza cannot be appended to a JSON policy
+ * either.
+ */
 function fixesFor(
   { policies, missing, decision, denial }: Findings,
   namespace: string,

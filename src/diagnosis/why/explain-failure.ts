@@ -1,4 +1,7 @@
-/* Explains a failure from its credential, the writes that touch it, the deciding rule, and what began with it. */
+/*
+ * Explains a failure from its credential, the writes that touch it, the deciding rule, and what else began at the same
+ * time.
+ */
 import { ALWAYS_KEPT, type Change } from "../../audit-log/activity/change.ts";
 import { isSafeFix } from "../../lib/client-fixes.ts";
 import { codeList, describeChange } from "../audit/describe-change.ts";
@@ -64,7 +67,7 @@ function describeWrites(
     const verb = past.ok === undefined ? "Written" : "Changed";
     return `${verb} ${formatLead(each.at, failed.from)}${doubt ? ", but requests succeeded after it" : ""}: ${describeChange(each, lookup)}`;
   };
-  // Beside a cause, only a write that has come since the last success is worth reading.
+  // If the cause is known, another write is worth showing only if it came after the last success.
   const rest =
     cause === "unknown" || first.expiry !== undefined
       ? others

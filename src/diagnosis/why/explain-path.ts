@@ -8,7 +8,7 @@ import { findKvMismatch } from "./path-hints.ts";
 
 export type PathQuestion = {
   readonly namespace: string;
-  /** As for the API, or for `kv get`. */
+  /** The path as given to the API, or to `kv get`. */
   readonly path: string;
   readonly operation: string;
   readonly policies: readonly string[];

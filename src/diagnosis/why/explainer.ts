@@ -27,7 +27,7 @@ export function createExplainer(sources: WhySources, context: WhyContext, reader
   };
 }
 
-/** Who fails with which error, then why. */
+/** Returns two quotes: who fails with which error, and why. */
 export function toQuotes(
   { headline, summary, error, detail, facts, stanza }: Account,
   at: LogQuote["at"],

@@ -7,7 +7,7 @@ import type { WhyContext } from "./context.ts";
 import { findTouchingWrites, type TouchingWrite } from "./touching-writes.ts";
 import type { Part } from "./write-target.ts";
 
-/** With the cause `unknown`, `change` is only a possibility. `others` touch it too. */
+/** With the cause `unknown`, `change` is only a possibility. `others` are further writes that touch the request. */
 export type ExplainedFlow = FailingFlow & {
   readonly cause: FailureCause;
   readonly change: Change | undefined;
@@ -30,7 +30,10 @@ const DELAYED_MS = 3_600_000;
 /** How far back the set-up of a client that never worked is sought. */
 const SET_UP_MS = 86_400_000;
 
-/** The end of the very credential is the strongest sign, then a request that is not what it was, then a write. */
+/**
+ * The strongest evidence is that the request's own credential has ended. Next comes a request that has changed, and
+ * then a write.
+ */
 export function findCause(failing: FailingFlow, context: WhyContext, othersSucceed: boolean): ExplainedFlow {
   const { first, replaces } = failing;
   const without = (cause: FailureCause, others: readonly Change[] = []): ExplainedFlow => ({
@@ -41,10 +44,10 @@ export function findCause(failing: FailingFlow, context: WhyContext, othersSucce
   });
   if (first.expiry !== undefined) return without(EXPIRED[first.expiry.kind], writesToIssuer(failing, context));
   if (isOtherRequest(failing)) return without("request-differs");
-  // Failed logins have caused the lockout, and no write has.
+  // A lockout is caused by failed logins, and not by a write.
   if (first.stage === "lockout") return without("unknown");
   const writes = writesBefore(failing, context);
-  // A setting that has another's name, such as another connection, is no fact about this request.
+  // A write to a setting with another name, such as another connection, says nothing about this request.
   const all = [
     ...writes.filter(({ isOwn }) => isOwn),
     ...writes.filter(
@@ -74,7 +77,7 @@ function isOtherRequest({ flow, replaces, first: { stage, difference } }: Failin
 function writesBefore(failing: FailingFlow, { activity, lookup }: WhyContext): readonly TouchingWrite[] {
   const { flow, first, failed, usual, past } = failing;
   const { role, entity, policies, origin, difference } = first;
-  // What was there before the first success is the set-up, and has worked.
+  // Writes before the first success were the set-up, and are known to have worked.
   const since = past.ok === undefined ? failed.from - SET_UP_MS : Math.max(failed.from - DELAYED_MS, past.ok.from);
   const subject = {
     flow,
@@ -85,7 +88,7 @@ function writesBefore(failing: FailingFlow, { activity, lookup }: WhyContext): r
     from: Math.min(since, (usual?.to ?? Infinity) - SLACK_MS),
     to: failed.from + SLACK_MS,
   };
-  // Without a policy that differs, a role or a group has not changed this token.
+  // A write to a role or a group has not changed this token, unless the request differs from the last good one.
   const bears = ({ parts }: TouchingWrite): boolean =>
     parts.length > 0 && (difference !== undefined || parts.join() !== "grant");
   return findTouchingWrites(subject, activity.changes, lookup).filter(bears);
@@ -113,12 +116,12 @@ function weigh({ change, isOwn, parts }: TouchingWrite, failing: FailingFlow, ot
   const isImmediate = isAfterLastSuccess(change, failing);
   if (!isOwn && othersSucceed) return isImmediate ? "possible" : "fact";
   if (isImmediate || hasLostPolicy) return "cause";
-  // Policies and secrets apply at once, so a success after their write clears it.
+  // Policies and secrets apply at once, so a success after such a write rules that write out.
   const mayActLater = first.stage === "mount" && !holdsSecrets(change.mountType) && !change.path.startsWith("sys/");
   return mayActLater ? "possible" : "fact";
 }
 
-/** In a partial failure, other instances succeed in between. */
+/** In a partial failure other instances of the client succeed in between, so more slack is allowed. */
 function isAfterLastSuccess({ at }: Change, { usual, failed, ok }: FailingFlow): boolean {
   return at >= (usual?.to ?? failed.from - 60_000) - (ok > 0 ? 10_000 : SLACK_MS);
 }

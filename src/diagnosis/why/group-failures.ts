@@ -16,7 +16,10 @@ export function compareWithOthers(flows: readonly Flow[]): OthersSucceed {
   return ({ flow, failed }) => (last.get(kindOf(flow)) ?? 0) > failed.from + 5000;
 }
 
-/** An operator's writes to a mount say nothing about its logins or credentials. */
+/**
+ * Successes are compared by kind of request, because an operator's writes to a mount say nothing about its logins or
+ * credentials.
+ */
 function kindOf({ mount, operation, path, namespace, mountType }: Flow): string {
   return `${operation} ${mount}${mountType === "kv" ? "" : (namespace + path).slice(mount.length).split("/", 1).join("")}`;
 }
@@ -40,7 +43,10 @@ export function groupFailures(
   return [...new Set(groups.values())];
 }
 
-/** A half repaired client is refused by another part of Vault, or has other policies. */
+/**
+ * A partly repaired client is refused by another part of Vault, or has other policies. Its latest failure is then
+ * explained instead of its first.
+ */
 function withCurrentRefusal(failing: FailingFlow): FailingFlow {
   const [{ first }, latest] = [failing, laterFailureOf(failing)];
   const isOther =
@@ -48,7 +54,10 @@ function withCurrentRefusal(failing: FailingFlow): FailingFlow {
   return isOther ? { ...failing, first: latest } : failing;
 }
 
-/** Its steady failure by now, if that differs from the first. A lockout only hides the cause, and so may a stranger. */
+/**
+ * The flow's current steady failure, if that differs from its first. A lockout is ignored, because it only hides the
+ * cause. So is a failure that may come from an impostor.
+ */
 export function laterFailureOf({ flow, first, failed }: FailingFlow): Sample | undefined {
   const { latest } = flow;
   if (latest === undefined || latest.at < failed.to || latest.sample.stage === "lockout") return undefined;
@@ -57,7 +66,7 @@ export function laterFailureOf({ flow, first, failed }: FailingFlow): Sample | u
   return isSteady && !mayBeStranger && !failsAlike(latest.sample, first) ? latest.sample : undefined;
 }
 
-/** Flows that have one of these in common are the same failure. */
+/** Flows that have one of these ids in common are the same failure. */
 export function sharedIds({ flow, first, cause, change, isOver }: ExplainedFlow): readonly string[] {
   const { caller, mount, operation, path } = flow;
   const error = [first.error, first.hashedError];

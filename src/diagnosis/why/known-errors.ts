@@ -14,7 +14,7 @@ const JWT = [
   "missing role",
 ];
 
-/** Errors as the servers return them, by mount type. One is shown only if its hash is the logged one. */
+/** Errors as the servers return them, by mount type. An error is shown only if its hash equals the logged hash. */
 const ERRORS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     approle: [
@@ -70,7 +70,7 @@ const ERRORS: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-/** The errors that a failure's hashed one may be. */
+/** The errors that a failure's hashed error may be. */
 export function candidateErrors({
   mountType,
   callers: [caller = ""],

@@ -1,4 +1,7 @@
-/* What an explanation reads from Vault. The code that explains stays pure: it asks, and is run again with the responses. */
+/*
+ * Reads from Vault what an explanation needs. The explaining code stays pure: it looks values up, and is run again once
+ * they have been read.
+ */
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { Endpoint } from "../../vault/endpoint.ts";
@@ -8,14 +11,17 @@ export type Looked<T> =
   | { readonly value: T; readonly why?: never }
   | { readonly value?: never; readonly why: "not-found" | "denied" | "unread" };
 
-/** `changedAt` is the time of the last write that outdates the response. With `Infinity` for `maxAgeMs`, only a write does. */
+/**
+ * `changedAt` is the time of the last write that outdates the response. If `maxAgeMs` is `Infinity`, only a write
+ * outdates it.
+ */
 type Freshness = { readonly changedAt?: Timestamp | undefined; readonly maxAgeMs?: number };
 
 export type Lookup = <T>(endpoint: Endpoint<T>, freshness?: Freshness) => Looked<T>;
 
 export const NO_LOOKUP: Lookup = () => ({ why: "unread" });
 
-/** With its namespace, because the audit log names each from the root. */
+/** Sets the endpoint's namespace explicitly, because the audit log names every namespace from the root. */
 export function within<T>(namespace: string, endpoint: Endpoint<T>): Endpoint<T> {
   return { ...endpoint, namespace: namespace || "root" };
 }
@@ -29,7 +35,7 @@ const LIMITS = { poll: { reads: 12, maxAgeMs: 600_000 }, person: { reads: 40, ma
 const POLL_BUDGET = { reads: 48, everyMs: 300_000 } as const;
 const RETRY_DENIED_MS = 600_000;
 
-/** A write is logged by the server's clock. */
+/** Allows for clock skew, because a write is logged by the server's clock. */
 const SKEW_MS = 2000;
 const MAX_ENTRIES = 500;
 
@@ -37,7 +43,7 @@ const MAX_ENTRIES = 500;
 export class Lookups {
   readonly #clock: Clock;
   readonly #entries = new Map<string, Entry>();
-  /** By folder, so that a missing right costs a poll one denied request. */
+  /** Denials are remembered by folder, so that a missing permission costs a poll only one denied request. */
   readonly #deniedAt = new Map<string, Timestamp>();
   #readTimes: readonly Timestamp[] = [];
 
@@ -51,7 +57,10 @@ export class Lookups {
       why: this.#isDenied(endpoint) ? "denied" : "unread",
     };
 
-  /** Runs `explain` until it has all that it looks up, or the limit is reached. A read that fails ends the reading. */
+  /**
+   * Runs `explain` until everything that it looks up has been read, or the limit is reached. A failed read stops
+   * further reads.
+   */
   async resolve<T>(explain: (lookup: Lookup) => T, read: ReadEndpoint, reader: keyof typeof LIMITS): Promise<T> {
     const tried = new Set<string>();
     for (let isEnded = false; ;) {

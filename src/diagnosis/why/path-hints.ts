@@ -18,7 +18,7 @@ export function mountsOf(namespace: string, path: string, lookup: Lookup): reado
   return lookup(within(namespace, path.startsWith("auth/") ? sysAuthMethods : sysMounts)).value;
 }
 
-/** Version 2 of the KV engine has a segment after its mount that version 1 lacks. */
+/** Version 2 of the KV engine has a path segment after the mount, such as `data`, that version 1 lacks. */
 export function findKvMismatch({ namespace, path, operation }: Request, lookup: Lookup): PathHint | undefined {
   const mount = mountsOf(namespace, path, lookup)?.find((each) => path.startsWith(each.path));
   if (mount?.type !== "kv") return undefined;
@@ -31,7 +31,7 @@ export function findKvMismatch({ namespace, path, operation }: Request, lookup: 
   return { path: full, says, isCertain: isVersioned };
 }
 
-/** A path that differs by one slip, such as a missing namespace, and that was written or works for someone. */
+/** A path that differs by one mistake, such as a missing namespace, and that was written or works for some client. */
 export function findSimilarPath({ namespace, path }: Request, { activity }: WhyContext): PathHint | undefined {
   const full = namespace + path;
   const known = new Set([
@@ -44,7 +44,7 @@ export function findSimilarPath({ namespace, path }: Request, { activity }: WhyC
     .filter((each) => !each.includes("*") && (each.startsWith(first) || each.endsWith(last)))
     .flatMap((each) => {
       const difference = findSegmentDifference(each, full);
-      // Numbered names are near to each other without any slip.
+      // Names that differ only in a number are similar without being a mistake.
       const isNumbered = difference?.written?.replaceAll(/\d/gu, "") === difference?.wanted?.replaceAll(/\d/gu, "");
       return difference && isSlip(difference) && !isNumbered ? { path: each, ...difference } : [];
     })

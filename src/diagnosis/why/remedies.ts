@@ -110,7 +110,10 @@ function fixesOfCause(failing: ExplainedFlow): readonly ClientFix[] {
   }));
 }
 
-/** Without a cause, the full error is the next thing to know. Vault does not tune `sys/`. */
+/**
+ * If no cause is known, the next step is to see the full error. That needs tuning the mount, which Vault does not allow
+ * for `sys/`.
+ */
 function showErrors(failing: ExplainedFlow): readonly ClientFix[] {
   const { cause, flow } = failing;
   const isUseful = cause === "unknown" && flow.mount !== "" && !flow.path.startsWith("sys/");
@@ -130,7 +133,7 @@ function mountOf({ mount, namespace }: Pick<Change, "mount" | "namespace">): str
   return mount.slice(namespace.length);
 }
 
-/** Only a token that a person has created needs a command. A client that logs in gets its own. */
+/** Only a token that a person has created needs a command. A client that logs in gets a new token by itself. */
 function tokenLike({ flow, first }: ExplainedFlow): readonly ClientFix[] {
   const { origin, policies, credential, expiry, entity } = first;
   // An entity's policies are listed with the token's own, and a new token must not get them.

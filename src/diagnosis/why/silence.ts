@@ -1,4 +1,7 @@
-/* A client that no longer gets as far as a request leaves no error. Only its own past shows that it is missing. */
+/*
+ * A client that fails before it sends a request leaves no error in the audit log. Only its past requests show that it
+ * is missing.
+ */
 import { isClientPath, type Flow } from "../../audit-log/activity/flows.ts";
 import { endOf, lastOf, startOf, total, type Span } from "../../audit-log/activity/series.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -14,7 +17,9 @@ import { displayPath, formatLead, formatTime } from "./format.ts";
 import { nameOfCaller } from "./identity-names.ts";
 import { findTouchingWrites } from "./touching-writes.ts";
 
-/** `flow` is the caller's steadiest. `handshakes` have failed from its address since. */
+/**
+ * `flow` is the caller's steadiest flow. `handshakes` are the TLS handshakes that have failed from its address since.
+ */
 export type Silence = Onset & {
   readonly flow: Flow;
   readonly intervalMs: number;
@@ -23,13 +28,16 @@ export type Silence = Onset & {
 
 const STEADY = { count: 4, ms: 15_000 } as const;
 
-/** It has missed so many turns, and at least this time. */
+/** A caller is silent once it has missed this many requests, and at least this much time has passed. */
 const MISSED = { turns: 4, ms: 15_000 } as const;
 
-/** A job on a schedule is missing once it is this much later than it has ever been. */
+/**
+ * A scheduled job, whose interval is at least `fromMs`, is missing once its pause is `factor` times as long as ever
+ * before.
+ */
 const REGULAR = { fromMs: 600_000, factor: 1.5 } as const;
 
-/** The callers that came steadily, and have sent nothing since. `readUpTo` is the time of the log's newest record. */
+/** The callers that sent requests steadily, and then stopped. `readUpTo` is the time of the log's newest record. */
 export function findSilences(flows: readonly Flow[], readUpTo: Timestamp, context: WhyContext): readonly Silence[] {
   const handshakes = listHandshakes(context);
   return [...Map.groupBy(flows, ({ caller }) => caller)].flatMap(([caller, own]) => {
@@ -42,7 +50,7 @@ export function findSilences(flows: readonly Flow[], readUpTo: Timestamp, contex
         return ok && ok.count >= STEADY.count && ok.to - ok.from >= STEADY.ms ? { flow, ok } : [];
       })
       .toSorted((left, right) => right.ok.count - left.ok.count);
-    // Its requests may be in a part of the log that was skipped.
+    // The caller's requests may be in a part of the log that was skipped.
     if (steadiest === undefined || readUpTo - Math.max(from, context.gapAt) < overdueMsOf(steadiest)) return [];
     const { flow, ok } = steadiest;
     const intervalMs = intervalOf(ok) ?? 0;
@@ -95,7 +103,7 @@ export function explainSilence(silence: Silence, context: WhyContext): Account {
   };
 }
 
-/** For connections that the audit log cannot name, because none has become a request. */
+/** Explains connections that the audit log cannot name, because none of them led to a request. */
 export function explainHandshakes({ address, error, from }: FailedHandshakes, context: WhyContext): Account {
   return {
     headline: `TLS handshakes from \`${address}\` fail since ${formatTime(from, context.now)}`,

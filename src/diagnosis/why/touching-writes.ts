@@ -13,24 +13,24 @@ const COSMETIC = /^(?:description|custom_metadata|listing_visibility|audit_non_h
 /** The request whose writes are sought, and the time in which they count. */
 export type Subject = {
   readonly flow: Pick<Flow, "caller" | "operation" | "namespace" | "path" | "mount" | "mountType">;
-  /** Its role and entity. */
+  /** The request's role and entity. */
   readonly names: readonly string[];
   readonly policies: readonly string[];
-  /** Those that it has lost or gained since its last success. */
+  /** The policies that the caller has lost or gained since its last success. */
   readonly changedPolicies: readonly string[];
-  /** The path that issued its token or lease; empty if unknown. */
+  /** The path that issued the request's token or lease; empty if unknown. */
   readonly origin: string;
   readonly from: Timestamp;
   readonly to: Timestamp;
 };
 
-/** `isOwn`: it names the request's very object, and not what others share. */
+/** `isOwn`: the write names the request's own object, and not something that other requests share. */
 export type TouchingWrite = { readonly change: Change; readonly isOwn: boolean; readonly parts: readonly Part[] };
 
 /** A write is logged when it has ended, and a mount that is being removed refuses its requests long before that. */
 const UNMOUNT_MS = 20_000;
 
-/** `changes` has the newest first, and so has the result. A write without a token is anyone's, and never counts. */
+/** `changes` and the result both have the newest first. A write without a token may be anyone's, and never counts. */
 export function findTouchingWrites(
   subject: Subject,
   changes: readonly Change[],
@@ -70,12 +70,15 @@ function closenessOf(change: Change, target: Target, subject: Subject, lookup: L
   if (holdsSecrets(change.mountType)) return closenessOfSecret(target, subject);
   if (isNamed(change, target, subject)) return "own";
   if (parts.join() === "grant") return closenessOfGrant(change, subject, lookup);
-  // A login that nothing identifies may be that of any role.
+  // A login that nothing identifies may belong to any role.
   if (name !== undefined) return flow.operation === "login" && flow.caller === "" ? "shared" : undefined;
   return change.operation === "delete" || target.isRevocation ? "own" : "shared";
 }
 
-/** Whether the request goes there, or its credential comes from there. A token of unknown origin may be any role's. */
+/**
+ * Whether the request goes to the target's scope, or its credential comes from there. A token of unknown origin may
+ * belong to any role.
+ */
 function isInScope({ scope, parts, isRevocation }: Target, { flow, origin }: Subject): boolean {
   const isBelow = (path: string): boolean => `${flow.namespace}${path}/`.startsWith(scope);
   return (origin === "" ? parts.includes("grant") : isBelow(origin)) || (isBelow(flow.path) && !isRevocation);
@@ -86,7 +89,7 @@ function closenessOfSecret({ name }: Target, { flow }: Subject): Closeness {
   return name === secretOf(pathInMount(flow)) ? "own" : undefined;
 }
 
-/** `roles/shop` names the request for `creds/shop`, and so does `config/shop`. */
+/** For example, a write to `roles/shop` or `config/shop` names the request for `creds/shop`. */
 function isNamed(change: Change, { scope, name }: Target, { flow, origin, names }: Subject): boolean {
   const paths = change.path.startsWith("identity/") ? [] : [flow.path, origin];
   const segments = paths.flatMap((path) => (flow.namespace + path).slice(scope.length).split("/").slice(1));

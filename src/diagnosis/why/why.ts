@@ -20,7 +20,7 @@ export type WhySources = Omit<AnomalySources, "isWanted"> & {
 
 const MAX_ENTRIES = 5;
 
-/** What is over stays listed this long. */
+/** A trouble that is over stays listed this long. */
 const OVER_MS = 3_600_000;
 
 /** `query` is a caller, an address or a path. Without one, it lists what is new. */
@@ -46,7 +46,7 @@ export function answerWhy(query: string, sources: WhySources, context: WhyContex
   };
 }
 
-/** Also those that are old or over. It looks nothing up. */
+/** Includes anomalies that are old or over. Reads nothing from Vault. */
 export function listAnomalies(query: string, sources: WhySources, context: WhyContext): readonly Anomaly[] {
   const { flows } = context.activity;
   const [wanted, monitors] = [toWanted(query), findMonitors(flows)];
@@ -56,14 +56,16 @@ export function listAnomalies(query: string, sources: WhySources, context: WhyCo
     return findAnomalies({ ...sources, isWanted: (flow) => !isProbe(flow) }, context);
   }
   const matching = new Set(findMatching(wanted, flows));
-  // A client that has never made a request can only be in a failed handshake.
+  // A client that has never made a request can appear only in a failed handshake.
   return findAnomalies({ ...sources, isWanted: (flow) => matching.has(flow) }, context).filter(
     ({ kind, addresses, rank }) =>
       kind !== "handshakes" || addresses.includes(wanted) || (matching.size === 0 && rank === "new"),
   );
 }
 
-/** Those of the ids whose trouble is over, and has ended in a success. A silence's id has the time at which it began. */
+/**
+ * The ids whose trouble is over, and has ended in a success. The id of a silence contains the time at which it began.
+ */
 export function findRecovered(ids: readonly string[], sources: WhySources, context: WhyContext): readonly string[] {
   const { flows } = context.activity;
   const sought = new Set(ids.map((id) => id.split("@")[0]));
@@ -106,7 +108,7 @@ function toWanted(query: string): string {
     .toLowerCase();
 }
 
-/** A caller's whole name goes before a part of a name or of a path. */
+/** An exact match of a name, an address or path segments takes priority over a partial match. */
 function findMatching(wanted: string, flows: readonly Flow[]): readonly Flow[] {
   const namesOf = ({ caller, latest }: Flow): readonly string[] =>
     [caller, latest?.sample.role ?? "", latest?.sample.entity ?? ""].map((name) => name.toLowerCase());

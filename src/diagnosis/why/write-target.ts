@@ -6,18 +6,18 @@ import { holdsSecrets } from "../../audit-log/activity/outcome.ts";
 /** The parts of Vault that a request passes, each of which can refuse it. `grant` gives a token its policies. */
 export type Part = "listener" | "router" | "token" | "grant" | "policy" | "login" | "mount";
 
-/** What a write configures: `name` within `scope`, or without a name all of it. Names are in lower case. */
+/** What a write configures: `name` within `scope`, or all of `scope` if there is no name. Names are in lower case. */
 export type Target = {
   readonly scope: string;
   readonly name?: string | undefined;
   readonly parts: readonly Part[];
-  /** It ends the credentials that were issued in its scope, and refuses no new ones. */
+  /** The write revokes the credentials that were issued in its scope, but refuses no new ones. */
   readonly isRevocation?: boolean;
 };
 
 const EVERY_PART: readonly Part[] = ["router", "token", "policy", "login", "mount"];
 
-/** The first that matches a path counts. */
+/** The first pattern that matches a path counts. */
 const SYSTEM_TARGETS: readonly (readonly [RegExp, readonly Part[]])[] = [
   [POLICY_PATH, ["policy"]],
   [/^sys\/(?:leases\/)?revoke(?:-prefix|-force)?\/(?<scope>.+?)\/?$/u, ["token", "mount"]],
@@ -31,13 +31,15 @@ const SYSTEM_TARGETS: readonly (readonly [RegExp, readonly Part[]])[] = [
   [/^identity\/(?:entity|group)/u, ["grant"]],
 ];
 
-/** They configure a whole mount, or change a password in its backend, which may be the one that Vault uses. */
+/**
+ * These paths configure a whole mount, or change a password in its backend, which may be the password that Vault uses.
+ */
 const MOUNT_SETTINGS =
   /^(?:config|rotate-\w+|static-roles?|library|reset|reload|root|intermediate|issuers?|crls?|tidy)(?:\/|$)/u;
 
 const GRANTING = /policies|member|group/u;
 
-/** Undefined if no request depends on it. */
+/** Undefined if no request depends on the write. */
 export function targetOf(change: Change): Target | undefined {
   const { path, operation, fields, omitted = [] } = change;
   const target = /^(?:sys|identity)\//u.test(path) ? systemTargetOf(change) : mountTargetOf(change);
@@ -52,7 +54,7 @@ function systemTargetOf({ namespace, path, fields }: Change): Target | undefined
   return {
     scope: namespace + (scope === undefined ? "" : `${scope}/`),
     name: name?.toLowerCase(),
-    // An entity that is addressed by its name may be any caller's.
+    // An entity that is disabled by its name may belong to any caller.
     parts: fields.includes("disabled") ? [...parts, "token", "policy", "login"] : parts,
     isRevocation: /^sys\/(?:leases\/)?revoke/u.test(path),
   };
