@@ -3,15 +3,16 @@ import { ROUTINE_PAUSE_MS } from "../clients/read-schedule.ts";
 import { readableEntries, stateOf, type SecretTree, type TreeEntry } from "./secret-tree.ts";
 
 /*
- * In the steady state, all prefixes share one request per turn, whatever their size. The first walk adds the requests
- * that the budget has to spare. A prefix catches up in batches once a turn has found a secret rotated or a failure over.
+ * In the steady state, all prefixes share one request per turn, whatever their size. The first walk also uses the
+ * requests that the budget has to spare. A prefix catches up in batches once a turn has found that a secret was
+ * rotated, or that a failure is over.
  */
 
 type Read = (tree: SecretTree, entry: TreeEntry) => Promise<void>;
 
 type Poll = {
   readonly at: Timestamp;
-  /** A run or a command, which waits for no turn. */
+  /** True in a run or a command, which does not wait for the next turn. */
   readonly isFresh: boolean;
   readonly hasTime: () => boolean;
   /** How many requests the first walk may make now. */
@@ -26,10 +27,10 @@ const HOUR_MS = 3_600_000;
 /** Each retry leaves a refused request in the audit log. */
 const RETRY_REFUSED_MS = 600_000;
 
-/** The trees that are read in batches. Entries that were tried since a tree's time are not read again. */
+/** The trees that are read in batches. Entries that were tried after the tree's time in `since` are not read again. */
 type Backlog = { readonly since: Map<SecretTree, Timestamp>; readonly has: (entry: TreeEntry) => boolean };
 
-/** Returns the function that makes the reads that are due at a poll. Of concurrent polls, only the first reads. */
+/** Returns the function that makes the reads that are due at a poll. If polls overlap, only the first one reads. */
 export function createRotationSchedule(trees: readonly SecretTree[]): (poll: Poll) => Promise<void> {
   const firstWalk: Backlog = { since: new Map(trees.map((tree) => [tree, 1])), has: isUnread };
   const catchUp: Backlog = { since: new Map(), has: (entry) => !isUnread(entry) };
@@ -104,7 +105,8 @@ function isDue({ prefix }: SecretTree, entry: TreeEntry, at: Timestamp): boolean
   if (ageMs < restMs) return false;
   if (failure !== undefined) return failure.retryable || ageMs >= RETRY_REFUSED_MS;
   if (stateOf(entry, at) !== "current") return true;
-  // Only a restore makes a current secret older, but anyone may undelete one.
+  // Only a restore can make a current secret older, so it is read daily. But anyone may undelete a deleted secret, so
+  // other entries are read hourly.
   const everyMs = kind === "mount" || createdAt !== undefined ? 24 * HOUR_MS : HOUR_MS;
   return ageMs >= Math.min(everyMs, prefix.maxAgeMs / 2);
 }

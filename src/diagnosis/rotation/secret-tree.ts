@@ -12,15 +12,18 @@ export type TreeEntry = {
   /** Within the mount. */
   readonly path: string;
   /**
-   * Nothing that it stands for can be overdue before then, because a write only makes a secret younger. A folder
-   * stands for the secrets that were added since it was listed. 0 until that is known.
+   * Nothing that the entry stands for can be overdue before this time, because a write only makes a secret younger. A
+   * folder stands for the secrets that were added since it was listed. 0 until the time is known.
    */
   clearUntil: Timestamp;
-  /** 0 if it was never tried. */
+  /** 0 if the entry was never tried. */
   triedAt: Timestamp;
-  /** The minimum pause before the next read. The audit log gets a copy of each response, so a large one is rare. */
+  /**
+   * The minimum pause before the next read. The audit log gets a copy of each response, so an entry with a large
+   * response is read rarely.
+   */
   restMs?: number;
-  /** Of a secret's current version, unless that is deleted. */
+  /** When a secret's current version was created; undefined if that version is deleted. */
   createdAt?: Timestamp | undefined;
   isOverdue?: boolean;
   isMissing?: boolean;
@@ -33,9 +36,9 @@ export type SecretTree = {
   readonly mount: TreeEntry;
   /** Folders and secrets by their paths. */
   readonly entries: Map<string, TreeEntry>;
-  /** The trees of all prefixes of the cluster, with this one. */
+  /** The trees of all prefixes of the cluster, including this one. */
   readonly all: readonly SecretTree[];
-  /** For all of them together. */
+  /** The limit for all trees together. */
   readonly maxEntries: number;
 };
 
@@ -52,13 +55,16 @@ export function createSecretTrees(prefixes: readonly SecretPrefix[], maxEntries:
   return all;
 }
 
-/** Includes those that are added meanwhile. Nothing below a mount is read unless that is known to be KV version 2. */
+/**
+ * Includes entries that are added during the iteration. Nothing below a mount is read unless the mount is known to be
+ * KV version 2.
+ */
 export function* readableEntries({ mount, entries }: SecretTree): Generator<TreeEntry> {
   yield mount;
   if (mount.failure === undefined) yield* entries.values();
 }
 
-/** Only a read makes a secret overdue, and only a read ends that. */
+/** Only a read makes a secret overdue, and only another read makes it current again. */
 export function stateOf(entry: TreeEntry, at: Timestamp): "overdue" | "unknown" | "current" {
   if (entry.isOverdue === true) return "overdue";
   return entry.failure !== undefined || at >= entry.clearUntil ? "unknown" : "current";
@@ -80,7 +86,7 @@ export async function readEntry(tree: SecretTree, entry: TreeEntry, context: Rea
   entry.triedAt = context.at;
 }
 
-/** The server's own error would name the secret, and advise a rule for that one alone. */
+/** The server's own error would name the secret, and advise a policy rule for that secret alone. */
 function explainFailure({ name }: SecretPrefix, failure: Failure): Failure {
   if (failure.reason !== "denied") return failure;
   const message = `the token may not read all metadata of ${name}; write \`sealwatch policy\` to the cluster again, and check the token with \`sealwatch doctor\``;
@@ -151,7 +157,7 @@ export function kindOf(path: string): TreeEntry["kind"] {
   return path === "" || path.endsWith("/") ? "folder" : "secret";
 }
 
-/** The roots stay, because no list would bring them back. */
+/** The root entries stay even if they are missing, because no listing would add them again. */
 function setMissing({ prefix, entries }: SecretTree, entry: TreeEntry, isMissing: boolean): void {
   entry.isMissing = isMissing;
   if (isMissing && !rootPaths(prefix).includes(entry.path)) entries.delete(entry.path);

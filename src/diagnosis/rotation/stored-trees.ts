@@ -5,7 +5,7 @@ import { findSecret } from "../../lib/secret.ts";
 import type { Records } from "../observation/reads.ts";
 import { kindOf, type SecretTree, type TreeEntry } from "./secret-tree.ts";
 
-/* The first walk takes hours or days, so a restart or a reload goes on from what the server has stored of it. */
+/* The first walk takes hours or days, so after a restart or a reload it continues from the stored progress. */
 
 /** `clearSince` is `clearUntil` without the maximum age, which the configuration may change. */
 const StoredEntry = z.object({
@@ -26,7 +26,7 @@ type StoredTree = z.infer<typeof StoredTrees>["trees"][number];
 
 type SyncContext = { readonly records: Records; readonly clusterId: string; readonly at: Timestamp };
 
-/** A large record is written less often: that of 2000 secrets every seven minutes. */
+/** A larger record is written less often. For 2000 secrets, that is every seven minutes. */
 const SAVE_PAUSE_MS = { min: 60_000, perEntry: 200 };
 
 /** Returns the function that loads the trees once, and after that stores their changes. It never throws. */
@@ -89,7 +89,7 @@ function toStored(tree: SecretTree): readonly StoredTree[] {
   return [{ scope: scopeOf(tree), mountTriedAt: mount.triedAt, entries: [...stored] }];
 }
 
-/** What this process has already read stays. */
+/** Entries that this process has already read are kept. */
 function restoreTree({ prefix, mount, entries }: SecretTree, stored: StoredTree): void {
   if (mount.triedAt === 0) Object.assign(mount, { clearUntil: Infinity, triedAt: stored.mountTriedAt });
   if (mount.failure !== undefined) return;
