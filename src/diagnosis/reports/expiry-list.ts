@@ -7,7 +7,7 @@ export type ExpiryList = {
   readonly expiries: readonly Expiry[];
   /** What the list lacks, and why. */
   readonly gaps: readonly string[];
-  /** No read has failed. A missing right is only a gap. */
+  /** No read has failed. A missing permission is only a gap. */
   readonly isComplete: boolean;
 };
 

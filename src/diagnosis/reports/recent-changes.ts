@@ -7,13 +7,13 @@ import { shortList } from "../../lib/short-list.ts";
 import type { AuditEvidence } from "../audit/audit-evidence.ts";
 import { describeChange } from "../audit/describe-change.ts";
 
-/** An administrative write, a security event, or both. Its names and paths are log text (P18). */
+/** An administrative write, a security event, or both. Its names and paths are only for readers who may see logs. */
 export type ListedChange = Pick<AuditEvent, "at" | "caller" | "address" | "operation" | "path"> & {
   readonly fields: readonly string[];
   readonly events: readonly AuditEventKind[];
   /** One line without the time; text of the log is in backticks. */
   readonly says: string;
-  /** The newest of a kind of event. A shortened list keeps it, because that alert sends people here. */
+  /** This is the newest event of its kind. A shortened list keeps it, because the event's alert sends people here. */
   readonly isPinned: boolean;
 };
 
@@ -22,7 +22,7 @@ export type RecentChanges = {
   readonly changes: readonly ListedChange[];
   /** Undefined if no record was read. */
   readonly since: Timestamp | undefined;
-  /** No record since then is known to be unread. */
+  /** No record after `since` is known to have been skipped. */
   readonly isComplete: boolean;
   /** What time the list covers and what it may lack, or how to connect a log. */
   readonly coverage: string;

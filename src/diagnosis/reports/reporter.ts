@@ -11,8 +11,9 @@ import { buildExpiryList, type ExpiryList } from "./expiry-list.ts";
 import { buildClusterStatus, type ClusterStatus } from "./status-report.ts";
 
 /**
- * What each command prints about one cluster. All of it may be log text (P18). The API sends it to terminals of other
- * versions, so it is plain JSON, and keys may be added, but never renamed or removed.
+ * What each command prints about one cluster. Any of it may be log text, which is only for readers who may see logs.
+ * The API sends it to terminals of other versions. So it is plain JSON, and keys may be added, but never renamed or
+ * removed.
  */
 export type Reports = {
   readonly status: ClusterStatus;
@@ -30,7 +31,7 @@ export type Reporter = {
 
 type ReporterOptions = {
   readonly poll: (cluster: VaultCluster) => Promise<Evaluation>;
-  /** Reads every PKI mount and token, whatever is remembered of them. */
+  /** Reads every PKI mount and token again, ignoring what is remembered of them. */
   readonly readAnew: ReporterOptions["poll"];
   readonly secretPrefixes: (cluster: string) => readonly SecretPrefix[];
   /** Makes the next action name a runbook that can be started here. */
@@ -38,7 +39,7 @@ type ReporterOptions = {
   readonly clock: Clock;
 };
 
-/** A terminal with a configuration runs it itself, and the server runs it for a terminal with `--server` (P13). */
+/** A terminal with a configuration runs the reporter itself. The server runs it for a terminal with `--server`. */
 export function createReporter({ poll, readAnew, secretPrefixes, fitNextAction, clock }: ReporterOptions): Reporter {
   return {
     status: async (cluster) => {

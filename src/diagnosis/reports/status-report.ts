@@ -37,7 +37,7 @@ export type StatusReport = {
   readonly unknown: readonly { readonly problem: string; readonly why: string }[];
   /** Problems that were not checked, because their collector is off. */
   readonly unchecked: StatusReport["unknown"];
-  /** The firing alerts that no problem stands for; null if none is known and no source of alerts could be read. */
+  /** The firing alerts that match no problem; null if none is known and no source of alerts could be read. */
   readonly firing: readonly AlertReport[] | null;
   /** The id of the run that is upgrading the cluster. */
   readonly upgrade: string | null;
@@ -56,7 +56,7 @@ type ProblemReport = {
   readonly severity: FoundProblem["severity"];
   /** Null: the whole cluster. */
   readonly node: string | null;
-  /** Only in a mount's problem. */
+  /** Set only for a problem of a mount. */
   readonly mount?: string;
   readonly says: string;
   readonly detail: string | null;
