@@ -4,7 +4,7 @@ import { hangsAtHealth } from "../observation/unresponsive-leader.ts";
 import { findStorageErrors } from "../observation/storage-errors.ts";
 import { measuredDelay } from "./slow-requests.ts";
 
-/** While one device blocks, the others write little too. */
+/** The limit is low, because the other devices write little too while one device blocks. */
 const FEW_REQUESTS = 2;
 
 /** If another device works, each request is served after 20 s. On OpenBao, and after a SIGHUP, all requests hang. */

@@ -1,7 +1,7 @@
 import { idleDevices, whyUncounted } from "../facts/audit.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** A node that cannot open a device when it takes over skips it silently, as long as there is another one. */
+/** A node that cannot open a device when it takes over skips it silently, as long as there is another device. */
 export const auditDeviceLeftOut = defineProblem({
   name: "audit-device-left-out",
   severity: "warning",

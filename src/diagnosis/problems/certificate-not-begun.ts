@@ -1,7 +1,7 @@
 import { formatNotBefore, findCertificatesWithFlaw } from "../observation/certificates.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Either the clock of sealwatch is behind, or that of the CA was ahead; sealwatch cannot tell which. */
+/** Either sealwatch's clock is behind, or the CA's clock was ahead. sealwatch cannot tell which. */
 export const certificateNotBegun = defineProblem({
   name: "certificate-not-begun",
   severity: "warning",

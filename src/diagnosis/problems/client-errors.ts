@@ -6,7 +6,10 @@ import { confirmedLoss } from "../outcomes/flow.ts";
 import { formatRate, describeFailureShare, explainTooEarly } from "../outcomes/describe.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Such as a deleted secret, a KV store that was upgraded under its clients, or a transit key whose version was retired. */
+/**
+ * Typical causes are a deleted secret, a KV store that was upgraded while clients use the old paths, or a transit key
+ * whose version was retired.
+ */
 export const clientErrors = defineProblem({
   name: "client-errors",
   severity: "warning",
@@ -17,7 +20,7 @@ export const clientErrors = defineProblem({
   runbook: "clients-failing",
   alert: "VaultClientErrors",
   settlesMs: 60_000,
-  // Only a product that has `answers` counts status codes.
+  // `answers` is needed because only a product that reports that fact counts status codes.
   needs: ["outcomes", "answers"],
   metrics: REQUEST_METRICS,
   doubt: ({ last: { outcomes } }) => outcomes && explainTooEarly(outcomes.value, [outcomes.value.invalid]),

@@ -15,7 +15,9 @@ const BY_QUOTA = {
   isUnaudited: true,
 } as const;
 
-/** No metric says whose requests they are, but those that reach their mount fall meanwhile. */
+/**
+ * No metric says whose requests are refused. But the number of requests that reach their mount falls at the same time.
+ */
 export const clientsRefused = defineProblem({
   name: "clients-refused",
   severity: "warning",
@@ -52,7 +54,7 @@ export const clientsRefused = defineProblem({
   },
 });
 
-/** A request whose route a telemetry filter hides looks refused. */
+/** If a telemetry filter hides the route metrics, served requests look refused. */
 function lacksRoutes({ missingMetrics }: ClusterState["last"]): boolean {
   return missingMetrics?.value.missing.some((name) => name.startsWith("route.")) === true;
 }
@@ -63,7 +65,10 @@ function waitsForAudit(state: ClusterState): boolean {
   return latency?.cause?.cause === "audit" && isSlow(latency.waits.audit);
 }
 
-/** The largest first. A mount that fails by its own count is a problem of its own, and sealwatch itself uses `sys/`. */
+/**
+ * The mounts that have lost requests, the largest loss first. A mount whose own counters show failures is reported as
+ * another problem. `sys/` is left out, because sealwatch itself uses it.
+ */
 function lossesOf(outcomes: Outcomes): readonly { mount: string; since: number; failed: number; fall: string }[] {
   return Object.entries(outcomes.flows)
     .flatMap(([key, flow]) => {

@@ -11,8 +11,8 @@ const WITHOUT_ADDRESS = {
 };
 
 /**
- * HashiCorp's standbys report it with status 474. OpenBao's do not: one that gets no data is `stalled-standby`. If raft
- * has a wrong address for the node, `misplaced-member` says so and has the fix.
+ * HashiCorp's standbys report this with status 474. OpenBao's do not, and an OpenBao standby that gets no data is
+ * reported as `stalled-standby`. If raft has a wrong address for the node, `misplaced-member` says so and has the fix.
  */
 export const cutOffStandby = defineProblem({
   name: "cut-off-standby",

@@ -4,7 +4,9 @@ import { defineProblem } from "../evaluation/problem.ts";
 
 const KEEP = { remove: "that gives up the lost writes, which only the cluster's owner may decide" };
 
-/** Nodes that a recovery left out were started with their data, and outvoted the survivor. All look healthy. */
+/**
+ * Nodes that a recovery left out were started with their old data, and outvoted the survivor. All nodes look healthy.
+ */
 export const dataRolledBack = defineProblem({
   name: "data-rolled-back",
   severity: "critical",

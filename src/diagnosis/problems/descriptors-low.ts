@@ -2,7 +2,7 @@ import { defineProblem } from "../evaluation/problem.ts";
 
 const MAX_USED = 0.8;
 
-/** At the limit it is `unreachable-leader`. */
+/** Once the limit is reached, the problem becomes `unreachable-leader`. */
 export const descriptorsLow = defineProblem({
   name: "descriptors-low",
   severity: "warning",

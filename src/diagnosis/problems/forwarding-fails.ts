@@ -2,7 +2,10 @@ import { isOurStandby } from "../facts/forwarding.ts";
 import { leaderOf } from "../observation/leader-status.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Raft goes on, because the leader opens its connections itself. One standby alone may be at fault itself. */
+/**
+ * Raft keeps working, because the leader opens raft's connections itself. At least two standbys must fail, because a
+ * single standby may itself be at fault.
+ */
 export const forwardingFails = defineProblem({
   name: "forwarding-fails",
   severity: "warning",

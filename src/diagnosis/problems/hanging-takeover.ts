@@ -1,13 +1,13 @@
 import { defineProblem } from "../evaluation/problem.ts";
 import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 
-/** From outside, a leader that hangs looks the same. Only an earlier poll tells them apart. */
+/** From outside, a leader that hangs looks like a takeover that hangs. Only an earlier poll distinguishes them. */
 const DOUBT =
   "sealwatch has not seen the previous leader: if its log has `post-unseal setup complete` after the last `acquired lock`, it was active and hangs now";
 
 /**
- * A node that takes over does not respond at all until it leads: about a second, or forever if it cannot open an audit
- * device.
+ * A node that takes over does not respond at all until it leads. That takes about a second, or for ever if the node
+ * cannot open an audit device.
  */
 export const hangingTakeover = defineProblem({
   name: "hanging-takeover",

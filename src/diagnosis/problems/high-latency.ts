@@ -12,7 +12,7 @@ const WAIT_NAMES: Readonly<Record<Wait, string>> = {
   audit: "auditing a request",
 };
 
-/** Its alerts wait ten minutes before they notify anybody. */
+/** The alerts for this problem wait ten minutes before they notify anybody. */
 export const highLatency = defineProblem({
   name: "high-latency",
   severity: "warning",
@@ -41,12 +41,12 @@ export const highLatency = defineProblem({
   },
 });
 
-/** Without a token, that is all that a terminal can see. */
+/** A terminal has no token while its login is slow, so the slow login is all that it can see. */
 function hasSlowLogin({ facts: { auditing } }: ClusterState): boolean {
   return "value" in auditing && auditing.value.slowLogin !== undefined && auditing.value.answer === "answered";
 }
 
-/** The problem `mount-slow` has more to say about it. */
+/** A slow mount is left to the problem `mount-slow`, which says more about it. */
 function isMountSlow({ last: { outcomes } }: ClusterState, route: string): boolean {
   return outcomes?.value.times[mountOf(route)]?.slow !== undefined;
 }

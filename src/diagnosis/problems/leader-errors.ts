@@ -2,13 +2,16 @@ import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import { sharedErrors } from "../logs/shared-errors.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Its sentences reach alerts and metrics, so they have no text of the log. Without a log source it is never found. */
+/**
+ * The sentences reach alerts and metrics, so they contain no log text. Without a log source, this problem is never
+ * found.
+ */
 export const leaderErrors = defineProblem({
   name: "leader-errors",
   severity: "warning",
   says: "{node}, the leader of {cluster}, keeps logging a new error.",
   helps: "<log>Fix the error in its log. </log>Clients may get the error too. Do not restart a node for this.",
-  // It is found only after the error has gone on for a while.
+  // The problem is found only after the error has gone on for a while.
   settlesMs: 0,
   find: ({ logs, leaderStatus, at }) => {
     if (!hasConfirmedLeader(leaderStatus)) return [];

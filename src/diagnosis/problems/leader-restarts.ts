@@ -1,6 +1,6 @@
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Restarting every node in turn, each while it leads, shows two at most. */
+/** A rolling restart shows at most two restarts, even if each node is restarted while it leads. */
 const MIN_RESTARTS = 3;
 
 const OVER_MS = 600_000;

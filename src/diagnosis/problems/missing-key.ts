@@ -4,8 +4,8 @@ import { defineProblem } from "../evaluation/problem.ts";
 const NO_KEY = /no decryption key available for term (\d+)/u;
 
 /**
- * A rotation of the keyring that is cut off can store its key without handing it to the standbys. Nothing shows until
- * the next leader loads the keyring and writes with that key. Autopilot then calls every other node unhealthy.
+ * An interrupted rotation of the keyring can store its key without passing it to the standbys. Nothing shows until the
+ * next leader loads the keyring and writes with that key. Autopilot then calls every other node unhealthy.
  */
 export const missingKey = defineProblem({
   name: "missing-key",

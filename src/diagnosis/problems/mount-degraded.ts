@@ -4,7 +4,7 @@ import { confirmed } from "../outcomes/baseline.ts";
 import { limitFindings, describeFailureShare } from "../outcomes/describe.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** One role of several fails, or clients that rarely send requests keep retrying. */
+/** Typically one of several roles fails, or clients that rarely send requests keep retrying. */
 export const mountDegraded = defineProblem({
   name: "mount-degraded",
   severity: "warning",

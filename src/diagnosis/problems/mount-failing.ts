@@ -22,7 +22,7 @@ export const mountFailing = defineProblem({
     "Read the error that a client of {mount} gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this.",
   runbook: "clients-failing",
   alert: "VaultMountFailing",
-  // It is found only after 45 s of failures.
+  // The problem is found only after 45 s of failures.
   settlesMs: 30_000,
   metrics: [...REQUEST_METRICS, "token", "token.creation", "secret.lease.creation"],
   needs: ["outcomes"],

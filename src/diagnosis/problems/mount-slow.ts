@@ -9,10 +9,12 @@ import { defineProblem, type Finding, type ClusterState } from "../evaluation/pr
 
 const MIN_MS = 40_000;
 
-/** A leader gives up only when its requests have ended, and lets new ones wait until then. */
+/** A leader steps down only when its requests have ended, and makes new requests wait until then. */
 const WHILE_HANGING = { "step-down": "every request would hang until those to {mount} have ended" };
 
-/** A login writes about five times. A request that takes far longer waits for its own backend too. */
+/**
+ * A login writes to storage about five times. A request that takes far longer than that also waits for its own backend.
+ */
 const WAITS_PER_REQUEST = 10;
 
 const NO_NAMESPACE = "the server does not report their namespace";
@@ -40,10 +42,10 @@ export const mountSlow = defineProblem({
   },
 });
 
-/** `sys/in-flight-req` omits a namespace that came as a header, so a path may be that of several mounts. */
+/** `sys/in-flight-req` omits a namespace that was sent as a header, so a path may belong to any of several mounts. */
 function hanging(outcomes: Outcomes, { last, nodes }: ClusterState): readonly Finding[] {
   const namespaces = (last.namespaces?.value.all ?? []).map(({ path }) => path).filter((path) => path !== "");
-  // Vault Enterprise's are never listed, and OpenBao's only with the permission.
+  // Vault Enterprise's namespaces are never listed, and OpenBao's only if the token has the permission.
   const mayHaveUnlisted =
     last.namespaces === undefined || nodes.some(({ status }) => status?.version.includes("+ent") === true);
   const used = Object.keys(outcomes.times);

@@ -18,7 +18,7 @@ export const mountUnavailable = defineProblem({
     "If its plugin is missing, install and register it on every node, then run `vault plugin reload -mounts={mount}`. Do not disable the mount: that deletes its data.",
   runbook: "clients-failing",
   alert: "VaultMountUnavailable",
-  // Vault starts a plugin again that has crashed, and the next request is due after 30 s.
+  // Vault restarts a plugin that has crashed, and sealwatch probes the mount again after 30 s.
   settlesMs: 60_000,
   needs: ["dependencies"],
   find: ({ dependencies }) =>

@@ -1,7 +1,7 @@
 import { defineProblem } from "../evaluation/problem.ts";
 import { findStorageErrors } from "../observation/storage-errors.ts";
 
-/** Also the first seconds of an outage, while the leader responds from its cache. */
+/** This problem also appears in the first seconds of a storage outage, while the leader responds from its cache. */
 export const nodeWithoutStorage = defineProblem({
   name: "node-without-storage",
   severity: "warning",

@@ -4,7 +4,10 @@ import type { NodeView } from "../observation/observation.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 import { topologyOf } from "../observation/topology.ts";
 
-/** It was left out of a `peers.json`, or removed while it was down, and does not know it. Or it has yet to join. */
+/**
+ * The node was left out of a `peers.json`, or was removed while it was down, and does not know that. Or it has not
+ * joined yet.
+ */
 export const nonMember = defineProblem({
   name: NON_MEMBER,
   severity: "warning",
@@ -35,7 +38,7 @@ export const nonMember = defineProblem({
   },
 });
 
-/** `foreign-node`, `empty-node`, `removed-node` and `stale-node` say more. */
+/** These nodes are reported as `foreign-node`, `empty-node`, `removed-node` or `stale-node`, which say more. */
 function hasOwnProblem({ membership, status }: NodeView): boolean {
   if (membership === "stranger" || membership === "disputed") return true;
   if (status?.state === "standby") return status.health?.hasVaultOnlyKeys === false;

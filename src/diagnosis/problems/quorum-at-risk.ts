@@ -1,7 +1,10 @@
 import { defineProblem } from "../evaluation/problem.ts";
 import { topologyOf } from "../observation/topology.ts";
 
-/** Clusters with one or two voters never have one to spare. They are covered by `too-few-voters`, or meant to be so. */
+/**
+ * A cluster with one or two voters never has failure tolerance. It is either reported as `too-few-voters`, or is meant
+ * to be that small.
+ */
 export const quorumAtRisk = defineProblem({
   name: "quorum-at-risk",
   severity: "critical",

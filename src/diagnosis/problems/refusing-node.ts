@@ -2,8 +2,8 @@ import { defineProblem } from "../evaluation/problem.ts";
 import { withWorkingStorage } from "../observation/storage-errors.ts";
 
 /**
- * Problems with certificates name the usual causes, and hide this one. `request-limit` must not: it concerns the whole
- * cluster, so its alert would also inhibit that of a node which has really stopped.
+ * The certificate problems name the usual causes, and hide this problem. `request-limit` must not hide it: that problem
+ * concerns the whole cluster, so its alert would also inhibit the alert of a node that has really stopped.
  */
 export const refusingNode = defineProblem({
   name: "refusing-node",

@@ -1,7 +1,7 @@
 import { memberOf } from "../observation/membership.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** It was removed by hand, or by autopilot's `cleanup_dead_servers`. */
+/** The node was removed by hand, or by autopilot's `cleanup_dead_servers`. */
 export const removedNode = defineProblem({
   name: "removed-node",
   severity: "warning",

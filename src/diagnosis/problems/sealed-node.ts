@@ -31,7 +31,7 @@ export const sealedNode = defineProblem({
 
 function describeSeal({ seal }: NodeStatus): string {
   if (seal === undefined) return "it does not report its seal";
-  // The node reports the seal that it migrates to, and that seal does not open it yet.
+  // The node reports the seal that it migrates to, although that seal cannot unseal it yet.
   if (seal.migration)
     return `it waits for a seal migration to ${seal.type}, and takes the old seal's shares only with -migrate`;
   return seal.type === "shamir"

@@ -5,7 +5,7 @@ import { defineProblem, type Finding } from "../evaluation/problem.ts";
 const NO_START = "<auto-unseal>Do not start or restart a node with auto-unseal. </auto-unseal>";
 const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal.";
 
-/** Known from the recorded call, whichever runbook made it. */
+/** This is known from the recorded sealing call, whichever runbook made it. */
 export const sealedOnPurpose = defineProblem({
   name: SEALED_ON_PURPOSE,
   severity: "critical",

@@ -29,10 +29,10 @@ export const slowRequests = defineProblem({
   },
 });
 
-/** What else delays a read with a token, so that its timeout does not show a blocked audit device. */
+/** Another cause that delays reads with a token. If there is one, a timeout does not prove a blocked audit device. */
 export function measuredDelay(state: ClusterState): Finding | undefined {
   if (hasSlowReads(state)) return BY_STORAGE;
   const { auditing } = state.facts;
-  // A read that has waited as long as for a device that blocks is not merely slow.
+  // A read that has waited as long as a blocked device would take is not merely slow.
   return "value" in auditing && auditing.value.answer === "waits" ? namedCause(state)?.advice : undefined;
 }

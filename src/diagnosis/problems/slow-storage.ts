@@ -3,7 +3,7 @@ import { defineProblem } from "../evaluation/problem.ts";
 import { slowStorageMs, waitingForSlowStorage } from "../observation/storage-errors.ts";
 import { topologyOf } from "../observation/topology.ts";
 
-/** Only without raft, which has timers of its own. */
+/** This applies only to storage other than raft, because raft has its own timers. */
 export const slowStorage = defineProblem({
   name: "slow-storage",
   severity: "warning",

@@ -18,7 +18,7 @@ export const staleNode = defineProblem({
   explains: ["stalled-standby"],
   alert: "VaultNodeServesOldSecrets",
   settlesMs: 30_000,
-  // The node itself does not know, so without the leader's list it cannot be distinguished from a standby.
+  // The node does not know that it was removed, so only the leader's list distinguishes it from a standby.
   needs: ["members"],
   find: (state) =>
     state.nodes.flatMap(({ name, status }) =>

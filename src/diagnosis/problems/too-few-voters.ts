@@ -1,6 +1,6 @@
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** With fewer voters, none can be lost. */
+/** With fewer voters, the cluster cannot tolerate a failure. */
 const MIN_VOTERS = 3;
 
 /** A member was removed and not replaced. A cluster that is meant to have one or two nodes is not reported. */

@@ -1,6 +1,6 @@
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** An old leader steps down within seconds. Two leaders that last each have their own raft cluster. */
+/** An old leader steps down within seconds. If two leaders last longer, each has its own raft cluster. */
 export const twoLeaders = defineProblem({
   name: "two-leaders",
   severity: "critical",

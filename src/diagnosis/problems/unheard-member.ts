@@ -1,7 +1,7 @@
 import { evaluateMember } from "../facts/members.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
-/** Behind one address, a member that sealwatch cannot query says nothing about whether its machine is gone. */
+/** With only one address, sealwatch cannot query the member, and so cannot tell whether its machine is gone. */
 export const unheardMember = defineProblem({
   name: "unheard-member",
   severity: "warning",

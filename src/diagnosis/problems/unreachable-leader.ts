@@ -1,7 +1,7 @@
 import { defineProblem } from "../evaluation/problem.ts";
 import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 
-/** From outside it looks like `hanging-leader`, whose fix would cost a node that works. */
+/** From outside this looks like `hanging-leader`, whose fix would kill a node that works. */
 export const unreachableLeader = defineProblem({
   name: "unreachable-leader",
   severity: "critical",
