@@ -12,17 +12,17 @@ export type AclRequest = {
   readonly namespace: string;
   /** Within the namespace. */
   readonly path: string;
-  /** It needs the capability of the same name. The first write to a path is a `create`. */
+  /** The request needs the capability of the same name. The first write to a path is a `create`. */
   readonly operation: string;
-  /** The names of its parameters; undefined if they are not known. */
+  /** The names of the request's parameters; undefined if they are not known. */
   readonly parameters: readonly string[] | undefined;
   readonly hasEntity: boolean;
 };
 
 export type AclDecision = {
   /**
-   * `no-rule`, `deny` and `lacks` are cured by `grant`, if there is one. `limited`: a parameter is refused.
-   * `template`: a rule would match for another identity. `unknown`: it depends on something that cannot be read.
+   * `grant`, if it is set, fixes `no-rule`, `deny` and `lacks`. `limited`: a parameter is refused. `template`: a rule
+   * would match for another identity. `unknown`: the result depends on something that cannot be read.
    */
   readonly verdict: "allowed" | "no-rule" | "template" | "deny" | "lacks" | "limited" | "unknown";
   /** Whole sentences. Text of a policy is in backticks. */
@@ -98,7 +98,10 @@ function evaluateDeciding(
   };
 }
 
-/** A stanza for the very path replaces every other pattern there. So it repeats their capabilities, and must not lose a limit. */
+/**
+ * A stanza for the exact path overrides every other pattern there. So the new stanza repeats their capabilities, and
+ * none is offered if that would drop a limit.
+ */
 function grantBeside(
   deciding: readonly Rule[],
   lacking: readonly string[],
@@ -131,7 +134,10 @@ function evaluateLimits(deciding: readonly [Rule, ...Rule[]], { operation, param
       };
 }
 
-/** `path` is relative to the policy's namespace. Undefined if it would be a wildcard or a template, or is not certain. */
+/**
+ * `path` is relative to the policy's namespace. Returns undefined unless the path is certainly literal, without a
+ * wildcard or a template.
+ */
 export function renderStanza(path: string, capabilities: readonly string[]): string | undefined {
   const isLiteral = /^[\w@:=,~+/. -]+$/u.test(path) && !hasWildcard(path) && !path.startsWith("/");
   return isLiteral ? renderPolicyRule({ path, capabilities }) : undefined;

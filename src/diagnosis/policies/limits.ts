@@ -3,7 +3,7 @@ import { shortList } from "../../lib/short-list.ts";
 import { quote } from "./quote-policy.ts";
 import type { Rule } from "./rules.ts";
 
-/** Vault calls them root-protected. A test compares them with the servers' own lists. */
+/** Vault calls these paths root-protected. A test compares them with the servers' own lists. */
 const SUDO_PATHS = [
   /^auth\/token\/(?:accessors\/?|revoke-orphan)$/u,
   /^pki[^/]*\/root(?:\/sign-self-issued)?$/u,
@@ -17,7 +17,7 @@ export function needsSudo(path: string): boolean {
   return SUDO_PATHS.some((pattern) => pattern.test(path));
 }
 
-/** How the deciding rules' parameters refuse a request that has these; undefined if their names do not. */
+/** Describes how the deciding rules refuse a request with these parameter names; undefined if the names are allowed. */
 export function findParameterViolation(deciding: readonly Rule[], names: readonly string[]): string | undefined {
   const sent = names.map((name) => name.toLowerCase());
   const lacking = deciding
@@ -33,7 +33,10 @@ export function findParameterViolation(deciding: readonly Rule[], names: readonl
   return others.length === 0 ? undefined : `does not list ${listOf(others)} in \`allowed_parameters\``;
 }
 
-/** The limits that the audit log cannot check, because it hashes values. Without `names`, that is all of them. */
+/**
+ * The limits that cannot be checked against the audit log, because the log hashes values. Without `names`, no limit can
+ * be checked.
+ */
 export function findUncheckedLimits(
   deciding: readonly Rule[],
   names: readonly string[] | undefined,

@@ -5,13 +5,16 @@ import type { Product } from "../../vault/cluster.ts";
 type Patterned = { readonly pattern: string };
 
 export type RulePath = {
-  /** With its namespace. That of a list ends in a slash. */
+  /** The path with its namespace. The path of a list request ends in a slash. */
   readonly path: string;
   readonly isList: boolean;
   readonly product: Product;
 };
 
-/** The rules that share the pattern with the highest priority; no other counts. Empty if no pattern matches. */
+/**
+ * The rules that share the matching pattern with the highest priority. No other rule counts. Empty if no pattern
+ * matches.
+ */
 export function findDecidingRules<R extends Patterned>(
   rules: readonly R[],
   { path, isList, product }: RulePath,
@@ -30,7 +33,7 @@ export function findDecidingRules<R extends Patterned>(
   return rules.filter(({ pattern }) => pattern === deciding);
 }
 
-/** `+` stands for one whole segment, and `*` for any rest. Elsewhere both are ordinary characters. */
+/** `+` matches one whole segment, and a final `*` matches any rest. Elsewhere both are ordinary characters. */
 export function matches(pattern: string, path: string): boolean {
   const isPrefix = pattern.endsWith("*");
   const [wanted, given] = [(isPrefix ? pattern.slice(0, -1) : pattern).split("/"), path.split("/")];
@@ -43,7 +46,7 @@ export function matches(pattern: string, path: string): boolean {
   });
 }
 
-/** As the server sees it, which also takes `a/+b` for one. */
+/** Decides as the server does, which also treats `a/+b` as a wildcard pattern. */
 export function hasWildcard(pattern: string): boolean {
   return pattern.endsWith("*") || hasSegmentWildcard(pattern);
 }
@@ -52,14 +55,17 @@ function hasSegmentWildcard(pattern: string): boolean {
   return pattern === "+" || pattern.startsWith("+/") || pattern.includes("/+");
 }
 
-/** The lowest first. */
+/** Sorts the lowest priority first. */
 function byPriority(left: string, right: string): number {
   const [ofLeft, ofRight] = [priorityOf(left), priorityOf(right)];
   const differences = ofLeft.map((value, index) => value - (ofRight[index] ?? 0));
   return differences.find((difference) => difference !== 0) ?? (left < right ? -1 : 1);
 }
 
-/** A later first wildcard, then no `*`, then fewer `+`, then the longer pattern. */
+/**
+ * A pattern has a higher priority if its first wildcard comes later, then if it has no `*`, then if it has fewer `+`,
+ * and then if it is longer.
+ */
 function priorityOf(pattern: string): readonly number[] {
   const firstWildcard = hasSegmentWildcard(pattern) ? pattern.indexOf("+") : pattern.length - 1;
   const pluses = pattern.split("/").filter((segment) => segment === "+").length;

@@ -1,7 +1,10 @@
 import { isTypo } from "../../lib/nearest.ts";
 import { matches } from "./match-rules.ts";
 
-/** The one segment that keeps a pattern from matching a path: it lacks `wanted`, has `written` too, or has it instead. */
+/**
+ * The one segment that keeps a pattern from matching a path. The pattern lacks `wanted`, has an extra `written`, or has
+ * `written` instead of `wanted`.
+ */
 export type SegmentDifference = {
   readonly written?: string | undefined;
   readonly wanted?: string | undefined;
@@ -11,7 +14,7 @@ export type SegmentDifference = {
 
 const MAX_SEGMENTS = 20;
 
-/** Undefined if they differ in more than one segment, or agree in none. */
+/** Undefined if the pattern and the path differ in more than one segment, or agree in none. */
 export function findSegmentDifference(pattern: string, path: string): SegmentDifference | undefined {
   const [own, given] = [pattern.split("/"), path.split("/")];
   if (own.length > MAX_SEGMENTS || own.length > given.length + 1) return undefined;
@@ -19,7 +22,7 @@ export function findSegmentDifference(pattern: string, path: string): SegmentDif
     const [written, wanted] = [own[index], given[index]];
     return [
       ...(wanted === undefined ? [] : [{ wanted, edited: own.toSpliced(index, 0, wanted) }]),
-      // Without a segment before its final `*`, a pattern matches too much to say anything.
+      // The segment before a final `*` is not dropped, because the pattern would then match too much to mean anything.
       ...(written === undefined || (wanted !== undefined && own[index + 1] === "*")
         ? []
         : [{ written, edited: own.toSpliced(index, 1) }]),

@@ -7,11 +7,11 @@ import { TEMPLATE } from "./templates.ts";
 export type NearestRule = {
   readonly rule: Rule;
   readonly says: string;
-  /** It would match for another identity. */
+  /** The rule would match for another identity. */
   readonly isOfIdentity?: boolean;
 };
 
-/** The rule that was probably meant for a path that no rule matches, and why it does not. */
+/** The rule that was probably meant for a path that no rule matches, and why that rule does not match. */
 export function findNearestRule(rules: readonly Rule[], path: string, hasEntity: boolean): NearestRule | undefined {
   const meant = rules.find(
     (rule) =>
@@ -38,7 +38,7 @@ export function findNearestRule(rules: readonly Rule[], path: string, hasEntity:
   return rule && { rule, says: `The nearest is ${quoteRule(rule)}.` };
 }
 
-/** Whether it matches for some values of its open templates. */
+/** Whether the pattern matches for some values of its unfilled templates. */
 export function mayMatch({ pattern }: Pick<Rule, "pattern">, path: string): boolean {
   const open = pattern.replaceAll(TEMPLATE, "\0").replaceAll(/[^/]*\0[^/*]*(\*$)?/gu, (_, glob) => (glob ? "*" : "+"));
   return matches(open, path) || matches(open, path.replace(/\/$/u, ""));

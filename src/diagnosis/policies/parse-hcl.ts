@@ -14,12 +14,12 @@ export function textsOf(value: Value): readonly string[] {
   return "items" in value ? value.items.flatMap(textsOf) : [];
 }
 
-/** Comments, and the signs that only separate: without them HCL and JSON read alike. */
+/** Matches comments and separators. Without them, HCL and JSON have the same structure. */
 const SKIPPED = String.raw`[\s,=:]+|(?:#|//)[^\n]*|/\*.*?\*/`;
 const HEREDOC = String.raw`<<-?(?<end>\w+)\r?\n(?:.*?\n)??[ \t]*\k<end>(?=\r?\n|$)`;
 const TOKEN = new RegExp(String.raw`${SKIPPED}|(?<token>${HEREDOC}|"(?:[^"\\\n]|\\.)*"|[\w.+-]+|[{}[\]])`, "gsuy");
 
-/** Undefined if the text is neither. */
+/** Undefined if the text is neither HCL nor JSON. */
 export function parseHcl(source: string): readonly Entry[] | undefined {
   const matches = [...source.matchAll(TOKEN)];
   if (matches.reduce((length, [text]) => length + text.length, 0) < source.length) return undefined;
@@ -61,7 +61,7 @@ function textOf(token: string | undefined): string {
   return token.startsWith('"') ? token.slice(1, -1).replaceAll(ESCAPE, unescaped) : token;
 }
 
-/** `\n` and its like stay as they are written: they make no wildcard. */
+/** Escapes such as `\n` stay as they are written, because they cannot produce a wildcard. */
 function unescaped(escape: string): string {
   if (escape.length === 2) return /\w/u.test(escape) ? escape : escape.slice(1);
   const isOctal = /^\\\d/u.test(escape);

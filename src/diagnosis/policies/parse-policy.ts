@@ -64,7 +64,7 @@ function parseExpiration(text = ""): Timestamp {
   return (/^\d+$/u.test(text) ? Number(text) * 1000 : Date.parse(text)) || Infinity;
 }
 
-/** Stanzas for the same path add up, and a `deny` among them leaves nothing. */
+/** Stanzas for the same path add up, but a `deny` among them overrides all other capabilities. */
 export function mergeCapabilities(alike: readonly Pick<Stanza, "capabilities">[]): readonly string[] {
   const all = new Set(alike.flatMap(({ capabilities }) => capabilities));
   return all.has("deny") ? ["deny"] : [...all];

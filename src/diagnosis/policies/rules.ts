@@ -11,7 +11,7 @@ export type Rule = Stanza &
     readonly policy: NamedPolicy;
     /** With the policy's namespace, and with the templates filled in as far as they are known. */
     readonly pattern: string;
-    /** It is certain to count for this token. */
+    /** The rule certainly applies to this token. */
     readonly applies: boolean;
   };
 

@@ -4,7 +4,7 @@ import type { Entity, Group } from "../../vault/endpoints/identity.ts";
 /** A token's entity with its groups. What could not be read is `unknown`. */
 export type Identity = { readonly entity: Entity; readonly groups: readonly Group[] | "unknown" } | "none" | "unknown";
 
-/** The server drops a stanza with a template that is `missing`. One that is `unknown` stays in `path`. */
+/** The server drops a stanza whose template is `missing`. A template that is `unknown` stays unfilled in `path`. */
 export type FilledPath = { readonly path: string; readonly missing?: string; readonly unknown?: string };
 
 export const TEMPLATE = /\{\{(.*?)\}\}/gu;
@@ -16,7 +16,8 @@ export function fillTemplates(written: string, identity: Identity): FilledPath {
   const unfilled: { missing?: string; unknown?: string } = {};
   const path = written.replaceAll(TEMPLATE, (template, inner: string) => {
     const value = valueOf(inner.trim(), identity);
-    // Whether a value may have these characters depends on the server's version and settings.
+    // Whether a value may contain `*`, `+` or `/` depends on the server's version and settings, so such a value is
+    // unknown.
     if (typeof value === "string" && !/[*+/]/u.test(value)) return value;
     unfilled[value === undefined ? "missing" : "unknown"] ??= inner.trim();
     return template;
