@@ -7,22 +7,24 @@ export type Step = {
   readonly failed: number;
   readonly from: Timestamp;
   readonly to: Timestamp;
-  /** The mean time of its requests. Those that time out were sent long before they are counted. */
+  /** The mean duration of the step's requests. Requests that time out were sent long before they are counted. */
   readonly tookMs?: number | undefined;
 };
 
-/** `busySeconds` leaves out the steps without a success, or in a streak those without a failure. */
+/**
+ * `busySeconds` leaves out the steps without a success. In a streak, it leaves out the steps without a failure instead.
+ */
 type Tally = { readonly ok: number; readonly failed: number; readonly seconds: number; readonly busySeconds: number };
 
 /** Consecutive steps in which too few attempts succeeded. Steps without an attempt do not interrupt it. */
 export type Streak = Tally & {
   readonly since: Timestamp;
   readonly failedAt: Timestamp;
-  /** Successes came as usual until it began. If they had stopped before, their clients had simply finished. */
+  /** Successes came as usual until the streak began. If they had stopped earlier, their clients had simply finished. */
   readonly followsSuccess: boolean;
   /** When the next success was due at the latest. */
   readonly dueAt: Timestamp;
-  /** It is no longer chance. From then on it is never learned as usual. */
+  /** The streak is too long to be chance. From then on it is never learned as usual. */
   readonly isConfirmed: boolean;
 };
 
@@ -36,7 +38,7 @@ type Recent = {
 };
 
 export type Baseline = {
-  /** Older steps weigh less. It stands still during a streak. */
+  /** The usual outcomes, in which older steps weigh less. They are not updated during a streak. */
   readonly usual: Tally;
   readonly succeededAt?: Timestamp | undefined;
   /** The longest recent time between two successes. */
@@ -46,11 +48,11 @@ export type Baseline = {
 };
 
 export type Rule = {
-  /** Anyone can add failures, and so lower the share of successes. Expected successes must be missing too. */
+  /** Requires that expected successes are missing too. Anyone can add failures, and so lower the share of successes. */
   readonly needsLoss?: boolean;
   /** The part of the usual share of successes that a step must lose to belong to a streak. */
   readonly drop: number;
-  /** `excess`: the failures beyond those that are usual for so long a time. */
+  /** `excess` is the number of failures beyond the usual number for the streak's duration. */
   readonly confirms: (streak: Streak & { readonly excess: number }, usual: Tally) => boolean;
 };
 
@@ -62,13 +64,16 @@ const RECENT_SECONDS = 45;
 /** Clients that have not paused for this long are no longer expected to. */
 const RECENT_PAUSE_MS = 300_000;
 
-/** Outlasts an election, and the failover of a database. */
+/** Longer than an election or the failover of a database. */
 const MIN_STREAK_SECONDS = 45;
 
-/** Failures that have not been confirmed by then are usual. */
+/** A streak that is not confirmed within this time is learned as usual. */
 const UNCONFIRMED_SECONDS = 900;
 
-/** Longer than the five minutes for which Kubernetes holds back a crashing pod. Then the clients have given up. */
+/**
+ * After this time without a failure, the clients have given up. It is longer than the five minutes for which Kubernetes
+ * holds back a crashing pod.
+ */
 const GIVEN_UP_MS = 600_000;
 
 /** What the leader counted before the first poll weighs no more than this, because it may be weeks old. */
@@ -79,8 +84,9 @@ const NOTHING: Tally = { ok: 0, failed: 0, seconds: 0, busySeconds: 0 };
 export const NO_BASELINE: Baseline = { usual: NOTHING, pauseSeconds: 0 };
 
 /**
- * The clients that used to succeed now fail: nearly nothing succeeds, `leastMissed` successes were seen before and
- * due meanwhile, and the attempts go on at `minRateShare` of the usual rate or more.
+ * The rule for clients that used to succeed and now fail. Nearly nothing may succeed. At least `leastMissed` successes
+ * must have been seen before, and as many must have been due since. The attempts must go on at `minRateShare` of the
+ * usual rate or more.
  */
 export function outage({ leastMissed, minRateShare }: Readonly<Record<"leastMissed" | "minRateShare", number>>): Rule {
   return {
@@ -107,7 +113,7 @@ export function baselineOf({ ok, failed, from, to }: Step): Baseline {
   return { usual, pauseSeconds: 0, succeededAt: ok > 0 ? to : undefined };
 }
 
-/** Goes on at `at`, after a time in which nothing was counted. That is no pause of the clients. */
+/** Continues at `at`, after a time in which nothing was counted. That time does not count as a pause of the clients. */
 export function resume(before: Baseline, { at, gapMs }: { readonly at: Timestamp; readonly gapMs: number }): Baseline {
   const { streak, succeededAt } = before;
   const resumed = { ...before, succeededAt: succeededAt && succeededAt + gapMs };
@@ -124,12 +130,12 @@ export function updateBaseline(before: Baseline, step: Step, rule: Rule): Baseli
   return longer.isConfirmed || longer.seconds < UNCONFIRMED_SECONDS ? next : endStreak(next);
 }
 
-/** The streak, if it is a problem. */
+/** The streak, if it is confirmed. */
 export function confirmed({ streak }: Baseline): Streak | undefined {
   return streak?.isConfirmed === true ? streak : undefined;
 }
 
-/** From 0 to 1. Without any attempt, none has failed. */
+/** From 0 to 1; 0 if there was no attempt. */
 export function failedShare({ ok, failed }: Pick<Tally, "ok" | "failed">): number {
   return failed === 0 ? 0 : failed / (ok + failed);
 }
@@ -146,14 +152,17 @@ function isBad(before: Baseline, step: Step, rule: Rule): boolean {
   return step.failed > 0 && 1 - failedShare(step) <= (1 - failedShare(usual)) * (1 - needed);
 }
 
-/** For a loss, failures that were there before count as usual, and a job that has ended is not missed. */
+/**
+ * The expected outcomes. For a rule that needs a loss, recent background failures count as usual, and the successes of
+ * a job that has ended are no longer expected.
+ */
 function expectedOf({ usual, recent }: Baseline, { needsLoss }: Rule): Tally {
   if (needsLoss !== true || recent === undefined) return usual;
   const { ok, failed, seconds } = usual;
   return { ...usual, ok: Math.min(ok, 2 * recent.rate * seconds), failed: Math.max(failed, recent.noise * seconds) };
 }
 
-/** How many successes are usual in so long a time. */
+/** How many successes are usual for the duration of this step. */
 function dueIn({ from, to }: Step, usual: Tally): number {
   return (perSecond(usual.ok, usual.seconds) * (to - from)) / 1000;
 }
@@ -187,7 +196,7 @@ function beginStreak(before: Baseline, { from, to, tookMs = 0 }: Step, { needsLo
 
 function endStreak({ streak, ...rest }: Baseline): Baseline {
   if (streak === undefined) return rest;
-  // The time of an outage is no usual pause.
+  // The duration of an outage must not be learned as a usual pause.
   if (streak.isConfirmed) return { ...rest, succeededAt: undefined };
   return { ...rest, usual: add(rest.usual, { ...streak, busySeconds: 0 }, weightAfter(streak.seconds)) };
 }
@@ -210,7 +219,7 @@ function learnRecent({ usual, recent }: Baseline, step: Step, pauseSeconds: numb
   const [rate, pause] = [perSecond(step.ok, pauseSeconds + seconds), { seconds: pauseSeconds, at: step.to }];
   const last = recent ?? { rate, noise: 0, pause };
   const weight = 1 - Math.exp(-(pauseSeconds + seconds) / RECENT_SECONDS);
-  // In an outage that spreads, failures take the place of successes.
+  // In an outage that spreads, failures replace successes. Those failures must not be learned as noise.
   const noise = step.ok >= 0.75 * dueIn(step, usual) ? perSecond(step.failed, seconds) : last.noise;
   const isKept = last.pause.seconds > pauseSeconds && step.to - last.pause.at < RECENT_PAUSE_MS;
   return {

@@ -1,6 +1,6 @@
 /*
- * Neither product counts a mount's failures. They follow from the requests that were routed to it, less the tokens or
- * leases that it gave out. Only PKI has a counter of its own.
+ * Neither product counts a mount's failures. They are derived from the requests routed to the mount, minus the tokens
+ * or leases that it issued. Only PKI has its own failure counter.
  */
 import type { NativeSample } from "../observation/reads.ts";
 
@@ -28,7 +28,7 @@ export type MountOutput = "logins" | "credentials" | "certificates";
 /** A mount's properties according to the metrics. `gives` is what it issues. PKI's metrics lack its path. */
 export type MountKind = { readonly gives: MountOutput; readonly type: string; readonly path?: string | undefined };
 
-/** `ms` is the time of all `requests`. `tries` are the reads and updates. */
+/** `ms` is the total time of all `requests`. `tries` counts the reads and updates. */
 export type MountGrowth = { requests: number; ms: number; updates: number; tries: number; ok: number; errors: number };
 
 /** The growth of the leader's counters between two readings. Mounts are named by `keyOf`. */
@@ -60,8 +60,8 @@ export function keyOf(path: string): string {
 }
 
 /**
- * Compares series by series, because Vault forgets one that was not used for `prometheus_retention_time`, and starts
- * it again at 0. Without `before`, the growth is all that the leader has counted.
+ * Compares series by series, because Vault forgets a series that was not used for `prometheus_retention_time`, and
+ * restarts it at 0. Without `before`, the growth is everything that the leader has counted.
  */
 export function readGrowth(samples: readonly NativeSample[], before: Totals = {}): { totals: Totals; growth: Growth } {
   const totals = new Map<string, number>();
@@ -113,7 +113,7 @@ function addResults(mounts: ReadonlyMap<string, MountGrowth>, grown: readonly Na
 
 type MountResult = { readonly key: string; readonly kind: MountKind; readonly ok: number; readonly errors: number };
 
-/** The token store also looks up and renews, so its requests are no attempts to get a token. */
+/** The token store is left out: it also looks up and renews tokens, so its requests are not all attempts to get one. */
 function creationResultOf({ name, labels, value }: NativeSample): MountResult | undefined {
   const { mount_point: mount = "", namespace = "root", auth_method: method, secret_engine: engine } = labels;
   const [gives, type = ""] = [OUTPUT_BY_METRIC[name], method ?? engine];
@@ -122,7 +122,7 @@ function creationResultOf({ name, labels, value }: NativeSample): MountResult | 
   return { key: keyOf(path), kind: { gives, type, path }, ok: value, errors: 0 };
 }
 
-/** PKI times every call, and counts the failed ones too. */
+/** PKI's `_count` includes the failed calls, so they are subtracted. */
 function pkiResultOf({ name, value }: NativeSample): MountResult | undefined {
   const { key, part } = PKI.exec(name)?.groups ?? {};
   if (key === undefined) return undefined;
@@ -147,7 +147,7 @@ function ofCluster(grown: readonly NativeSample[]): Omit<Growth, "mounts" | "kin
   return {
     handled: sum(/^core_handle_(?:login_)?request_count$/u),
     logins: sum(/^core_handle_login_request_count$/u),
-    // Each is counted once more, with the plugin's name after `database_`.
+    // Each error is counted a second time with the plugin's name after `database_`. The pattern skips those series.
     databaseErrors: sum(/^database_[A-Za-z]+_error$/u),
     codes: codes.size === 0 ? undefined : codes,
     throttled: sumBy("quota_rate_limit_violation", "name"),

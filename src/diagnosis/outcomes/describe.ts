@@ -2,13 +2,16 @@ import type { Outcomes } from "../facts/outcomes.ts";
 import type { Finding } from "../evaluation/problem.ts";
 import { failedShare, perSecond, type Baseline, type Streak } from "./baseline.ts";
 
-/** Limits alerts and series. A fault that hits more mounts than this is not theirs. */
+/** Limits alerts and series. If a fault hits more mounts than this, its cause is not in the mounts. */
 const MAX_MOUNTS = 20;
 
 /** A streak is confirmed after 45 s at the earliest. */
 const WATCHED_ENOUGH_MS = 60_000;
 
-/** A failure is the difference of two counters. A request in flight, such as sealwatch's own, is in only one of them. */
+/**
+ * Failures are the difference of two counters. A request in flight, such as sealwatch's own, is in only one counter and
+ * looks like a failure.
+ */
 const MIN_FAILURES = 10;
 
 /** Keeps the findings that began first. */
@@ -16,7 +19,7 @@ export function limitFindings(findings: readonly Finding[]): readonly Finding[] 
   return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MAX_MOUNTS);
 }
 
-/** Failures that began before sealwatch did cannot be distinguished from chance yet. */
+/** Failures that began before sealwatch started cannot be distinguished from chance yet. */
 export function explainTooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
   if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
   const isFailing = baselines.some(
@@ -26,7 +29,7 @@ export function explainTooEarly(outcomes: Outcomes | undefined, baselines: reado
   return isFailing ? "requests fail right now, and it takes a minute to rule out a brief spike" : undefined;
 }
 
-/** "52 % of 480 requests, usually 1 %" */
+/** Returns text such as "52 % of 480 requests, usually 1 %". */
 export function describeFailureShare(streak: Streak, { usual }: Baseline, what: string): string {
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const all = Math.round(streak.ok + streak.failed);
