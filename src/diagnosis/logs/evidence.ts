@@ -22,12 +22,15 @@ const LEAD_MS = 120_000;
 
 const DAY_MS = 86_400_000;
 
-/** An error that has not come again for this long may be over. */
+/** An error that has not recurred for this long may be over. */
 const CURRENT_MS = 45_000;
 
 type Candidate = LoggedMessage & { readonly relevance: Relevance; readonly isStanding?: true };
 
-/** Picks the lines that may say why nodes fail. The problems decide what is wrong. `last` is for the next poll. */
+/**
+ * Picks the log lines that may say why nodes fail. The problems alone decide what is wrong. The returned `last` is for
+ * the next poll.
+ */
 export function evaluateLogs(
   state: ClusterState,
   topology: Topology,
@@ -77,7 +80,10 @@ function findEvidence(state: StateWithLogs, troubled: readonly string[]): LogEvi
   };
 }
 
-/** The order uses no count, and hardly the time of the last occurrence, so that a card does not change at every poll. */
+/**
+ * The order ignores counts, and hardly depends on the time of the last occurrence, so that a card does not change at
+ * every poll.
+ */
 function candidatesOf(state: StateWithLogs, view: NodeView): readonly Candidate[] {
   const { logs, last, at } = state;
   const { summary } = logs.nodes.get(view.name) ?? {};
@@ -86,7 +92,7 @@ function candidatesOf(state: StateWithLogs, view: NodeView): readonly Candidate[
   const exit = isClosed ? crashBeforeStart(summary) : exitOf(state, view);
   const { healthyAt } = last.healthyTimes?.value[view.name] ?? {};
   const from = Math.max((healthyAt ?? summary.lastLineAt) - LEAD_MS, at - DAY_MS, summary.startedAt);
-  // A shutdown has errors of its own.
+  // Errors that the shutdown itself caused are left out.
   const isOfShutdown = ({ burstAt }: LogGroup): boolean => exit?.kind === "stop" && burstAt >= exit.lastAt - 1000;
   const isOver = ({ lastAt }: LogGroup): number => Number(lastAt < summary.lastLineAt - CURRENT_MS);
   const context = { state, view, summary, healthyAt, shared: errorsOfLeader(state, view, summary) };
@@ -97,7 +103,10 @@ function candidatesOf(state: StateWithLogs, view: NodeView): readonly Candidate[
   return exit === undefined ? errors : [{ writer: view.name, group: exit, relevance: "exit" }, ...errors];
 }
 
-/** Without a leader, what an unsealed node keeps logging may be why it cannot take over, however slowly it retries. */
+/**
+ * The errors that the leader keeps logging. Without a leader, any error that an unsealed node keeps logging may be why
+ * it cannot take over, however slowly it retries.
+ */
 function errorsOfLeader(state: StateWithLogs, { name, status }: NodeView, summary: LogSummary): readonly LogGroup[] {
   const { leaderStatus, last, at } = state;
   if (hasConfirmedLeader(leaderStatus)) return name === leaderStatus.node ? sharedErrors(summary, at) : [];
@@ -132,7 +141,10 @@ function rate(group: LogGroup, { state: { logs, at }, view, summary, healthyAt, 
   return isRepeating(group, at) ? "warning" : "isolated";
 }
 
-/** The cause that a consequence names is not worth fixing, such as the certificate of a leader that has just gone. */
+/**
+ * A message that is only a consequence gets no built-in hint. The cause that it names is not worth fixing, such as the
+ * certificate of a leader that has just gone.
+ */
 function hintOf(group: LogGroup, { hints }: StateWithLogs["logs"]): string {
   return isConsequence(group) ? ownHint(group.text, hints) : hintFor(group.text, hints);
 }

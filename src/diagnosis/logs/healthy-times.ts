@@ -7,15 +7,18 @@ import { isUnsealed } from "../observation/node-state.ts";
 import type { NodeView, Observation } from "../observation/observation.ts";
 
 type NodeTimes = {
-  /** The last poll at which it had been healthy for a while. */
+  /** The last poll at which the node had been healthy for a while. */
   readonly healthyAt?: Timestamp | undefined;
-  /** Undefined unless it is healthy now. */
+  /** Undefined unless the node is healthy now. */
   readonly healthySince?: Timestamp | undefined;
-  /** The poll that saw it come back, or 0 if it was unsealed at the first. Undefined unless it is unsealed now. */
+  /**
+   * The poll that saw the node come back, or 0 if it was unsealed at the first poll. Undefined unless it is unsealed
+   * now.
+   */
   readonly unsealedSince?: Timestamp | undefined;
 };
 
-/** By node. They tell what a node has logged while it was healthy from what came with a fault. */
+/** The times by node name. They separate what a node logged while it was healthy from what came with a fault. */
 export type HealthyTimes = Readonly<Record<string, NodeTimes | undefined>>;
 
 /** After a longer pause, a fault may have begun or ended unseen. */
@@ -24,16 +27,22 @@ const MAX_PAUSE_MS = 5 * 60_000;
 /** A node that keeps failing looks healthy for moments in between. */
 const MIN_HEALTHY_MS = 30_000;
 
-/** What had been logged for this long while nothing was wrong belongs to the healthy past. */
+/** A message that was logged for this long while nothing was wrong counts as usual for the node. */
 export const USUAL_MS = 5 * 60_000;
 
 /** A cause may be logged this long before a poll sees its effect. */
 const EFFECT_MS = 45_000;
 
-/** A server says that it is unsealed just after raft has started, and has perhaps complained. */
+/**
+ * A server logs that it is unsealed just after raft has started. An error from this long before may be raft's, and
+ * still counts.
+ */
 const UNSEAL_MS = 500;
 
-/** `problemNodes` has an entry for each problem. One of the whole cluster counts for the nodes that may cause it. */
+/**
+ * `problemNodes` has the node of each problem. A problem of the whole cluster (undefined) counts for the nodes that may
+ * cause it.
+ */
 export function findTroubledNodes(
   { nodes, leaderStatus }: Observation & { readonly leaderStatus: LeaderStatus },
   { members }: { readonly members: readonly { readonly name: string; readonly health: MemberHealth }[] },
@@ -65,12 +74,12 @@ export function updateHealthyTimes(
   );
 }
 
-/** Whether the node has also logged this while it was healthy. */
+/** Whether the node also logged this message while it was healthy. */
 export function isUsual({ episodeAt }: LogGroup, healthyAt: Timestamp | undefined): boolean {
   return healthyAt !== undefined && episodeAt < healthyAt - USUAL_MS;
 }
 
-/** Whether the node has started, was unsealed or was healthy since it last logged this. */
+/** Whether the node has started, been unsealed or been healthy since it last logged this message. */
 export function hasEnded({ lastAt }: LogGroup, summary: LogSummary, healthyAt = 0): boolean {
   const { launchedAt, startedAt, unsealedAt } = summary;
   return lastAt < Math.max(launchedAt, startedAt, unsealedAt - UNSEAL_MS, healthyAt - EFFECT_MS);

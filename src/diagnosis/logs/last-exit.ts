@@ -15,13 +15,16 @@ const REPEATS_WITHIN_MS = 15 * 60_000;
 /** A server that starts later than this after a crash was not restarted because of it. */
 const RESTART_MS = 5 * 60_000;
 
-/** The banner and an exit message have no time of their own, and may get one just before their process began. */
+/** The banner and an exit message have no timestamp, and may be given a time just before their process started. */
 const UNDATED_MS = 1000;
 
 /** A process that has written nothing for longer may have been killed. */
 const MAX_SILENCE_MS = 10_000;
 
-/** The message with which the log of a node that is down ends; undefined if it ends without one, as after SIGKILL. */
+/**
+ * The last message in the log of a node that is down; undefined if the log ends without an exit message, as after
+ * SIGKILL.
+ */
 export function lastExit({ groups, startedAt, lastLeveledAt }: LogSummary): LogGroup | undefined {
   const rankOf = ({ kind, lastAt }: LogGroup): number =>
     lastAt + (kind === "crash" || kind === "exit" ? OWN_MESSAGE_MS : 0);
@@ -38,13 +41,16 @@ export function crashBeforeStart({ groups, startedAt }: LogSummary): LogGroup | 
   return groups.find(({ kind, lastAt }) => kind === "crash" && lastAt <= startedAt && startedAt - lastAt < RESTART_MS);
 }
 
-/** After an error at startup another start cannot work. After a crash or an unknown last line it may, unless that repeats. */
+/**
+ * After an error at startup, another start would fail too. After a crash or an unknown last line, another start may
+ * work, unless that exit has happened repeatedly.
+ */
 export function failsToStart(exit: LogGroup | undefined): boolean {
   if (exit === undefined || exit.kind === "stop") return false;
   return exit.kind === "exit" || countSince(exit, exit.lastAt - REPEATS_WITHIN_MS) > 1;
 }
 
-/** The last message of a node that is down. A node that times out still runs. */
+/** The last message of a node that is down. A node that times out is still running, and has none. */
 export function exitOf(state: ClusterState, view: NodeView): LogGroup | undefined {
   const summary = state.logs?.nodes.get(view.name)?.summary;
   const runs = view.contact === "answers" || view.contact === "silent" || isStillLogging(state, view);
@@ -54,14 +60,14 @@ export function exitOf(state: ClusterState, view: NodeView): LogGroup | undefine
 /** The exit of a node that is down, if another start would end in the same way. */
 export function failedStart(state: ClusterState, view: NodeView): LogGroup | undefined {
   const [exit, log] = [exitOf(state, view), state.logs?.nodes.get(view.name)];
-  // A pod keeps only its last attempt's log, so a new reader sees one crash of many.
+  // A pod keeps only the log of its last attempt, so a new reader sees only one of many crashes.
   const isCrashLoop = exit?.kind === "crash" && log?.source === "pod" && log.summary?.startedAt === 0;
   return failsToStart(exit) || isCrashLoop ? exit : undefined;
 }
 
 /**
- * Whether a process runs behind a closed port. A server opens its port, and says that it has started, only once its
- * storage answers. Until then it may repeat a message for ever.
+ * Whether a process is running although its port is closed. A server opens its port, and logs that it has started, only
+ * once its storage responds. Until then it may repeat a message for ever.
  */
 export function isStillLogging({ logs, at }: ClusterState, { name, contact }: NodeView): boolean {
   const summary = logs?.nodes.get(name)?.summary;
@@ -69,7 +75,7 @@ export function isStillLogging({ logs, at }: ClusterState, { name, contact }: No
   const { groups, launchedAt, startedAt, lastLeveledAt } = summary;
   const exitedAt = Math.max(0, ...groups.filter((group) => !isLeveled(group)).map(({ lastAt }) => lastAt));
   if (launchedAt > Math.max(startedAt, exitedAt) + UNDATED_MS && at - lastLeveledAt < MAX_SILENCE_MS) return true;
-  // Without the lines of the level info, only a message that outlasts the last exit shows a new process.
+  // If the log has no `info` lines, a new process shows only as a message that keeps repeating after the last exit.
   const newProcessAt = Math.max(launchedAt, exitedAt);
   const goesOn = (group: LogGroup): boolean => isRepeating(group, at) && group.lastAt >= newProcessAt + MIN_REPEATS_MS;
   return newProcessAt > startedAt && groups.some((group) => isLeveled(group) && !isSecondary(group) && goesOn(group));

@@ -3,10 +3,13 @@ import { innermostCause } from "../../server-log/message.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 
 /**
- * The most relevant first. `client`: it is from the audit log.
- * `shared`: the leader logs it again and again, or any node while there is none. `known`: it
- * has a hint. `secondary`: it follows from another failure. `isolated`: a warning that does not
- * repeat. `usual`: the healthy past had it too, or it cannot be the cause.
+ * The most relevant first.
+ * - `client`: the quote is from the audit log.
+ * - `shared`: the leader keeps logging the message, or any node does while there is no leader.
+ * - `known`: the message has a hint.
+ * - `secondary`: the message follows from another failure.
+ * - `isolated`: a warning that does not repeat.
+ * - `usual`: the node also logged the message while it was healthy, or the message cannot be the cause.
  */
 export const RELEVANCE = [
   "client",
@@ -25,12 +28,12 @@ export type Relevance = (typeof RELEVANCE)[number];
 export type LogQuote = {
   readonly node: string;
   readonly at: Timestamp;
-  /** Set if it is about failing clients, whose `node` is empty. */
+  /** Set if the quote is about failing clients. `node` is then empty. */
   readonly problem?: string;
   readonly mount?: string;
   /** Such as "vault-2 exited at 03:02 UTC". Names from the audit log are in backticks. */
   readonly caption: string;
-  /** Only on a failing client: its caption without the time, for a headline. */
+  /** Set only for a failing client: the caption without the time, for a headline. */
   readonly summary?: string | undefined;
   /** Redacted and one line, but UNTRUSTED: show it as code. Empty if the caption says it all. */
   readonly text: string;
@@ -42,15 +45,15 @@ export type LogQuote = {
 /** The error that must be fixed before any other step on `node` can help. */
 export type StandingError = {
   readonly node: string;
-  /** Its `node` has written it, and may be another one. */
+  /** `quote.node` is the node that logged the error, and may differ from `node`. */
   readonly quote: LogQuote;
-  /** When it began. That tells it from other errors without storing any of its text. */
+  /** When the error began. This identifies the error without storing any of its text. */
   readonly since: Timestamp;
   readonly isOfKms: boolean;
 };
 
 export type LogEvidence = {
-  /** Of every node that has a problem, the most relevant first. */
+  /** The quotes of every node that has a problem, the most relevant first. */
   readonly quotes: readonly LogQuote[];
   /** At most one for each node. */
   readonly standing: readonly StandingError[];
@@ -63,8 +66,8 @@ const FIRST = 2;
 const MORE = 6;
 
 /**
- * For a first screen: one or two lines on these nodes, or on any if none is given. Their standing error comes first.
- * An error that clients share is always one, and so is another node's standing error.
+ * For a first screen: one or two lines about these nodes, or about any node if none is given. The nodes' standing error
+ * comes first. Errors that all clients get, and the standing errors of other nodes, are candidates too.
  */
 export function firstQuotes(
   quotes: readonly LogQuote[] = [],
@@ -89,25 +92,25 @@ export function firstQuotes(
   ]).slice(0, FIRST);
 }
 
-/** Unlike a warning or a consequence, it leaves no need to read the log. */
+/** True for a quote that makes reading the log unnecessary, unlike a warning or a consequence. */
 export function isClearError({ relevance }: Pick<LogQuote, "relevance">): boolean {
   return RELEVANCE.indexOf(relevance) <= RELEVANCE.indexOf("error");
 }
 
-/** Whether the first screen quotes an error of one of these nodes, or of any if none is given. */
+/** Whether the first screen quotes an error of one of these nodes, or of any node if none is given. */
 export function isLogQuoted(logs: LogEvidence | undefined, nodes: readonly string[]): boolean {
   const isMeant = ({ node }: { readonly node: string }): boolean => nodes.length === 0 || nodes.includes(node);
   return logs !== undefined && [...logs.standing, ...logs.quotes.filter(isClearError)].some(isMeant);
 }
 
-/** What is one click away. */
+/** The further quotes, which are shown one click away from the first screen. */
 export function moreQuotes(quotes: readonly LogQuote[] = [], shown: readonly LogQuote[] = []): readonly LogQuote[] {
   return quotes
     .filter(({ caption, text }) => !shown.some((each) => each.caption === caption && each.text === text))
     .slice(0, MORE);
 }
 
-/** Several layers report one cause, and several nodes do. */
+/** Keeps one quote for each cause, because several layers and several nodes report the same cause. */
 function distinct(quotes: readonly LogQuote[]): readonly LogQuote[] {
   const causes = quotes.map(({ text }) => innermostCause(text));
   return quotes.filter((_quote, index) => causes.indexOf(causes[index] ?? "") === index);

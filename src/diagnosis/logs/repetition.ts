@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { INTERVAL_MS, type LogGroup } from "../../server-log/summary.ts";
 
-/** Several layers log one failure within less than this. */
+/** The layers of a server all log one failure within less than this time, which is no repetition. */
 export const MIN_REPEATS_MS = 5000;
 
 /** A line may arrive this late. */
@@ -16,7 +16,9 @@ export function isRepeating({ burstAt, lastAt, counts }: LogGroup, now: Timestam
 
 const CHAIN_MS = 2000;
 
-/** The newest failure comes first. Each layer logs a failure in turn, and the first of them has the cause. */
+/**
+ * The newest failure comes first. Each layer of the server logs a failure in turn, and the first line has the cause.
+ */
 export function inOrderOfCause(left: LogGroup, right: LogGroup): number {
   const chainOf = ({ burstAt }: LogGroup): number => Math.floor(burstAt / CHAIN_MS);
   return chainOf(right) - chainOf(left) || left.burstAt - right.burstAt || right.text.length - left.text.length;

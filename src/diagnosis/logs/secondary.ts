@@ -7,7 +7,7 @@ const CONSEQUENCES: readonly RegExp[] = [
   /(?:Raft RPC layer closed|transport shutdown|failed to acquire state lock|(?<!\* )Vault is sealed)$/u,
   // A node that waits for key shares or for data.
   /waiting for unseal keys to be supplied$|stored unseal keys are supported, but none were found/u,
-  // Requests that a standby gets. After every change of leader it forwards some in vain.
+  // Requests that a standby fails to forward, as happens after every change of leader, or that it refuses.
   /^core: (?:[^:]*forward|vault cannot seal when in standby mode)/u,
 ];
 
@@ -16,7 +16,9 @@ export function isConsequence({ text }: Pick<LogGroup, "text">): boolean {
   return CONSEQUENCES.some((pattern) => pattern.test(text));
 }
 
-/** Also true of complaints about a peer: raft and joins log them at length for any node that is down. */
+/**
+ * True for consequences, and for complaints about a peer. Raft and joins log many of those for any node that is down.
+ */
 export function isSecondary(group: Pick<LogGroup, "text">): boolean {
   return isConsequence(group) || subjectOf(group.text) === "peer";
 }

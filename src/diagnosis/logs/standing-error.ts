@@ -22,12 +22,13 @@ export type StateWithLogs = ClusterState & { readonly logs: ClusterLogs };
 /** An error this long before a change of state may have caused it. */
 const CAUSE_MS = 5000;
 
-/** A seal has errors of its own for this long. */
+/** Sealing causes errors of its own for this long. */
 const TEARDOWN_MS = 1000;
 
 /**
- * The error that explains why a node is in trouble. The node did not log it while it was healthy, and it has not ended.
- * It keeps repeating, or it was the last thing before an exit, a seal or a lost lead. Another node may have written it.
+ * The error that explains why a node is in trouble. The node did not log this error while it was healthy, and the error
+ * has not ended. It either keeps repeating, or came just before an exit, a seal or a loss of leadership. Another node
+ * may have logged it.
  */
 export function findStandingError(state: StateWithLogs, view: NodeView): LoggedMessage | undefined {
   const exit = failedStart(state, view);
@@ -35,7 +36,7 @@ export function findStandingError(state: StateWithLogs, view: NodeView): LoggedM
   const asOwn = (group: LogGroup): LoggedMessage => ({ writer: view.name, group });
   const standing = [...ownErrors(state, view).map(asOwn), ...errorsOfOthers(state, view)];
   if (standing.length === 0) return undefined;
-  // A cause may be logged once, and only its effects repeat.
+  // A cause may be logged only once, while its effects repeat.
   const causes = newErrors(state, view.name).filter(
     ({ peer, text }) => peer === undefined && isWellKnown(text, state.logs.hints),
   );
@@ -49,7 +50,7 @@ export function findStandingError(state: StateWithLogs, view: NodeView): LoggedM
 function ownErrors(state: StateWithLogs, view: NodeView): readonly LogGroup[] {
   const summary = state.logs.nodes.get(view.name)?.summary;
   if (summary === undefined) return [];
-  // What every client of a leader gets is an error of the leader, whichever mount logs it.
+  // An error that every client of a leader gets counts as the leader's error, whichever mount logs it.
   const isActive = view.status?.state === "active";
   const shared = isActive ? sharedErrors(summary, state.at) : [];
   const standing = newErrors(state, view.name).filter((group) => {
@@ -61,7 +62,7 @@ function ownErrors(state: StateWithLogs, view: NodeView): readonly LogGroup[] {
   return [...standing, ...shared];
 }
 
-/** A leader says why it cannot reach a standby, which itself may log nothing. */
+/** A leader logs why it cannot reach a standby, while the standby itself may log nothing. */
 function errorsOfOthers(state: StateWithLogs, { name }: NodeView): readonly LoggedMessage[] {
   return state.nodes
     .filter((writer) => writer.name !== name && isUnsealed(writer.status?.state))
@@ -86,7 +87,7 @@ function newErrors({ logs, last }: StateWithLogs, node: string): readonly LogGro
     .toSorted(inOrderOfCause);
 }
 
-/** Two lines may come from two separate events, so an error without a hint needs a third. */
+/** Two lines may come from two separate events, so an error without a hint needs a third line. */
 function keepsRepeating({ logs, at }: StateWithLogs, group: LogGroup): boolean {
   return isRepeating(group, at) && (countSince(group, group.burstAt) > 2 || hintFor(group.text, logs.hints) !== "");
 }
@@ -95,7 +96,10 @@ function mayRun(state: StateWithLogs, view: NodeView): boolean {
   return view.contact !== "closed" || isStillLogging(state, view);
 }
 
-/** When it crashed, sealed itself or lost the lead, if it still is in that state. Somebody has asked for an orderly stop. */
+/**
+ * When the node crashed, sealed itself or lost leadership, if it is still in that state. An orderly stop does not
+ * count, because somebody asked for it.
+ */
 function changeOfState({ contact, status }: NodeView, summary: LogSummary): Timestamp {
   if (isUnsealed(status?.state)) return status?.state === "active" ? 0 : summary.leadLostAt;
   if (status !== undefined) return summary.sealedAt;
@@ -108,19 +112,25 @@ function precedes({ burstAt, lastAt }: LogGroup, changedAt: Timestamp): boolean 
   return isJustBefore(burstAt) || (isJustBefore(lastAt) && burstAt > changedAt - USUAL_MS);
 }
 
-/** A node that has given up logs its reason once, and then nothing. With a leader, an unsealed node has not given up. */
+/**
+ * A node that has given up logs its reason once, and then nothing. While there is a leader, an unsealed node has not
+ * given up.
+ */
 function isLastWord({ logs, leaderStatus }: StateWithLogs, { name, status }: NodeView, group: LogGroup): boolean {
   const mayHaveGivenUp = isUnsealed(status?.state) && !hasConfirmedLeader(leaderStatus);
   const lastLeveledAt = logs.nodes.get(name)?.summary?.lastLeveledAt ?? Infinity;
   return mayHaveGivenUp && group.peer === undefined && lastLeveledAt - group.lastAt < CAUSE_MS;
 }
 
-/** An error about a peer says nothing new while that is down, or has only just come back. If it names none, any may be meant. */
+/**
+ * An error about a peer says nothing new while that peer is down, or has only just come back. If the error names no
+ * peer, any other node may be meant.
+ */
 function standsBetweenNodes(state: StateWithLogs, writer: string, group: LogGroup): boolean {
   const peer = peerOf(state, group);
   const suspects = peer === undefined ? state.nodes.filter(({ name }) => name !== writer) : [peer];
   const wasUp = ({ name }: NodeView): boolean => {
-    // A node answers before the line about its unseal has arrived.
+    // A node responds before the log line about its unseal has arrived.
     const seenAt = state.last.healthyTimes?.value[name]?.unsealedSince ?? Infinity;
     const loggedAt = state.logs.nodes.get(name)?.summary?.unsealedAt ?? Infinity;
     return group.lastAt >= Math.max(seenAt, loggedAt) + MIN_REPEATS_MS;
