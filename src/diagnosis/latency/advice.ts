@@ -14,8 +14,8 @@ export const SLOW_STORAGE: CauseWording = {
 };
 
 /**
- * How every surface words the causes that the leader's metrics alone tell apart. Undefined for the others, which only
- * the runbook can measure.
+ * The wording, for every surface, of the causes that the leader's metrics alone can identify. Undefined for other
+ * causes, which only the runbook can measure.
  */
 export function wordCause({ cause, disk }: Cause, leader: string): CauseWording | undefined {
   const wordings: Readonly<Record<string, CauseWording>> = {
@@ -49,7 +49,7 @@ const WAITS: Readonly<Record<string, readonly Wait[]>> = {
 };
 
 type NamedCause = Required<Pick<Finding, "says" | "detail">> & {
-  /** Also for the other problems that this cause explains. */
+  /** This advice also applies to the other problems that this cause explains. */
   readonly advice: Pick<Finding, "helps" | "runbook">;
   /** How long one of the slow operations takes. */
   readonly waitMs: number;
@@ -57,14 +57,14 @@ type NamedCause = Required<Pick<Finding, "says" | "detail">> & {
 
 const MAX_AGE_MS = 60_000;
 
-/** On a slow cluster the metrics may time out, or the login that they need. The last reading then stands in. */
+/** On a slow cluster the metrics, or the login that they need, may time out. The last reading is used then. */
 export function recentLatency({ facts: { latency }, last, at }: ClusterState): Latency | undefined {
   if ("value" in latency) return latency.value;
   const isRecent = last.latency !== undefined && at - last.latency.at <= MAX_AGE_MS;
   return isRecent && isTimeout(latency.unknown) ? last.latency.value : undefined;
 }
 
-/** The cause of a slowdown, if a reading tells it apart from the others. */
+/** The cause of a slowdown, if the latency reading identifies one. */
 export function namedCause(state: ClusterState): NamedCause | undefined {
   const latency = recentLatency(state);
   if (latency?.cause === undefined) return undefined;

@@ -42,9 +42,9 @@ const OVERLOAD = {
   atOnce: 8,
   /** The alternative to `atOnce`: fast requests do not pile up, even when there are far too many for the machine. */
   perSecond: 1000,
-  /** Twice the lowest quota that the runbook sets. Fewer requests a second pile up only because each takes long. */
+  /** Twice the lowest quota that the runbook sets. At a lower rate, requests pile up only because each one is slow. */
   floodPerSecond: 20,
-  /** No queue for a processor is this long. */
+  /** No request waits this long for a CPU, so an older request hangs on something else. */
   hangsMs: 10_000,
 } as const;
 
@@ -112,8 +112,8 @@ function hangingAudit(facts: LatencyFacts): Cause[] {
 }
 
 /**
- * With no free processor, everything waits for CPU time. `sys/health` measures just that wait, so an operation that
- * takes hardly longer is not slow in itself. Only a known load rules that out.
+ * With no free CPU, everything waits for CPU time. `sys/health` measures just that wait, so an operation that takes
+ * hardly longer is not slow in itself. Only a known, low CPU load rules this case out.
  */
 function waitsForCpu(ms: number, facts: LatencyFacts): boolean {
   return mayLackCpu(facts) && ms < 2 * (medianMs(facts.own.health) ?? 0);
@@ -123,7 +123,7 @@ function mayLackCpu({ host }: LatencyFacts): boolean {
   return (host?.busyPercent ?? MACHINE.busy) >= MACHINE.busy;
 }
 
-/** A machine can be too busy to report its load in time. Then a slow `sys/health` is the sign. */
+/** A machine can be too busy to report its load in time. A slow `sys/health` then counts as a lack of CPU. */
 function lacksCpu({ own, host }: LatencyFacts): boolean {
   const busy = host?.busyPercent;
   return busy === undefined ? (medianMs(own.health) ?? 0) >= SLOW.healthMs : busy >= MACHINE.busy;
@@ -131,8 +131,8 @@ function lacksCpu({ own, host }: LatencyFacts): boolean {
 
 /**
  * A device writes one record at a time. If more requests finish per second than a slow device could log, the device is
- * not slow: requests queue because one client keeps every processor busy. `sys/health` skips that queue and may still
- * be fast. What was not measured does not rule that out.
+ * not slow: requests queue because one client keeps every CPU busy. `sys/health` skips that queue and may still be
+ * fast. A missing measurement does not rule this case out.
  */
 function queuesBehindClient(requests: TimeSpent, facts: LatencyFacts): boolean {
   const { seconds, crowd } = facts;
@@ -176,8 +176,8 @@ function slowCommits(worked: LeaderMetrics, facts: LatencyFacts): Cause[] {
 }
 
 /**
- * Splits the time of replication into the followers' disks and the network. Vault's standbys do not report their disks,
- * but a heartbeat takes the same way as a write, and touches no disk. With neither, both times are 0.
+ * Splits the replication time into the followers' disks and the network. Vault's standbys do not report their disks,
+ * but a heartbeat takes the same route as a write and touches no disk. Without reports or heartbeats, both times are 0.
  */
 function timeFollowers(
   { replication, heartbeats }: LeaderMetrics,
@@ -248,7 +248,10 @@ function oneClient(facts: LatencyFacts, perSecond: number, { slow, explained }: 
   ];
 }
 
-/** Many requests in flight are a flood only if many are sent, or if they keep the processors busy. */
+/**
+ * True if the requests in flight are only waiting. They are a flood only if many are sent, or if they keep the CPUs
+ * busy.
+ */
 export function onlyWaits(facts: LatencyFacts): boolean {
   const { crowd, worked, seconds } = facts;
   if (crowd?.busiest === undefined || typeof worked === "string" || crowd.atOnce < OVERLOAD.atOnce) return false;
@@ -270,14 +273,14 @@ function waitingMount(facts: LatencyFacts): Cause[] {
   return [{ cause: "backend", score: 0.7 * mountShare, reason: `${waiting}; other requests are fast` }];
 }
 
-/** A write that hangs is not timed either. */
+/** A write that hangs is never timed, so it shows only as a started write without a commit. */
 function writesHang({ worked }: LatencyFacts): boolean {
   return typeof worked !== "string" && worked.begunWrites > 0 && worked.commits.count === 0;
 }
 
 /**
- * A client can keep the leader so busy that its metrics do not come. Requests also pile up behind a slow disk or audit
- * device, but then the processors are idle. Without the metrics this is only likely, hence half the score.
+ * A client can keep the leader so busy that its metrics time out. Requests also pile up behind a slow disk or audit
+ * device, but then the CPUs are idle. Without the metrics this cause is only likely, so it gets half the score.
  */
 function overwhelmingClient(facts: LatencyFacts): Cause[] {
   const healthMs = medianMs(facts.own.health) ?? 0;

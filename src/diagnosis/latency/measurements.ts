@@ -1,7 +1,7 @@
 import type { InFlightRequest } from "../../vault/endpoints/server.ts";
 import type { Host } from "../observation/hosts.ts";
 
-/** A page of metrics by default name, summed over all labels. */
+/** The metrics of one reading by their default names, each summed over all labels. */
 export type Totals = ReadonlyMap<string, number>;
 
 /** How often an operation ran in the window, and its total time. */
@@ -13,11 +13,11 @@ export type LeaderMetrics = {
   readonly requests: TimeSpent;
   /** Writing both entries of a request, on all devices. */
   readonly audit: TimeSpent;
-  /** The slowest audit device. In its name, underscores replace everything but letters. */
+  /** The slowest audit device. Its name is spelled as in a metric, with underscores for punctuation. */
   readonly slowestDevice: { readonly name: string; readonly spent: TimeSpent } | undefined;
   readonly reads: TimeSpent;
   readonly writes: TimeSpent;
-  /** False if the page has none of raft's timers: then the next three say nothing. */
+  /** False if the metrics have no raft commit timer. The raft fields below are then meaningless. */
   readonly hasRaft: boolean;
   /** From the start of a raft entry until a majority has it on disk. */
   readonly commits: TimeSpent;
@@ -72,16 +72,16 @@ export type InFlightSummary = {
   /** Their average number, without our own. */
   readonly atOnce: number;
   readonly oldestMs: number;
-  /** The client with most of them. */
+  /** The client with the most requests in flight. */
   readonly busiest: Client | undefined;
 };
 
 type Client = {
   /** Opaque and short: no address, no accessor. */
   readonly name: string;
-  /** From 0 to 1: its share of the requests in flight whose caller the server had already identified. */
+  /** From 0 to 1: the client's share of the requests in flight whose caller the server had already identified. */
   readonly share: number;
-  /** Its busiest mount, with a trailing slash, and the share of its requests that goes there. */
+  /** The client's busiest mount, with a trailing slash, and the share of the client's requests that go there. */
   readonly mount: string;
   readonly mountShare: number;
   /** Requests per second on that mount from all clients; undefined if the metrics do not have it. */

@@ -2,13 +2,13 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { averageMs, type TimeSpent } from "./measurements.ts";
 
-/** Consecutive intervals in which an operation was slow. Intervals without one do not interrupt it. */
+/** Consecutive intervals in which an operation was slow. An interval in which it did not run is no interruption. */
 type Slowdown = {
-  /** The usual time before it began. */
+  /** The usual time before the slowdown began. */
   readonly usualMs: number;
   readonly count: number;
   readonly since: Timestamp;
-  /** It is no longer chance. From then on it is not learned as usual. */
+  /** The slowdown is too long to be chance. From then on, its times are not learned as usual. */
   readonly isConfirmed: boolean;
 };
 
@@ -16,7 +16,7 @@ export type Timing = {
   readonly usualMs: number;
   /** How many intervals make up `usualMs`. */
   readonly intervals: number;
-  /** Of the last interval that had an operation; undefined if there was none lately. */
+  /** The mean time in the last interval in which the operation ran; undefined if it has not run recently. */
   readonly recent?: { readonly ms: number; readonly at: Timestamp } | undefined;
   readonly slowdown?: Slowdown | undefined;
 };
@@ -34,7 +34,7 @@ export type Interval = {
 
 const TIMES_USUAL = 10;
 
-/** With fewer, an operation has no usual time yet. */
+/** With fewer intervals, an operation has no usual time yet. */
 export const KNOWN_INTERVALS = 4;
 
 /** Half an hour of scrapes. */
@@ -47,7 +47,10 @@ const CONFIRMED_COUNT = 3;
 /** Bridges the pauses between the writes of a quiet cluster. */
 const RECENT_MS = 120_000;
 
-/** The workload has changed for good. The alerts have absolute thresholds, and go on. */
+/**
+ * A slowdown this long means that the workload has changed for good, and becomes the usual time. The alerts have
+ * absolute thresholds, and keep firing.
+ */
 const NEW_NORMAL_MS = 86_400_000;
 
 export function updateTiming(before: Timing, interval: Interval): Timing {
@@ -56,12 +59,12 @@ export function updateTiming(before: Timing, interval: Interval): Timing {
   if (spent.count === 0) return to - (before.recent?.at ?? 0) < RECENT_MS ? before : { usualMs, intervals };
   const recent = { ms: averageMs(spent), at: to };
   const limitMs = Math.max(noticeableMs, TIMES_USUAL * (slowdown?.usualMs ?? usualMs));
-  // Half of the limit keeps a slowdown going, so that it does not flap at the limit.
+  // A confirmed slowdown continues down to half of the limit, so that it does not flap.
   const isUsual = intervals < KNOWN_INTERVALS || recent.ms < (isSlow(before) ? limitMs / 2 : limitMs);
   if (isUsual) return { ...learn(before, recent.ms), recent };
   const longer = extendSlowdown(before, interval);
   if (to - longer.since >= NEW_NORMAL_MS) return { usualMs: recent.ms, intervals, recent };
-  // Bursts that come again and again raise the usual time, but no single one does that by much.
+  // Recurring bursts raise the usual time, but a single burst raises it only a little.
   const usual = longer.isConfirmed ? { usualMs: longer.usualMs, intervals } : learn(before, limitMs);
   return { ...usual, recent, slowdown: longer };
 }

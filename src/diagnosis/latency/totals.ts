@@ -19,7 +19,7 @@ const TIMERS = [
   "seal_decrypt_time",
 ];
 
-/** There is one for each mount or audit device, so their quantiles are not parsed. */
+/** Each mount or audit device has its own timers, so their quantiles are not parsed. */
 const MANY_TIMERS = [
   ...["create", "delete", "list", "patch", "read", "update"].map((verb) => `route_${verb}_*_`),
   "audit_*__log_request",
@@ -53,8 +53,8 @@ export function totalsOf(samples: readonly NativeSample[]): Totals {
 }
 
 /**
- * Stands in for two readings. The server has its own medians of the last ten seconds, and a timer without one has not
- * run since. The requests in flight give the rate (Little's law).
+ * Estimates a window from a single reading. The server reports its own medians of the last ten seconds, and a timer
+ * without a median has not run in that time. The requests in flight give the rate (Little's law).
  */
 export function estimateWindow(samples: readonly NativeSample[], totals: Totals): MetricsWindow {
   const after = new Map<string, number>();

@@ -20,7 +20,8 @@ export type LatencyVerdict = {
 };
 
 /**
- * A disk, a processor or an audit device belongs to one node. Leases, clients and the KMS would follow the leadership.
+ * A disk, a CPU or an audit device belongs to one node. Trouble with leases, clients or the KMS would move to the next
+ * leader.
  */
 const CAN_BE_LOCAL: readonly LatencyVerdict["cause"][] = ["audit", "storage", "memory", "unknown"];
 
