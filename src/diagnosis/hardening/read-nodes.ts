@@ -53,8 +53,8 @@ async function readEndpoint<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: Ca
 }
 
 /**
- * An OpenBao standby that serves no reads passes the active node's responses on, and nothing marks them. So its
- * responses count only if their listeners or their host name differ from the active node's.
+ * An OpenBao standby that serves no reads returns the active node's responses, and nothing marks them as forwarded. So
+ * a standby's responses count only if their listeners or host name differ from the active node's.
  */
 function withoutForwarded(standby: NodeResponses, active: NodeResponses | undefined): NodeResponses {
   const isOwn = [listenersOf, hostnameOf].some((mark) => {

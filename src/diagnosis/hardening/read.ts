@@ -28,7 +28,7 @@ export const HARDENING_POLICY: readonly PolicyRule[] = [
   { path: "sys/storage/raft/configuration", capabilities: ["read"], isOptional: true },
 ];
 
-/** These show every token, so no collector requests them: granting them is a decision of its own. */
+/** These rules reveal every token, so no collector asks for them. Granting them is a separate decision. */
 export const ROOT_TOKENS_POLICY: readonly PolicyRule[] = [
   { path: "auth/token/accessors/", capabilities: ["list", "sudo"] },
   { path: "auth/token/lookup-accessor", capabilities: ["update"] },
@@ -45,7 +45,7 @@ export type ClusterReading = {
   readonly expectedNodes: number;
   readonly nodes: readonly NodeReading[];
   readonly auditDevices: ReadResult<readonly AuditDevice[]>;
-  /** The paths of the audit devices that OpenBao is known to have from its configuration file. */
+  /** The paths of the audit devices that OpenBao's configuration file is known to declare. */
   readonly declaredDevices: readonly string[];
   readonly placement: ReadResult<Placement>;
   readonly rootTokens: ReadResult<Walk<RootToken>>;
@@ -58,7 +58,7 @@ export type ClusterReading = {
 export type ReadOptions = WalkThrottle & {
   readonly config: ClusterReading["config"];
   readonly cluster: VaultCluster;
-  /** A node of another cluster must count as unreachable in these two, so that it gets no token. */
+  /** `probes` and `active` must treat a node of another cluster as unreachable, so that it gets no token. */
   readonly probes: () => Promise<readonly NodeProbe[]>;
   readonly active: () => Promise<VaultNode>;
   readonly network: (() => Promise<PodNetwork>) | undefined;
@@ -90,7 +90,7 @@ export async function readCluster(options: ReadOptions): Promise<ClusterReading>
     onActive(async (node) => await node.read(childNamespaces, call).catch(noneIfNotFound)),
     options.network && attempt(options.network()),
   ]);
-  // One after the other, so that the rate limit applies to both together.
+  // The walks run one after the other, so that the rate limit applies to both together.
   const policies = await onActive(async (node) => await walkPolicies(node, options));
   const rootTokens = await onActive(async (node) => await walkTokens(node, options));
   const { expectedNodes } = cluster;
@@ -121,7 +121,7 @@ async function walkPolicies(node: VaultNode, options: ReadOptions): Promise<Walk
   );
 }
 
-/** Queries in the root namespace, wherever the token is from: the cluster's root tokens live there. */
+/** Queries the root namespace, wherever sealwatch's token is from, because the cluster's root tokens live there. */
 async function walkTokens(node: VaultNode, options: ReadOptions): Promise<Walk<RootToken>> {
   const { signal } = options;
   const accessors = await node.read({ ...tokenAccessors, namespace: "root" }, { signal, timeoutMs: LIST_MS });

@@ -4,10 +4,10 @@ import { isDrillOverdue, describeLastDrill } from "../../views/describe-backup.t
 import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown, type Destination, type HardeningPoint, type FixStep } from "../point.ts";
 
-/** Unless `restoreDrill.every` says otherwise. */
+/** The default for `restoreDrill.every`. */
 const EVERY_MS = 90 * 86_400_000;
 
-/** A restore drill has passed lately, and the last one of no destination has failed. */
+/** Passes if a restore drill has passed recently, and no destination's last drill has failed. */
 export const testedRestores: HardeningPoint = {
   name: "tested-restores",
   evaluate: (evidence) => {
