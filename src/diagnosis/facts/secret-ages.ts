@@ -16,12 +16,15 @@ type Watch = {
 const MAX_ENTRIES = 20_000;
 const DEADLINE_SHARE = 0.25;
 
-/** No request begins later in a poll, so a slow cluster gets fewer. */
+/** No request starts later than this into a poll, so a slow cluster gets fewer requests. */
 const READING_MS = 500;
 
 const MAX_SUMMARY_AGE_MS = 600_000;
 
-/** A fact's value is stored at every poll, so the trees stay in memory, for as long as their configuration. */
+/**
+ * The trees are kept in memory for as long as their configuration exists. They are not part of the fact's value,
+ * because that value is stored at every poll.
+ */
 const watches = new WeakMap<ClusterClients, Watch>();
 
 /** The age of the secrets of `clusters[].clients.secrets`. Most polls make no request. */
@@ -57,7 +60,10 @@ function watchOf(cluster: string, clients: ClusterClients): Watch {
   return watch;
 }
 
-/** During its first walk, a command or a restarted server uses what the server has just stored, if that says more. */
+/**
+ * During its first walk, a command or a restarted server uses the summary that the server has recently stored, if that
+ * summary is more complete.
+ */
 function orStored({ mount, entries }: SecretTree, own: PrefixSummary, stored: readonly PrefixSummary[]): PrefixSummary {
   if (own.gap?.kind !== "pending" || [mount, ...entries.values()].every(({ clearUntil }) => clearUntil > 0)) return own;
   const same = stored.find(({ prefix, maxAgeMs }) => prefix === own.prefix && maxAgeMs === own.maxAgeMs);

@@ -3,8 +3,8 @@ import { defineFact } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 
 /**
- * The leader's committed raft index. It is unknown without a leader, so that its last value and time outlive the
- * cluster: they say how much a snapshot lacks.
+ * The leader's committed raft index. It is unknown without a leader, so that its last value and time are kept after the
+ * cluster is lost. They show how many writes a snapshot lacks.
  */
 export const servedIndex = defineFact<number>({
   policy: [],

@@ -16,7 +16,7 @@ export const product = defineFact<Product>({
 /** The host name that the leader puts into the names of its gauges. */
 type GaugeNames = {
   readonly leader: string;
-  /** Undefined when they have their usual names. */
+  /** Undefined if the gauges have their usual names. */
   readonly host: string | undefined;
 };
 

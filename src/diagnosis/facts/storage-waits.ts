@@ -7,22 +7,24 @@ import type { NodeProbe } from "../observation/probe-nodes.ts";
 
 const DEADLINE_SHARE = 0.2;
 
-/** A storage that takes longer for a few reads is as good as down. */
+/** A storage that takes longer than this for a few reads counts as down. */
 const SLOWEST_MS = 10_000;
 
 const SLOW_LOCK_MS = 500;
 
 type StorageWaits = {
   readonly storage: string | undefined;
-  /** The nodes on which calls that read the storage time out, while one that does not read it gets a response. */
+  /** The nodes on which calls that read the storage time out, while a call that does not read it gets a response. */
   readonly nodes: readonly string[];
-  /** Whether one of them responds to those calls when given more time; undefined until that has been tried. */
+  /** Whether any of those nodes responds to the calls when given more time; undefined until that has been tried. */
   readonly isOnlySlow?: boolean;
   /** Every standby is slow to read the leader's lock. That shows even while the leader's metrics time out. */
   readonly isLockSlow?: boolean;
 };
 
-/** A storage that hangs gives no error. This distinguishes it from a node that hangs, and from a slow storage. */
+/**
+ * A storage that hangs returns no error. This fact distinguishes it from a node that hangs, and from a slow storage.
+ */
 export const storageWaits = defineFact<StorageWaits>({
   policy: [],
   read: async (reads, before) => {

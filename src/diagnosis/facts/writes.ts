@@ -18,7 +18,7 @@ export type Writes = {
   readonly endedAt?: Timestamp;
   /** Requests in flight on the leader. */
   readonly underWay?: number | undefined;
-  /** Since when it leads. Writes that fail during a change of leader never count as ended. */
+  /** Since when the leader leads. Writes that fail during a change of leader never count as ended. */
   readonly ledSince?: string | undefined;
   /** Since when writes have been pending with none ending; undefined while they end, or while nothing is written. */
   readonly waitingSince: Timestamp | undefined;
@@ -36,9 +36,9 @@ const MIN_POLL_GAP_MS = 1500;
 
 const STARTED_METRIC = "raft_apply";
 const COMMITTED_METRIC = "raft_commitTime_count";
-/** Its quantiles only have samples if a write ended within the last 10 s. */
+/** The quantiles of this metric have samples only if a write ended within the last 10 s. */
 const RECENT_COMMITS_METRIC = "raft_commitTime";
-/** Vault updates it every 10 s. */
+/** Vault updates this metric every 10 s. */
 const IN_FLIGHT_METRIC = "core_in_flight_requests";
 
 /** Whether the leader's writes finish, by raft's counters. Null with other storage. */
@@ -54,7 +54,7 @@ export const writes = defineFact<Writes | null>({
     try {
       return { ...(await countWrites(leader, reads, before)), applied };
     } catch (error) {
-      // Stuck writes hold locks, and sooner or later `sys/metrics` needs one of them.
+      // Stuck writes hold locks, and sooner or later `sys/metrics` waits for one of those locks.
       if (
         before !== undefined &&
         areStillPending(before.value, { leader, applied }) &&
@@ -96,8 +96,8 @@ async function countWrites(
 type Counts = Pick<Writes, "leader" | "begun" | "ended" | "underWay" | "ledSince">;
 
 /**
- * Compares the counters with the last poll at which a write ended, not with the previous poll: a write that began
- * before that one may still be pending.
+ * Compares the counters with the last poll at which a write ended. The previous poll would not do, because a write that
+ * began before it may still be pending.
  */
 export function updateWrites(now: Counts, before: Dated<Writes> | undefined, at: Timestamp): Writes {
   const last = before?.value;
