@@ -22,9 +22,9 @@ export type Shortage = {
   readonly lack: string;
   /** The whole warning, with the remedy. */
   readonly text: string;
-  /** Whether there would be enough approvers but for the person in charge. */
+  /** Whether there would be enough approvers if the person in charge could approve. */
   readonly isDueToAssignee: boolean;
-  /** With this person in charge, there are enough. */
+  /** A person who could take charge, so that there are enough approvers. */
   readonly handTo: Person | undefined;
 };
 
@@ -41,7 +41,10 @@ export function shortagesIn(
   });
 }
 
-/** Those of the open gate, and then of the gates that are expected, or that only the person in charge keeps closed. */
+/**
+ * The shortage at the open gate, and then those at later gates. A later gate counts if the run is expected to reach it,
+ * or if its shortage is caused by who is in charge.
+ */
 export function shortagesOf(run: OpenRun, actions: Dangers, team: Team | undefined): readonly Shortage[] {
   if (team === undefined) return [];
   const open = run.phase.name === "gate" ? shortageAt(run, run.phase.gate, team) : undefined;
@@ -92,7 +95,10 @@ export function warningEvents(text: string | undefined, at: Timestamp): readonly
 
 type RunNotes = Pick<OpenRun, "notes" | "annotated">;
 
-/** Putting a person in charge outdates the earlier warnings, and gives a new one if there are still too few. */
+/**
+ * A warning about too few approvers is outdated once another person takes charge. That handover gives a new warning if
+ * there are still too few.
+ */
 export function isOutdatedWarning(run: RunNotes, note: Note): boolean {
   if (noteKind(run, note) !== "few-approvers") return false;
   return run.notes.slice(run.notes.indexOf(note) + 1).some(({ kind }) => kind === "assigned");

@@ -27,7 +27,7 @@ function withOperatorFacts(result: Values, { site, phase }: OpenRun): OpenRun["s
   return withOperator(site, isStopped ? { isStopped } : statefulSetIn(result));
 }
 
-/** Nothing if the StatefulSet was not read, or the result is from an older release. */
+/** Empty if the StatefulSet was not read, or if the result is from an older release. */
 function statefulSetIn(result: Values): object {
   const { owner, unsealer, container, image, operator_deployment: deployment, data_volume: dataVolume } = result;
   return typeof dataVolume === "string" && dataVolume !== ""
@@ -48,7 +48,7 @@ function nodesIn(result: Outputs, call: ResolvedCall, known: Map<string, NodeLoc
   if (call.name === "cluster.next-step") return addresses.map(({ pod, ...rest }) => (pod ? { ...rest, pod } : rest));
   if (call.name === "vault.seal-status" && typeof node === "string" && address) return [{ name: node, address }];
   if (call.name !== "vault.cluster-nodes" || api === undefined) return [];
-  // These URLs lack the path of a proxy.
+  // These URLs lack a proxy's path, so a known address with the same origin is kept.
   return api.endpoints
     .filter(({ name, url }) => URL.parse(known.get(name)?.address ?? "")?.origin !== url)
     .map(({ name, url }) => ({ name, address: url }));

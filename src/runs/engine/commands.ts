@@ -60,11 +60,11 @@ export type PersonCommand = { readonly by: Actor } & (
   | {
       readonly type: "assign";
       readonly to: Person;
-      /** For a person who can be asked: refused with a warning if it would leave a gate too few approvers. */
+      /** For interactive use: refuses with a warning if the assignment would leave a gate with too few approvers. */
       readonly unlessTooFewApprovers?: boolean;
     }
   | { readonly type: "join" }
-  /** `escalates`: `slack.escalateTo` is called too. */
+  /** With `escalates`, the call for help also goes to `slack.escalateTo`. */
   | {
       readonly type: "call-help";
       readonly to: readonly Person[];
@@ -97,14 +97,14 @@ type RunnerCommand =
       readonly type: "record-check";
       readonly step: string;
       readonly outcome: Outcome<Values>;
-      /** The watch of an open instruction, read after the diagnosis objected to it. */
+      /** The result of the open task's watch, which is read after the diagnosis has objected to the task. */
       readonly watched?: Outcome<Values>;
     }
   | {
       readonly type: "record-poll";
       readonly step: string;
       readonly outcome: Outcome<Values>;
-      /** What the waiting step watches, read after the stop condition of its block. */
+      /** The result of the waiting step's own check, which is read after the stop condition of its block. */
       readonly watched?: StopReading;
     }
   | {
@@ -124,15 +124,15 @@ type RunnerCommand =
       /** A description of a successful response, if the action has one. */
       readonly answered?: string | undefined;
       readonly printed?: ProgramOutput | undefined;
-      /** The action describes its responses, so a failed one is shown even if the proof then finds the effect. */
+      /** The action describes its responses, so a failed response is shown even if the probe then finds the effect. */
       readonly showsFailure?: boolean;
       /** What became of the call's token, in a sentence. */
       readonly credential: string | undefined;
       /** The server has confirmed that the token is gone. */
       readonly isRevoked?: true;
-      /** It got no credential, or timed out before it was sent. */
+      /** The call was never sent: it got no credential, or it timed out first. */
       readonly isUnsent?: true;
-      /** It was not sent, because the cluster is read-only. */
+      /** The call was not sent, because the cluster is read-only. */
       readonly isByHand?: true;
     }
   | { readonly type: "quote-logs"; readonly lines: readonly string[] }
@@ -165,11 +165,11 @@ export type PreconditionReading = WithTeam & {
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: Plan["explain"];
   readonly withoutProof?: Plan["withoutProof"];
-  /** After the approval. Absent where rights cannot change, as in a runbook test. */
+  /** The people's rights, read again after the approval. Absent where rights cannot change, as in a runbook test. */
   readonly rights?: Rights;
 };
 
-/** Those of `peopleToRecheck`, as the configuration and its groups have them now. */
+/** The current roles and groups of the people that `peopleToRecheck` returns. */
 export type Rights = BreakGlassRule & { readonly people: readonly Actor[] };
 
 /** The reasons for refusing a command. They are label values of a metric, and runbook tests name them. */

@@ -25,7 +25,7 @@ export function assign(command: Command<"assign">, run: OpenRun, program: Progra
   const warning = (caused ?? shortages[0])?.text;
   const assigned: RunEvent = { type: "Assigned", at, to, by: personOf(by) };
   if (warning !== undefined) return { ...emit(assigned, ...warningEvents(warning, at)), warning };
-  // The earlier warning stays in a Slack thread and on a terminal's screen.
+  // The earlier warning remains visible in Slack and in a terminal, so say that it no longer applies.
   const allClear: RunEvent = { type: "Said", at, text: "There are enough approvers again.", by: undefined };
   return hasWarned(run) ? emit(assigned, allClear) : emit(assigned);
 }

@@ -46,7 +46,8 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
     credential === undefined ? [] : [{ type: "Said", kind, at, text: credential, by: undefined }];
   if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason)) {
     const { failure } = outcome;
-    // SAFETY: what the action or the server refuses for good must not be done by hand either.
+    // SAFETY: if the action or the server refuses the call permanently, nobody is offered the command to make it by
+    // hand.
     const isOwnProblem = command.isUnsent === true || failure.reason === "denied" || failure.retryable;
     const annotations = isOwnProblem ? offerFallback(phase.plan, program, command.isByHand) : undefined;
     return emit(
@@ -85,7 +86,7 @@ function probeAfter(command: Command<"record-performed">, { step, plan }: Attemp
   };
 }
 
-/** Waiting would reveal nothing more: a successful response ends the step if that suffices, and otherwise people decide. */
+/** Ends a call that has no probe. A successful response ends the step if that suffices, and otherwise people decide. */
 function withoutProbe(run: OpenRun, command: Command<"record-performed">, program: Program): readonly RunEvent[] {
   const { phase } = run;
   if (phase.name !== "probing") return [];
@@ -97,9 +98,9 @@ function withoutProbe(run: OpenRun, command: Command<"record-performed">, progra
 }
 
 /**
- * The instance that recorded the attempt is dead or suspended. NEVER assume that it did or did not call: probe. It may
- * still wake up and call until the attempt's deadline, so "not done" counts only after that. An idempotent call need
- * not wait so long.
+ * The instance that recorded the attempt is dead or suspended. NEVER assume that it did or did not make the call: probe
+ * for the effect. That instance may still wake up and make the call until the attempt's deadline, so "not done" counts
+ * only after the deadline. An idempotent call need not wait that long.
  */
 export function interrupted(phase: AttemptedPhase, at: number, program: Program): RunEvent {
   const why = "sealwatch stopped between recording the attempt and its answer";

@@ -12,7 +12,7 @@ import type { Fallback, FallbackInstruction, OpenRun, Plan } from "./run.ts";
 
 type Reading = Command<"record-fallback">;
 
-/** Ends the step once the effect is seen, but not at the first reading, so that the failure is shown. */
+/** Ends the step once the effect is seen. The first reading never ends it, so that people see that the call failed. */
 export function recordFallback(reading: Reading, run: OpenRun, program: Program): Decision {
   const fallback = openFallback(run);
   if (fallback?.attempt.id !== reading.attempt) return nothing;
@@ -35,7 +35,9 @@ export function recordFallback(reading: Reading, run: OpenRun, program: Program)
   return emit({ type: "Polled", at, step, progress: text, fallback: rest });
 }
 
-/** SAFETY: the only way to the command. It is shown only while the approved plan still holds. */
+/**
+ * SAFETY: this is the only source of the manual command. The command is shown only while the approved plan still holds.
+ */
 function instructionFor(
   reading: Reading,
   run: OpenRun,
@@ -45,7 +47,7 @@ function instructionFor(
   const { at, verdict, evidence, outcome } = reading;
   if (verdict === "done" || verdict === "under-way")
     return { text: withFullStop(`Taking effect: ${evidence}`), command: "" };
-  // A person who has run the command can still say so.
+  // Even while the command is withheld, a person who has already run it can confirm that.
   const confirmable = instruction?.needsConfirmation && { needsConfirmation: true as const };
   const withheld = (why: string): FallbackInstruction => ({
     text: withFullStop(`Do not start this by hand now: ${why}`),
@@ -76,7 +78,10 @@ function instruct(
   };
 }
 
-/** sealwatch's own permission does not matter to a person. */
+/**
+ * Says why the approved plan no longer holds. The precondition `permitted` is ignored, because it is about sealwatch's
+ * token, which a person does not use.
+ */
 function findObjection(approved: Plan, now: Plan): string | undefined {
   const relevant = (plan: Plan): Plan => ({
     ...plan,

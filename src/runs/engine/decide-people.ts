@@ -43,7 +43,10 @@ export function confirmManual(command: Command<"confirm-manual">, run: OpenRun, 
   return emit(...endStep(run, { command, result: {}, text: `done, says ${command.by.name}`, annotations }, program));
 }
 
-/** A button's report makes the task show its help. A script names no prompt, and is refused with that help. */
+/**
+ * Handles Done on a task that only its watch can end. After a button press, the task shows its help. A script, which
+ * sends no prompt id, is refused with that help.
+ */
 function reportDone({ step, prompt, at }: Command<"confirm-manual">, run: OpenRun, phase: ManualPhase): Decision {
   const { progress = "nothing seen yet", history } = phase;
   if (prompt !== undefined && isWatchedFix(phase) && history?.stall !== "reported")
@@ -68,7 +71,7 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
   const guard = phase.name === "asking" ? phase.guard : undefined;
   if (guard !== undefined && phrase !== undefined) {
     if (unquote(command.value) === phrase) return confirmRemedy(command, guard);
-    // A script names no prompt. It may still answer "continue", unless the runbook demands the name.
+    // A script sends no prompt id. It may still answer "continue", unless the runbook requires the cluster's name.
     if (command.prompt !== undefined || guard.remedy.typed)
       return refuse("phrase", `answer with the cluster's name, exactly: ${phrase}`);
   }

@@ -35,7 +35,10 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   return unlessStale(command, run, decideStop(command, run, program) ?? decideOpen(command, run, program));
 }
 
-/** Every request about a step passes here. A missing role, or a step that has ended, is the better explanation. */
+/**
+ * Refuses a request about a step that has changed since the person saw it. An existing refusal for a missing role or an
+ * ended step is kept, because it is the better explanation.
+ */
 function unlessStale(command: RunCommand, run: OpenRun, decision: Decision): Decision {
   if (!("by" in command && "step" in command) || !isStale(run, command)) return decision;
   if ("refused" in decision && (decision.code === "role" || decision.code === "not-now")) return decision;

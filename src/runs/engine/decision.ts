@@ -46,7 +46,10 @@ export function personOf({ id, name }: Person): Person {
   return { id, name };
 }
 
-/** For those whom a gate distinguishes: the starter, the person in charge and the approvers. */
+/**
+ * Like `personOf`, with the accounts. It is for people whom a gate must tell apart: the starter, the person in charge
+ * and the approvers.
+ */
 export function withAccounts({ id, name, accounts, login }: Person): Person {
   return { id, name, ...(accounts && { accounts }), ...(login && { login }) };
 }

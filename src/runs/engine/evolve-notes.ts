@@ -1,7 +1,9 @@
 import type { RunEvent } from "./events.ts";
 import type { Note, OpenRun } from "./run.ts";
 
-/* The events that leave a line among a run's notes. Their `kind` tells them from what people have typed. */
+/**
+ * The events that add a line to a run's notes. The note's `kind` distinguishes these lines from what people have typed.
+ */
 
 export function noted(run: OpenRun, note: Note): OpenRun {
   return { ...run, notes: [...run.notes, note] };

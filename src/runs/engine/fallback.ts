@@ -24,7 +24,7 @@ export function withFallback(run: OpenRun, event: RunEvent): OpenRun {
   return ENDING.has(event.type) || (event.type === "Said" && event.restored) ? { ...run, fallback: undefined } : run;
 }
 
-/** It is open at the failed step, and at the gate that asks to repeat a call without effect. */
+/** The fallback is open at the failed step, and at the gate that asks to repeat a call that had no effect. */
 export function openFallback({ phase, fallback }: OpenRun): Fallback | undefined {
   return (phase.name === "stuck" || phase.name === "gate") && phase.step === fallback?.step ? fallback : undefined;
 }

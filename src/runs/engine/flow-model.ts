@@ -35,7 +35,7 @@ export type FlowStep = {
   readonly onFailure: Step["onFailure"];
   /** The id of the runbook that it includes. */
   readonly includes?: string;
-  /** It is a `repeat`, and `steps` are those of one round. */
+  /** The step is a `repeat`, and `steps` has the steps of one round. */
   readonly repeats?: true;
   readonly texts: readonly FlowText[];
   /** What the outputs in its conditions mean, as the items of a list. */
@@ -54,7 +54,7 @@ export function flatten(steps: readonly FlowStep[]): readonly FlowStep[] {
   return steps.flatMap((step) => [step, ...flatten(step.steps)]);
 }
 
-/** An overview folds a long `repeat` away, and a long included runbook, which can be read by itself. */
+/** An overview collapses a long `repeat`, and a long included runbook, which has its own page. */
 export function isFolded({ includes, repeats, steps }: FlowStep): boolean {
   return flatten(steps).length > (repeats ? 15 : includes === undefined ? Infinity : 5);
 }

@@ -40,7 +40,7 @@ export function numbered(steps: readonly Step[], prefix: string): readonly Numbe
 /** Where an expression stands: in which runbook, and which steps it may read there. */
 export type FlowPosition = RunbookWithIncludes & { readonly visible: readonly NumberedStep[] };
 
-/** Names what expressions read by the numbers of the steps, and the author's own `names` as they are. */
+/** Refers to a step's results by the step's number, and to the author's own `names` as they are written. */
 export function vocabularyAt(position: FlowPosition): Vocabulary {
   return {
     expand: (chain) => expand(chain, position.runbook),
@@ -112,7 +112,7 @@ export function meaningsIn(step: Step, position: FlowPosition, { checks, actions
   return [...new Set(meanings)];
 }
 
-/** Says for which steps the check of a `stop` holds. */
+/** Says which steps the check of a `stop` covers. */
 export function describeStop(step: Step, { visible }: FlowPosition): readonly string[] {
   const { stops } = marksOf(step);
   const last = visible.find((each) => each.step.id === stops?.steps.at(-1));
@@ -136,7 +136,10 @@ function describeRead(read: StepRead, written: Chain): string {
   return `${field.length === 0 ? "the result" : `\`${field.join(".")}\``} of step ${number}`;
 }
 
-/** What `cluster.problems` says of a problem. "Not there" is a finding, so its opposite includes "unknown". */
+/**
+ * The wording for each verdict of `cluster.problems`, and for its negation. `not-there` means that the problem was
+ * ruled out, so its negation includes `unknown`.
+ */
 const VERDICTS = new Map([
   ["there", ["is there", "was not found"]],
   ["not-there", ["is ruled out", "is not ruled out"]],

@@ -142,7 +142,7 @@ function describeSteps(steps: readonly NumberedStep[], around: Context): readonl
   return nestRepeats(described, possible, context);
 }
 
-/** A title that is only a value says nothing before a run. */
+/** A title that consists only of a value means nothing before a run, so the step's id is used instead. */
 function titleOf({ id, title = "" }: Step, context: Context): string {
   return preview(title, context).replace(/^<[^<>]*>$/u, "") || id.replaceAll("_", " ");
 }

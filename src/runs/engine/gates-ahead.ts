@@ -31,8 +31,9 @@ export function declaredGates(book: RunbookWithIncludes, actions: Dangers, team:
 }
 
 /**
- * Whether people should hear of a gate before it opens: the run reaches it in any case, or it belongs to a procedure
- * that must not get stuck halfway. A recovery's gates are rarely reached, and those for Kubernetes never on hosts.
+ * Whether people should be warned about a gate before it opens. That is so if the run always reaches the gate, or if
+ * the gate belongs to a procedure that must not get stuck halfway. A recovery's gates are rarely reached, and gates for
+ * Kubernetes are never reached on a cluster that runs on hosts.
  */
 export function isExpected(
   book: RunbookWithIncludes & { readonly site?: Site | undefined },

@@ -2,7 +2,10 @@ import { prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
 import { losesData } from "../../lib/remedy.ts";
 import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
 
-/** Passes a point of no return that needs no typed name. To decline, people skip the step or abort. */
+/**
+ * The answer that passes a point of no return at which no name must be typed. To decline, people skip the step or
+ * abort.
+ */
 export const CONTINUE = "continue";
 
 /** The prefix of the note that records the confirmation. */
@@ -33,7 +36,10 @@ export function guardCall({ remedy: { kind, nodes, outage, despite }, wasShown }
   };
 }
 
-/** A title such as "Shut the leader down" is an order too, so the prohibition replaces it while it is withdrawn. */
+/**
+ * A title such as "Shut the leader down" is an instruction too. So while the step is withdrawn, the prohibition
+ * replaces its title.
+ */
 export function withGuardedTitle(before: OpenRun, after: OpenRun | FinishedRun): OpenRun | FinishedRun {
   const now = after.status === "open" ? withdrawnIn(after.phase) : undefined;
   const then = withdrawnIn(before.phase);

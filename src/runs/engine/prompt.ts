@@ -8,8 +8,9 @@ import type { OpenRun } from "./run.ts";
 import { differs, shownAt } from "./shown.ts";
 
 /**
- * Identifies a step's prompt. It changes when the step begins again, is confirmed, is withdrawn or comes back, and with
- * each gate and call; not with progress, notes or a restart. Posted buttons hold it, so NEVER change how it is made.
+ * Identifies a step's prompt. The id changes when the step begins again, is confirmed, is withdrawn or comes back, and
+ * with each gate and call. It does not change with progress, notes or a restart. Buttons in posted messages contain the
+ * id, so NEVER change how it is computed.
  */
 export function promptId({ steps, gates, phase }: OpenRun, step: string): string {
   const isCurrent = "step" in phase && phase.step === step;
@@ -23,15 +24,19 @@ export function promptId({ steps, gates, phase }: OpenRun, step: string): string
   return bytesToHex(sha256(utf8ToBytes(parts.join(" ")))).slice(0, 8);
 }
 
-/** What a button, form or command names so that it applies only to what it showed. Default: the current step. */
+/**
+ * The step and prompt id that a button, form or command sends, so that it applies only to what the person saw. The
+ * default is the current step.
+ */
 export function stepTarget(run: OpenRun, named?: string): Required<StepTarget> {
   const step = named ?? ("step" in run.phase ? run.phase.step : "");
   return { step, prompt: promptId(run, step) };
 }
 
 /**
- * SAFETY: whether the person may have seen something else than the step asks now. A request without a prompt names only
- * the step, which may show something new after a changed answer. Then only the person who gave that answer knows.
+ * SAFETY: whether the person may have seen something other than what the step asks now. A request without a prompt id
+ * names only the step, which may show something new after an answer was changed. Such a request is accepted only from
+ * the person who gave the new answer.
  */
 export function isStale(run: OpenRun, { step, prompt, by }: StepTarget & { readonly by: Person }): boolean {
   if (prompt !== undefined) return prompt !== promptId(run, step) && prompt !== stepTarget(run).prompt;

@@ -6,7 +6,10 @@ import { hasBegun, isAnswered, isCurrentRound, recordIdOf, withPlainId } from ".
 import type { OpenRun, StepRecord, UndoneStep } from "./run.ts";
 import { shownAt } from "./shown.ts";
 
-/** The latest answered question, unless something was done on it: a call was approved, or a task has ended. */
+/**
+ * The latest answered question, unless its answer has been acted on: a later call was approved, or a later task has
+ * ended.
+ */
 export function changeableAnswer(run: OpenRun): StepRecord | undefined {
   const index = run.steps.findLastIndex(isAnswered);
   const question = run.steps[index];
@@ -20,7 +23,8 @@ function wasActedOn(run: OpenRun, { id, kind, attempts, status }: StepRecord): b
   const { gates, phase } = run;
   if (kind === "manual")
     return attempts > 0 && (status !== "running" || phase.name === "stuck" || attempts > undoneAttempts(run, id) + 1);
-  // A gate that was passed can become void later, also after a first attempt.
+  // Count the votes instead of reading the outcome, because a passed gate can become void later, even after a first
+  // attempt.
   return gates
     .filter(({ gate }) => recordIdOf(run, gate) === id)
     .some(({ gate, brokenBy }) => brokenBy !== undefined || gate.votes.length >= gate.approvals);

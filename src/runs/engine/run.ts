@@ -87,7 +87,7 @@ export type GateRecord = {
   readonly closedAt: Timestamp | undefined;
   /** The votes that expired while it was open. `gate.votes` no longer has them. */
   readonly expiredVotes?: readonly Vote[];
-  /** The id of its step's record, once that belongs to an earlier round. */
+  /** The id of the gate's step record, once that record belongs to an earlier round. */
   readonly recordId?: string | undefined;
 };
 
@@ -98,7 +98,7 @@ export type Attempt = {
   readonly holder: string;
   /** The run's epoch at the attempt. A response from an earlier epoch is ignored. */
   readonly epoch: number;
-  /** After this the call can no longer be sent: it has been cancelled, and its token has expired. */
+  /** After this time the call can no longer be sent: it has been cancelled, and its token has expired. */
   readonly deadline: Timestamp;
   readonly approvedBy: readonly Person[];
 };
@@ -130,7 +130,7 @@ type WatchHistory = {
   /** The latest values of its progress, the current one last. */
   readonly seen: readonly string[];
   readonly stall?: Stall | undefined;
-  /** Replaces the current one if that is a failed reading. */
+  /** Shown instead of the current progress if the latest reading failed. */
   readonly summary?: string | undefined;
 };
 
@@ -178,7 +178,10 @@ export type GoalReading = Annotated & {
   readonly since: Timestamp;
   /** The final message of a step that ends its runbook early. */
   readonly ending?: string;
-  /** That step, in an included runbook. It would announce success, so it ends only after the reading. */
+  /**
+   * The result of that step, if it is in an included runbook. It would announce success, so it is recorded only after
+   * the goal has been read.
+   */
   readonly deferred?: StepEnd;
 };
 
@@ -193,9 +196,9 @@ export type StepEnd = Annotated & {
 export type Guard = {
   readonly remedy: RenderedRemedy;
   readonly state: "checking" | "confirming" | "shown" | "withdrawn";
-  /** Rises with every change of `state`: each is news to people. */
+  /** Increases with every change of `state`, because people must be told of each change. */
   readonly revision: number;
-  /** The step's own title. Its record has the prohibition instead while it is withdrawn. */
+  /** The step's own title. While the step is withdrawn, its record has the prohibition as its title. */
   readonly title: string;
   readonly isConfirmed: boolean;
   readonly wasShown: boolean;
@@ -325,7 +328,7 @@ type RunBase = WithBriefings & {
   readonly notes: readonly Note[];
   /** Every gate that was opened, in order. */
   readonly gates: readonly GateRecord[];
-  /** How many there were when the store was last restored; absent if it never was. */
+  /** The number of gates when the store was last restored; absent if it never was. */
   readonly gatesAtRestore?: number;
   readonly alert: "firing" | "resolved" | "none";
   /** A person has allowed calls since the alert was resolved. */
@@ -340,12 +343,14 @@ type RunBase = WithBriefings & {
   readonly readOnly?: ReadOnlyStarter;
   /** How many rounds of a `repeat` were followed by another. */
   readonly rounds?: number;
-  /** The run at the end of the latest such round with an answer, to which a changed answer goes back. */
+  /**
+   * The run's state at the end of the latest earlier round that has an answer. Changing that answer goes back to it.
+   */
   readonly answeredRound?:
     Pick<RunBase, "steps" | "results" | "blocks" | "briefings" | "stops" | "gates" | "answeredRound"> | undefined;
-  /** Unset if it began before events had annotations (stored-annotations.ts). */
+  /** Unset if the run began before events had annotations (stored-annotations.ts). */
   readonly annotated?: true;
-  /** How often steps had begun before a changed answer or a new round. Their next attempts count on from there. */
+  /** How often each step had begun before a changed answer or a new round. Later attempts continue from that number. */
   readonly undone?: readonly UndoneStep[];
   readonly cancelling: Cancelling | undefined;
   readonly evidence: readonly Evidence[];
@@ -391,7 +396,7 @@ export type Evidence = {
   readonly text: string | undefined;
 };
 
-/** The notes of the engine that are shown in a way of their own. */
+/** The kinds of note that the engine writes, and that are shown differently from people's notes. */
 export type NoteKind =
   | "break-glass"
   | "confirmed"

@@ -15,7 +15,7 @@ export type Work = {
   readonly drill?: boolean;
 };
 
-/** The one definition of "already open": the first of these runs that does the work. */
+/** The first of these runs that is open and does the same work. This is the only definition of "already open". */
 export function findSameWork(
   runs: readonly { readonly run: OpenRun | FinishedRun }[],
   work: Work,
@@ -25,7 +25,7 @@ export function findSameWork(
 
 export function doesWork(run: OpenRun, work: Work): boolean {
   if (run.cluster !== work.cluster || work.dryRun === true || !isAtWork(run)) return false;
-  // A real emergency must not be led into an exercise.
+  // A drill never counts for a real start, so that a real emergency is not redirected to an exercise.
   if (run.drill && work.drill !== true) return false;
   if (RECOVERY_RUNBOOKS.has(work.runbook) && leadsRecovery(run)) return true;
   return run.runbook.id === work.runbook ? hasSameTargets(run, work) : isInside(run, work.runbook);
@@ -35,7 +35,10 @@ export function isAtWork({ dryRun, readOnly, cancelling }: OpenRun): boolean {
   return !dryRun && readOnly === undefined && cancelling === undefined;
 }
 
-/** The recovery loop brings back every node, whichever the run began with. In a scheduled run it only names the step. */
+/**
+ * Whether the run has the recovery loop, which brings back every node, whichever node the run was started for. A
+ * scheduled run does not count, because there the loop only reports the next step.
+ */
 function leadsRecovery(run: OpenRun): boolean {
   return (
     run.origin.surface !== "schedule" &&
@@ -43,10 +46,13 @@ function leadsRecovery(run: OpenRun): boolean {
   );
 }
 
-/** Their node is only where the work on the whole cluster begins. */
+/** These runbooks work on the whole cluster. Their node input only says where the work begins. */
 const WHOLE_CLUSTER: ReadonlySet<string> = new Set(["rebuild-from-snapshot", "rollback-upgrade"]);
 
-/** A target is a node, or what an alert's label names, such as a mount. Another reason or version is no other work. */
+/**
+ * A target is a node, or what an alert's label names, such as a mount. A different reason or version is still the same
+ * work.
+ */
 function hasSameTargets({ runbook, inputs }: OpenRun, work: Work): boolean {
   if (WHOLE_CLUSTER.has(runbook.id)) return true;
   return Object.entries(runbook.inputs).every(([name, input]) => {
@@ -82,7 +88,7 @@ export function describeWork({ runbook, inputs, cluster, drill }: OpenRun): stri
   return `${drill ? "Drill: " : ""}${runbook.title}${nodes.length === 0 ? "" : ` (${nodes.join(", ")})`} on ${cluster}`;
 }
 
-/** Such as "alice is on this since 18:40 UTC: Leader loss on prod". Another day has its date. */
+/** Such as "alice is on this since 18:40 UTC: Leader loss on prod". A time on another day includes its date. */
 export function describeOpenRun(run: OpenRun, now: Timestamp): string {
   const [today] = formatMinute(now).split(" ");
   const since = formatMinute(inChargeSince(run)).replace(`${today} `, "");

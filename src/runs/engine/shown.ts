@@ -19,7 +19,10 @@ function requestIn(phase: Phase): Shown {
   return { task: JSON.stringify([phase.text, phase.commands, phase.watch?.call.with["node"]]) };
 }
 
-/** A part that only one of them has is no difference: a step goes from its confirmation to its task, or fails. */
+/**
+ * Parts that only one side has are ignored, because a step gains and loses parts when it goes from its confirmation to
+ * its task, or fails.
+ */
 export function differs(earlier: Shown, now: Shown): boolean {
   return Object.entries(earlier).some(([part, text]) => (now[part] ?? text) !== text);
 }

@@ -3,7 +3,7 @@ import { stepAtPath } from "../../runbook/steps.ts";
 import { isWithdrawn } from "./guard.ts";
 import type { OpenRun } from "./run.ts";
 
-/** The labels of what people may answer instead of doing the current task, by value. */
+/** The labels of the answers that people may give instead of doing the current task, by answer value. */
 export function taskAnswerLabels(run: OpenRun): Readonly<Record<string, string>> {
   const { phase } = run;
   const step = phase.name === "manual" && !isWithdrawn(phase) ? stepAtPath(run, phase.step) : undefined;

@@ -60,7 +60,7 @@ export type RunView = {
   readonly nextActor: string | undefined;
   readonly steps: readonly StepRecord[];
   readonly currentStep: string | undefined;
-  /** A request about the current step names this, and is refused if the step has changed since. */
+  /** The current prompt id. A request about the current step sends it, and is refused if the step has changed since. */
   readonly prompt?: string;
   readonly progress: string | undefined;
   readonly gate: GateView | undefined;

@@ -2,11 +2,11 @@ import type { Step } from "../../runbook/schema.ts";
 import type { Summaries } from "../engine/flow-text.ts";
 import { gateTerms, type GateTerms } from "../engine/gate-terms.ts";
 
-/** What sealwatch may change in a run. It is read from the steps, so it holds whatever their summaries say. */
+/** What sealwatch may change in a run. It is derived from the steps, so it is true whatever their summaries say. */
 export type Changes = {
   /** The mildest gate comes first. */
   readonly gates: readonly { readonly approval: string; readonly actions: readonly string[] }[];
-  /** The further actions of a recovery, whose own page has their gates. */
+  /** The additional actions of a recovery. The recovery's own page lists their gates. */
   readonly inRecovery: readonly string[];
 };
 

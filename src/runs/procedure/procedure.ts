@@ -76,7 +76,7 @@ const LABELS: Readonly<Record<SetupTrait, string>> = {
 
 const FOR_ALL = "In any case";
 
-/** A block without a `summary` is only bookkeeping if its author has written lines inside it. */
+/** A block without a `summary` gets no line of its own if lines inside it have summaries. */
 function describeLines(lines: readonly OutlineLine[], context: Context): readonly ProcedureStep[] {
   return lines.flatMap((line) =>
     line.isGroup && line.summary === undefined && line.lines.some(({ summary }) => summary !== undefined)
@@ -130,7 +130,10 @@ function whoDoes(work: readonly PathStep[], hasKeyHolders: boolean, { summaries 
   return parties.filter((party) => party !== "").join(", and ");
 }
 
-/** The line of a step without a `summary`: its condition as far as words exist for it, its title, and its instruction. */
+/**
+ * The line of a step without a `summary`: its condition, as far as that can be described, its title and its
+ * instruction.
+ */
 function derivedText(line: OutlineLine, own: readonly PathStep[], context: Context): string {
   const { only, isConditional, isGroup, repeats } = line;
   const where = only === undefined ? "" : LABELS[only];
@@ -177,7 +180,7 @@ function commandsOf({ commands }: OutlineLine, context: Context): ProcedureStep[
   return groups;
 }
 
-/** A command marks what is unknown in capitals, like those that a run prints. */
+/** Unknown values in a command are shown in capitals, as in the commands that a run prints. */
 function placeholderOf(chain: Chain): string | undefined {
   return chain.at(chain.at(-1) === "answer" ? -2 : -1)?.toUpperCase();
 }

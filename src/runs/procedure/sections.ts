@@ -5,7 +5,7 @@ import type { Procedure } from "./procedure.ts";
 /** A sentence that names a runbook, which each surface links in its own way. */
 export type LinkedText = readonly [before: string, runbook: string, after: string];
 
-/** `isAbout`: it is one of the four texts that anyone who follows an alert may read. */
+/** `isAbout` marks the four texts that anyone who follows an alert's link may read. */
 export type ProcedureSection = { readonly heading: string; readonly isAbout?: boolean } & (
   | { readonly text: string }
   | { readonly steps: Procedure["steps"]; readonly notes: readonly LinkedText[] }
@@ -45,7 +45,7 @@ function notesOn(
   return [[`${lead} ${actions.join("; ")}. `, recovery, " says who approves each."]];
 }
 
-/** `3` at the top, `b` below it, and `3` again below that. */
+/** List markers alternate by depth: `3` at the top level, `b` below it, and `3` again below that. */
 export function markerOf(index: number, depth: number): string {
   return depth % 2 === 1 && index < 26 ? String.fromCodePoint(97 + index) : String(index + 1);
 }

@@ -50,7 +50,7 @@ export type Driver = {
   readonly stop: () => Promise<void>;
 };
 
-/** A run with its cluster as it was configured when the effect on it began. */
+/** A run, with its cluster as it was configured when the effect began. */
 type RunOnCluster = { readonly run: OpenRun; readonly cluster: VaultCluster };
 
 type RunningEffect = {
@@ -61,7 +61,9 @@ type RunningEffect = {
   readonly done: Promise<void>;
 };
 
-/** `abort` means that the result is no longer wanted, and `cutShort` that it is wanted now. */
+/**
+ * `abort` means that the result is no longer wanted. `cutShort` stops the work early, but its result is still recorded.
+ */
 type EffectControllers = { readonly abort: AbortController; readonly cutShort: AbortController };
 
 export function createDriver(deps: DriverDeps): Driver {
@@ -221,7 +223,8 @@ class DriverState {
   async #execute({ run, cluster }: RunOnCluster, effect: Effect, controllers: EffectControllers): Promise<void> {
     const command = await this.#answer({ run, cluster }, effect, controllers);
     if (command === undefined) return;
-    // A call's result comes first. Any other may end the run, whose record then takes no more lines.
+    // A call's result is recorded without delay. Before any other result, record the log lines: that result may end the
+    // run, and a finished run accepts no more lines.
     if (effect.type !== "perform") await this.#quoteLogs(run);
     await this.#record(run.id, command);
     this.wake(run.id);
@@ -231,14 +234,16 @@ class DriverState {
         await wait(pauseAfter(effect, this.#deps.actions), this.#deps.timers, controllers.abort.signal);
       }
     } finally {
-      // Even if the store could not be read: an effect that stays in the list is never started again.
+      // Remove the effect even if the store could not be read, because an effect that stays in the list never starts
+      // again.
       this.#running.get(run.id)?.delete(effect.key);
       this.wake(run.id);
     }
   }
 
   /**
-   * SAFETY: a call must NEVER start twice. If the run still wants it after its result, it stays in the list for good.
+   * SAFETY: a call must NEVER start twice. If the run still wants the call after its result was recorded, the call
+   * stays in the list of running effects permanently.
    */
   async #endCall(runId: string, effect: Effect): Promise<void> {
     if (await this.#isStillWanted(runId, effect)) return;
@@ -260,7 +265,8 @@ class DriverState {
     // A timeout is a result and is recorded.
     const limitMs = timeLimit(effect, checks, actions);
     const cut = (): void => cutShort.abort();
-    // Only a check gets the time of a stall back. A change MUST end on time: another replica may then take it over.
+    // Only a check's time limit is extended by a stall of this process. A change MUST end on time, because another
+    // replica may take the run over after that.
     const isCheck = effect.type === "read" || effect.type === "poll";
     const cancel = isCheck ? afterLimit(timers, limitMs, cut) : timers.after(limitMs, cut);
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
@@ -280,7 +286,7 @@ class DriverState {
     return overtaken || (this.#stopping && effect.type !== "perform") ? undefined : command;
   }
 
-  /** Progress that the store does not take is dropped: the call goes on, and its result is what counts. */
+  /** Progress that cannot be stored is dropped. The call continues, and only its result matters. */
   async #recordProgress(runId: string, effect: Effect, text: string): Promise<void> {
     if (effect.type !== "perform") return;
     const { timeline, clock } = this.#deps;
@@ -289,7 +295,7 @@ class DriverState {
     this.wake(runId);
   }
 
-  /** Lines that the store does not take are offered again after the next reading. */
+  /** Log lines that cannot be stored are tried again after the next reading. */
   async #quoteLogs({ id, cluster, results }: OpenRun): Promise<void> {
     const { services, timeline, clock } = this.#deps;
     const lines = services.logQuotes?.(cluster, results) ?? [];

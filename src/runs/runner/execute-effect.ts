@@ -17,7 +17,7 @@ export type ReadRights = (people: readonly Person[]) => Promise<Rights>;
 
 export type EffectDeps = {
   readonly team?: (() => Team) | undefined;
-  /** Looks the approvers up again before a call. Without it, rights are taken never to change. */
+  /** Looks up the approvers' rights again before a call. If it is absent, rights are assumed never to change. */
   readonly readRights?: ReadRights | undefined;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
@@ -88,7 +88,9 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
   }
 }
 
-/** Work that is finished must not be withdrawn, so an objection is followed by a reading of the step's watch. */
+/**
+ * If the diagnosis objects to a task, this also reads the task's watch, because finished work must not be withdrawn.
+ */
 async function readCheck(
   { call, watch }: Extract<Effect, { type: "read" }>,
   deps: EffectDeps,
@@ -140,7 +142,7 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
     explain: action.explain(call.with, deps.context),
     withoutProof,
     team: deps.team?.(),
-    // Last, because the preconditions may take a minute.
+    // Read the rights last, because reading the preconditions may take a minute.
     ...(people && deps.readRights && { rights: await deps.readRights(people) }),
   };
 }
@@ -177,7 +179,8 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   );
   // Without a credential no call was made, whatever the failure was.
   if (!session.ok) return { ...withoutSession(context, session.failure), credential: undefined };
-  // Only the changes of a built-in Vault action are all known to pass this guard.
+  // Only a built-in Vault action is known to send all its changes through this guard. For any other action, assume that
+  // the call may have been sent.
   let mayBeSent = action.grants.length === 0 || action.manualCommand === undefined;
   const cluster = guardCluster(session.value.cluster, async () => {
     mayBeSent = true;
@@ -241,7 +244,7 @@ type ProbeCommand = Omit<Command<"record-probe">, "at">;
 async function probe(effect: Extract<Effect, { type: "probe" }>, deps: EffectDeps): Promise<ProbeCommand> {
   const { call, withoutProof } = effect.plan;
   const result = { type: "record-probe", attempt: effect.attempt.id } as const;
-  // Only an interruption leads here without a proof.
+  // A call without a proof gets here only after an interruption.
   if (withoutProof !== undefined)
     return {
       ...result,

@@ -4,15 +4,17 @@ import { addNote } from "../engine/decide-people.ts";
 import { personOf } from "../engine/decision.ts";
 import type { RunRequest, RunResponse } from "./ports.ts";
 
-/** Takes the id of an incident or of one of its runs, and returns the incident's; undefined if there is none. */
+/**
+ * Takes the id of an incident or of one of its runs. Returns the incident's id, or undefined if there is no incident.
+ */
 export type AddIncidentNote = (
   id: string,
   note: { readonly at: Timestamp; readonly by: Person; readonly text: string },
 ) => Promise<string | undefined>;
 
 /**
- * A note that no open run takes goes to the incident, under the same rules. A finished run's timeline never grows,
- * because people have the head of its hash chain (P11). `response` is that of the run.
+ * If no open run accepts a note, it goes to the incident, under the same rules. A finished run's timeline never grows,
+ * because people have the head of its hash chain (P11). `response` is the run's response to the note.
  */
 export async function passNoteToIncident(
   request: RunRequest & { readonly type: "note" },

@@ -93,11 +93,11 @@ export type AlertOccurrence = {
   readonly receivedAt: Timestamp;
   readonly startsAt: Timestamp;
   readonly alerts: readonly AlertFact[];
-  /** When it began, if it follows an earlier occurrence. Unlike `startsAt`, this never changes. */
+  /** When this occurrence began, if it follows an earlier one. Unlike `startsAt`, this never changes. */
   readonly incidentAt?: Timestamp | undefined;
   /** How many alerts `max_alerts` cut off. They may or may not be firing. */
   readonly notShown?: number | undefined;
-  /** When a firing notification arrived right after the end, and was treated as a late one. */
+  /** When a firing notification arrived right after the resolution, and was treated as a delayed notification. */
   readonly lateFiringAt?: Timestamp | undefined;
 };
 
@@ -109,7 +109,7 @@ export type AlertFact = {
   readonly annotations: Readonly<Record<string, string>>;
   readonly startsAt: Timestamp;
   readonly endsAt: Timestamp | undefined;
-  /** Set if sealwatch raised it itself. `isJoined`: Alertmanager has reported it too. */
+  /** Set if sealwatch raised the alert itself. `isJoined` means that Alertmanager has reported it too. */
   readonly own?: { readonly problem: string; readonly isJoined?: boolean | undefined } | undefined;
 };
 
@@ -118,8 +118,8 @@ export type MergeGroups = (known: AlertGroup | undefined, incoming: AlertGroup) 
 /** A group is stored before the webhook is acknowledged. */
 export type AlertStore = {
   /**
-   * Stores what `merge` makes of the group and the stored state of its key, with no other write in between. `merge` may
-   * be called again; if it returns the stored state, nothing is written. By default the state received later wins.
+   * Merges the group with the stored state of its key, and stores the result atomically. `merge` may be called more
+   * than once. If it returns the stored state, nothing is written. By default, the state that was received later wins.
    */
   readonly put: (group: AlertGroup, merge?: MergeGroups) => Promise<void>;
   readonly get: (key: string) => Promise<AlertGroup | undefined>;
@@ -214,9 +214,12 @@ export type StartRequest = {
   readonly dryRun?: boolean;
   /** An exercise. Its calls are real. */
   readonly drill?: boolean;
-  /** For a person who can be asked: the start is refused if an open run does the same work. */
+  /** For interactive use: the start is refused if an open run does the same work. */
   readonly unlessOpen?: boolean;
-  /** The open run that the person saw when they chose "Start another". A newer one refuses the start again. */
+  /**
+   * The open run that the person saw when they chose "Start another". If a newer such run is open, the start is refused
+   * again.
+   */
   readonly besides?: string | undefined;
 };
 
@@ -225,8 +228,8 @@ export type AlreadyOpen = { readonly runId: string; readonly says: string };
 
 /**
  * `why` is a sentence for the person who made the request. `warning` says that a gate has too few approvers with the
- * new person in charge. A refusal has it if only `unlessTooFewApprovers` stood in the way. `incident` has taken a note
- * for which no run was open.
+ * new person in charge. A refusal has a `warning` if `unlessTooFewApprovers` was its only reason. `incident` is the
+ * incident that received a note because no run was open.
  */
 export type RunResponse = { readonly alreadyOpen?: AlreadyOpen; readonly warning?: string } & (
   | { readonly ok: true; readonly runId: string; readonly incident?: string }

@@ -39,7 +39,7 @@ export function recordedChargeOf(events: readonly RunEvent[], run: Run = replay(
   };
 }
 
-/** `path` is that of the step that includes it. */
+/** `path` is the path of the step that includes the runbook. */
 type RunningRunbook = { readonly runbook: Runbook; readonly path?: string; readonly at: Timestamp };
 
 function runningRunbooks(run: OpenRun): readonly RunningRunbook[] {

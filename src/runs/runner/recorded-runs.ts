@@ -9,16 +9,18 @@ import type { Run } from "../engine/run.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
 import { recordedChargeOf } from "./recorded-charge.ts";
 
-/** Of a cluster's open runs, and again of its finished ones. */
+/** The limit applies separately to a cluster's open runs and to its finished runs. */
 const MAX_RUNS = 200;
 
 type Runs = Pick<RunStore, "list" | "read">;
-/** `hash` is that of the last event, and `state` what the events add up to. */
+/** `hash` is the hash of the last event, and `state` is the result of replaying the events. */
 type History = { readonly events: readonly RunEvent[]; readonly hash: string | undefined; readonly state: Run };
 /** Only an open run keeps its history. */
 type CachedRun = { readonly version: number; readonly run: RecordedRun | undefined; readonly history?: History };
 
-/** Reads the runs of a cluster that are open or have ended since then. Only new events are read. */
+/**
+ * Returns a reader for a cluster's runs that are open, or ended after `since`. It reads only new events from the store.
+ */
 export function createRecordedRuns(): (
   store: Runs,
   cluster: string,
@@ -26,7 +28,7 @@ export function createRecordedRuns(): (
 ) => Promise<readonly RecordedRun[]> {
   const byCluster = new Map<string, ReadonlyMap<string, CachedRun>>();
   return async (store, cluster, since) => {
-    // In this order, a run that ends between the two lists is in both.
+    // List the open runs first, so that a run that ends between the two queries is in both lists instead of neither.
     const open = await store.list({ cluster, open: true, limit: MAX_RUNS });
     const finished = await store.list({ cluster, open: false, limit: MAX_RUNS });
     const known = new Map<string, CachedRun>();
@@ -110,7 +112,10 @@ function requiresVersion(upgradeOrder: Readonly<Record<string, unknown>>): boole
   return upgradeOrder["leader_done"] === true || upgradeOrder["next_is_leader"] === true;
 }
 
-/** A run that only reads the next step leads nobody. One that leads passes the session on, to watch its step. */
+/**
+ * The session of the recovery that the run leads. A run leads a recovery only if it passes the session back to the
+ * check, to watch its step. A run that only reads the next step does not.
+ */
 function recoveryOf(events: readonly RunEvent[]): RecordedRun["recovery"] {
   const readings = events.flatMap((event) =>
     event.type === "CheckRequested" && event.call.name === NEXT_STEP_CHECK ? [event] : [],
@@ -131,7 +136,10 @@ const END_EVENTS: ReadonlySet<RunEvent["type"]> = new Set([
   "RunFinished",
 ]);
 
-/** The engine fails a call without probing for its effect only if the server has refused it. A person may then make it. */
+/**
+ * The engine fails a call without probing only if the server refused it. Such a call counts only if a person then made
+ * it by hand.
+ */
 function callOf(
   { plan: { call }, attempt, at, step }: Extract<RunEvent, { type: "StepAttempted" }>,
   later: readonly RunEvent[],

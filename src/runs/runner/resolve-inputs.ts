@@ -69,7 +69,10 @@ function targetProblems(
   });
 }
 
-/** While a member's address is unknown, the nearest name would be that of a healthy node. */
+/**
+ * Suggests no similar name while a member's address is unknown, because the suggestion would be a different, healthy
+ * node.
+ */
 function unknownNodeHint(typed: string, { nodes, oneAddress }: KnownCluster): string {
   const names = nodes.map(({ name }) => name);
   return (oneAddress?.survey()?.size ?? 0) > names.length

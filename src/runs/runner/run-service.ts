@@ -50,14 +50,16 @@ type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
   readonly slack?: { readonly escalateTo?: string | undefined } | undefined;
   /** Without it, only an open run takes notes. */
   readonly addIncidentNote?: AddIncidentNote;
-  /** A run keeps what this says of its cluster at the start. */
+  /** A cluster's settings for manual work. A run stores them when it starts. */
   readonly site?: (cluster: string) => Site | undefined;
 };
 
 /** `begin` resumes the open runs; `stop` leaves them for the next instance. */
 export type RunningService = RunService & Pick<Driver, "stop"> & { readonly begin: () => Promise<void> };
 
-/** An open run keeps its runbook's text, but not the calls that the text uses. */
+/**
+ * An open run stores its runbook's text but not the configured calls that it uses, so the runbook can become unusable.
+ */
 function refuseIfUnusable(error: unknown) {
   if (!(error instanceof UnusableRunbookError)) throw error;
   const advice = "restore the `calls` or the version of sealwatch that the run began with, or abort the run";
@@ -190,7 +192,7 @@ async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch
   return request.type === "note" ? await passNoteToIncident(request, response, deps) : response;
 }
 
-/** Nobody may wait for help that was never called. */
+/** Says why a call for help cannot be delivered, so that nobody waits for help that was never called. */
 function whyUnreachable(
   { to, escalates }: RunRequest & { type: "call-help" },
   { slack }: RunServiceDeps,

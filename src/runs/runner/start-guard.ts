@@ -14,7 +14,7 @@ type StartGuardDeps = {
 
 type ClusterStart = StartRequest & { readonly cluster: string };
 
-/** Passes `hold` to the store with the run's first events. */
+/** Starts the run, and passes `hold` to the store with the run's first events. */
 type Start = (hold?: LockHold) => Promise<RunResponse>;
 
 export type StartGuard = (request: ClusterStart, start: Start) => Promise<RunResponse>;
@@ -25,13 +25,14 @@ const RETRY_MS = 50;
 const MAX_RUNS = 200;
 
 /**
- * Makes the search for an open run and the start one step, across replicas. The store refuses a start that has lost
- * its lock, and that start searches again. One lock covers a cluster, because different runbooks can do the same work.
+ * Makes the search for an open run and the start atomic across replicas. The store refuses a start that has lost its
+ * lock, and that start then searches again. One lock covers a whole cluster, because different runbooks can do the same
+ * work.
  */
 export function createStartGuard(deps: StartGuardDeps): StartGuard {
   const mutex = createKeyedMutex();
   return async (request, start) => {
-    // The engine refuses a person without the role, who must learn nothing of other runs.
+    // Skip the search for a person without the role: the engine refuses them, and they must not learn of other runs.
     if (request.dryRun === true || !covers(request.by.role, "responder")) return await start();
     return await mutex.run(request.cluster, async () => await startUnderLock(request, start, deps));
   };
@@ -46,7 +47,7 @@ async function startUnderLock(request: ClusterStart, start: Start, deps: StartGu
     } catch (error) {
       if (!(error instanceof LockLostError)) throw error;
     } finally {
-      // It expires by itself, and the run may have started.
+      // Ignore a failure to release: the lock expires by itself, and the run may already have started.
       if (hold !== undefined) await deps.timedLock?.release(hold).catch(() => {});
     }
   }
@@ -62,10 +63,13 @@ async function startUnlessOpen(request: ClusterStart, start: Start, deps: StartG
   return response.ok ? { ...response, alreadyOpen } : response;
 }
 
-/** The longest wait for the lock. It is reached if the lock was taken by a clock that ran far ahead. */
+/** The longest wait for the lock. It is reached if a replica whose clock was far ahead took the lock. */
 const MAX_WAIT_MS = 60_000;
 
-/** Undefined if the lock stays taken: a start must never become impossible. */
+/**
+ * Undefined if the lock stays taken. The start then continues without the lock, because it must never become
+ * impossible.
+ */
 async function acquire(
   name: string,
   ttlMs: number,

@@ -17,13 +17,13 @@ export type CatchUpLine = {
 
 type WrittenNote = { readonly at: Timestamp; readonly by: string; readonly text: string };
 
-/** What the run's incident remembers. */
+/** The cause and the notes that the run's incident has recorded. */
 type IncidentMemory = {
   /** Log text, in which quotes are in backticks. */
   readonly cause?: string | undefined;
-  /** The same in fixed words, for a reader who may not see logs. */
+  /** The cause as a fixed phrase, for a reader who may not see logs. */
   readonly diagnosis?: string | undefined;
-  /** Oldest first, with those of its runs. */
+  /** Oldest first, including the notes on the incident's runs. */
   readonly notes: readonly WrittenNote[];
 };
 
@@ -35,8 +35,8 @@ const NOTE_WORDS = 60;
 const MAX_NOTES = 3;
 
 /**
- * What a person needs on joining or taking over, in about 60 words and the latest notes. Log text comes only from
- * `facts` and `incident`, never from the run's record, so pass those that this reader may see.
+ * What a person needs when joining or taking over: about 60 words, and the latest notes. Log text comes only from
+ * `facts` and `incident`, never from the run's record, so pass only what this reader may see.
  */
 export function catchUpOf(run: OpenRun, sources: CatchUpSources): readonly CatchUpLine[] {
   const { facts, now, incident } = sources;
@@ -83,7 +83,10 @@ function describeState(run: OpenRun, { condition = "Unknown", sentences = [] }: 
   return [`${condition}.`, ...sentences, ...(found === undefined ? [] : [`At the start: ${found}`])].join(" ");
 }
 
-/** A line of these kinds may be all that a node logs once its fault is repaired. */
+/**
+ * These kinds of log line may be all that a node logs after its fault is repaired, so a recorded cause takes
+ * precedence.
+ */
 const WEAK_QUOTES: ReadonlySet<string> = new Set(["warning", "secondary", "isolated"]);
 
 function causeOf(

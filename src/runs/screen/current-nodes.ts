@@ -5,7 +5,9 @@ import { scopeAt } from "../engine/blocks.ts";
 import { guardOf } from "../engine/guard.ts";
 import type { OpenRun, Phase, ResolvedCall } from "../engine/run.ts";
 
-/** Those of `nodes` that the current step is about. The most specific source that names any of them decides. */
+/**
+ * The nodes among `nodes` that the current step is about, according to the most specific source that names any of them.
+ */
 export function currentNodes(run: OpenRun, nodes: readonly string[]): readonly string[] {
   const { phase } = run;
   if (phase.name === "between") return [];

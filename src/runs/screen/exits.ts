@@ -16,7 +16,10 @@ export type ExitLabels = {
   readonly done: string;
   /** A skip with a label needs no typed reason. */
   readonly skip: string | undefined;
-  /** The skip is one of two answers, and the other may give up data. So the skip comes first, and is never hidden. */
+  /**
+   * The skip is one of two answers, and the other answer may give up data. So the skip comes first, and is never
+   * hidden.
+   */
   readonly isDecision: boolean;
   /** What people confirm before the skip; undefined if one press is enough. */
   readonly consequence: string | undefined;
@@ -36,7 +39,7 @@ export function exitLabels(run: OpenRun): ExitLabels {
   return { done, skip, isDecision: true, consequence: briefingOf(run, phase.step).ifSkipped || undefined };
 }
 
-/** An option that is called `skip` keeps its label. */
+/** The label for skipping a question. If the question has an option called `skip`, that label belongs to the option. */
 function declineLabel(step: Step | undefined): string | undefined {
   if (step === undefined || !("ask" in step) || optionsOf(step.answer).includes("skip")) return undefined;
   return step.labels?.["skip"];

@@ -19,7 +19,7 @@ export type RunbookOffer = {
   readonly digest?: string | undefined;
   readonly inputs: Readonly<Record<string, string>>;
   readonly nodes: readonly string[];
-  /** Nothing is missing, so one click starts it. */
+  /** All inputs are known, so one click starts the runbook. */
   readonly isReady: boolean;
 };
 
@@ -31,7 +31,7 @@ export type OfferContext = {
   readonly facts?: OfferFacts | undefined;
 };
 
-/** Without `at`, `next` was read just now. */
+/** If `at` is absent, `next` counts as just read. */
 type OfferFacts = Partial<Pick<ClusterStatusView, "at" | "next">> & {
   readonly problems: readonly Pick<ProblemView, "runbook" | "node">[];
 };
@@ -49,19 +49,22 @@ export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): rea
     const isComplete = Object.entries(declared).every(
       ([name, input]) => Object.hasOwn(inputs, name) || input.default !== undefined,
     );
-    // An open reopening lifts "Do not unseal", so one tap must not start it.
+    // An open reopening run lifts the prohibition "Do not unseal", so a single tap must not start one.
     return { id, title, digest: entry.digest, inputs, nodes, isReady: isComplete && id !== REOPEN_RUNBOOK };
   });
   return offers.slice(0, MAX_OFFERS);
 }
 
-/** A fault that no step foresaw, such as one during the last check, has stopped the run. */
+/** Whether the run stopped while the cluster still needs a recovery, as after a fault during the run's last check. */
 function leavesOutage(run: AnyRun, { at = Infinity, next }: Partial<OfferFacts> = {}): boolean {
   if (run.status !== "finished" || run.result !== "stopped" || at < run.finishedAt) return false;
   return next?.runbook?.id === RECOVERY_RUNBOOK;
 }
 
-/** The run's cluster, and its inputs of the same name and type. An `affected` node replaces one that is not. */
+/**
+ * The inputs for an offered runbook: the run's cluster, and the run's inputs with the same name and type. If the run's
+ * node is not among the `affected` nodes, the first affected node replaces it.
+ */
 function carriedInputs(run: AnyRun, declared: Runbook["inputs"], affected: readonly string[]): RunbookOffer["inputs"] {
   const carried = Object.entries(declared).flatMap(([name, input]): [string, string][] => {
     if (run.runbook.inputs[name]?.type !== input.type) return [];
@@ -77,7 +80,10 @@ function inputText({ type }: Input, value: Json): string {
   return typeof value === "boolean" ? (value ? "yes" : "no") : showValue(value);
 }
 
-/** Those of the steps that are shown, and of the run's current message; otherwise the recovery, if it is needed. */
+/**
+ * The runbooks that the shown steps and the run's current message offer. If they offer none, the recovery runbook is
+ * offered when it is needed.
+ */
 export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly string[] {
   const shown = [...run.steps.filter(({ attempts }) => attempts > 0).slice(-1), ...latestRemarks(run)];
   const annotations = [currentAnnotations(run), ...shown.map((step) => annotationsOf(run, step, step.id))];

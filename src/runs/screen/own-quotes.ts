@@ -2,13 +2,13 @@ import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { AnyRun } from "./remarks.ts";
 
-/** What a run's checks have asked to see of the audit log. Topics name nobody, so a run may record them. */
+/** The audit log topics that the run's checks have asked for. Topics name no caller, so a run may record them. */
 export function logTopicsOf({ results }: Pick<AnyRun, "results">): readonly string[] {
   const topics: unknown = Object.values(results).findLast((result) => "log_topics" in result)?.["log_topics"];
   return Array.isArray(topics) ? topics.map(String) : [];
 }
 
-/** The quotes for a run's screens and record. Of the audit log it gets its own topics, and no other failure. */
+/** The log quotes for a run's screens and record. From the audit log, a run gets only the quotes on its own topics. */
 export function quotesFor(
   { next, audit }: Pick<ClusterStatusView, "next" | "audit">,
   topics: readonly string[],

@@ -42,7 +42,7 @@ function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean)
   if (begun.some(({ status, withdrawn }) => status === "failed" || (status === "skipped" && !withdrawn)))
     return "warning";
   if (run.status === "open") return "neutral";
-  // That a phase is over says nothing about the cluster until the run is resolved.
+  // A finished phase is shown as good only once the run is resolved, because it says nothing about the cluster before.
   if (run.result === "resolved") return sealedOutcome(run) === undefined ? "good" : "neutral";
   return isLatest ? "warning" : "neutral";
 }

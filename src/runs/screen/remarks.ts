@@ -11,7 +11,9 @@ import { annotationsOf, noteKind, taskAnnotations } from "../engine/stored-annot
 
 export type AnyRun = OpenRun | FinishedRun;
 
-/** Only `good` is rendered as a tick. `neutral` has ended, and nothing says whether that is good. */
+/**
+ * Only `good` is rendered as a tick. `neutral` means that the step has ended, and nothing says whether that is good.
+ */
 export type Tone = "good" | "neutral" | "warning" | "bad" | "skipped" | "planned" | "current" | "pending";
 
 const TONES = {
@@ -54,12 +56,15 @@ function hasOwnOutcome(run: AnyRun, record: StepRecord): boolean {
   );
 }
 
-/** The last message has the text of a step that ended the run. */
+/** Whether the step has text of its own to show. If the step ended the run, the final message already has its text. */
 function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
   return text !== "" && text !== ENDS_HERE && !(status === "failed" && run.status === "finished" && run.text === text);
 }
 
-/** A call's token, a repeated call and recorded log lines are only under Details. A first screen quotes the current lines. */
+/**
+ * Notes about a call's token, a repeated call and recorded log lines appear only under Details. The first screen quotes
+ * the current log lines instead.
+ */
 export function isDetailNote(run: AnyRun, note: Note): boolean {
   return (
     ["token-revoked", "token-unverified", "no-effect", "log"].includes(noteKind(run, note) ?? "") ||
@@ -73,10 +78,10 @@ function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {
   if (kind === "manual" || kind === "ask") return false;
   if (isWarning(run, record)) return true;
   if (!("check" in step)) return kind !== "wait";
-  // A runbook cannot speak for the steps that a team has added to it.
+  // A runbook's `foldChecks` does not apply to the steps that a team has added to it.
   if (foldsChecks(run, id) && marksOf(step).addedAt === undefined) return false;
-  // A reading without `expect` was never evaluated, and a sentence with a condition of its own may warn although the
-  // check has passed.
+  // Show a check without `expect`, because nothing has evaluated its result. Also show a check with a conditional
+  // sentence, which may warn although the check has passed.
   return step.expect === undefined || /"when":|\$\{[^}]* \? /u.test(JSON.stringify(step.shows ?? ""));
 }
 
@@ -88,7 +93,10 @@ function foldsChecks(run: AnyRun, path: string): boolean {
   return own ?? foldsChecks(run, include);
 }
 
-/** Those since the last step at which a person was asked. They belong to what is asked now, or to the end. */
+/**
+ * The remarks since the last step at which a person was asked. They are shown with the current request, or with the
+ * run's end.
+ */
 export function latestRemarks(run: AnyRun): readonly StepRecord[] {
   const lastPrompt = run.steps.findLastIndex(
     ({ kind, status, attempts }) => attempts > 0 && status !== "running" && (kind === "manual" || kind === "ask"),
@@ -107,8 +115,8 @@ export function passedChecks(run: AnyRun): string | undefined {
 }
 
 /**
- * The part of an instruction that is still shown after its step: it may warn of what comes next. Nothing guards a
- * remedy by then, so only its prohibitions stay.
+ * The part of an instruction that is still shown after its step, because it may warn of what comes next. A finished
+ * remedy is no longer guarded, so only its prohibitions are kept.
  */
 export function lastingText(run: AnyRun, { id, status }: StepRecord): string {
   if (status !== "done") return "";

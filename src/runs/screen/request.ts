@@ -18,10 +18,10 @@ import type { AnyRun } from "./remarks.ts";
 export type Task = {
   readonly text: string;
   readonly commands: readonly string[];
-  /** The text leads up to the commands or puts a condition on them, so it must be read first. */
+  /** The text introduces the commands or puts a condition on them, so it must be read first. */
   readonly textLeads: boolean;
   readonly secretWarning: string | undefined;
-  /** Says that nobody has to confirm it. */
+  /** A sentence that says that nobody has to confirm the task. */
   readonly ending: string | undefined;
 };
 
@@ -34,7 +34,10 @@ export function taskOf(run: OpenRun, { step, text, commands, watch }: ManualPhas
   return { text, commands, textLeads: taskAnnotations(run, step).textFirst === true, secretWarning, ending };
 }
 
-/** The title of the current step, with the node of a task. It reads as an order only while the instruction stands. */
+/**
+ * The title of the current step, with the node of a task. It is worded as an instruction only while that instruction is
+ * shown.
+ */
 export function currentTitle({ phase, steps }: OpenRun): string {
   if (phase.name === "between") return "";
   if (phase.name === "checking" && phase.goal !== undefined) return "Verifying the result";
@@ -69,7 +72,7 @@ export function answerOptions(run: OpenRun): readonly AnswerOption[] {
     : values.map((value) => ({ value, label: labels.get(value) ?? plainLabel(value) }));
 }
 
-/** Other options may be names, whose case matters. */
+/** Capitalises only yes, no and continue. Other options may be names, whose case matters. */
 function plainLabel(value: string): string {
   return value.replace(/^(?:y(?=es$)|n(?=o$)|c(?=ontinue$))/u, (first) => first.toUpperCase());
 }
@@ -108,7 +111,7 @@ export type HelpPart = { readonly title: string; readonly text: FormattedText };
 export function helpOf(run: OpenRun): readonly HelpPart[] {
   const { escalate } = run.runbook;
   const step = "step" in run.phase ? run.phase.step : "";
-  // Help with an instruction may repeat it, so it comes and goes with the instruction.
+  // A step's help may repeat its instruction, so the help is shown only while the instruction is.
   const { help = "" } = (guardOf(run.phase)?.state ?? "shown") === "shown" ? briefingOf(run, step) : {};
   return [
     ...(help === "" ? [] : [{ title: "Troubleshooting", text: formatRunText(run, help, step) }]),
@@ -117,7 +120,7 @@ export function helpOf(run: OpenRun): readonly HelpPart[] {
   ];
 }
 
-/** The step's own rollback, or else that of the runbook that it belongs to, if that can be about this step. */
+/** The step's own rollback, or else its runbook's rollback if that can apply to this step. */
 function rollbackOf(run: OpenRun, path: string): readonly HelpPart[] {
   // A rollback may stop or start nodes too.
   if (isWithdrawn(run.phase)) return [];
@@ -126,7 +129,7 @@ function rollbackOf(run: OpenRun, path: string): readonly HelpPart[] {
   const runbook = runbookAt(run, path);
   const step = stepAtPath(run, path);
   const kind = guardOf(run.phase)?.remedy.kind;
-  // A runbook with calls must have a rollback, and writes it for them.
+  // A runbook with calls must have a rollback, which is written for those calls and not for a task that loses data.
   const isAboutCalls = kind !== undefined && losesData(kind) && changesSomething({ runbook, included: {} });
   if (runbook.rollback === undefined || isAboutCalls || (step && marksOf(step).addedAt) !== undefined) return [];
   return [{ title: "Rollback of the runbook as a whole", text: formatWritten(runbook.rollback) }];

@@ -16,7 +16,7 @@ export type Situation = {
   readonly logQuotes?: readonly LogQuote[];
 };
 
-/** An older reading is not shown as the present. */
+/** A reading that is older than this is not shown as the current state. */
 const STALE_MS = 60_000;
 
 /** A run that ended without success leaves the incident open, so its card keeps the cluster's state. */
@@ -34,7 +34,7 @@ export function situationOf(run: AnyRun, view: ClusterStatusView | undefined, no
   return { ...situation, sentences: [...situation.sentences, `As of ${formatMinute(view.at)} UTC.`] };
 }
 
-/** The reading, if the run's screens may show it as the present. */
+/** The reading, if it is recent enough for the run's screens to show it as the current state. */
 export function currentReading(
   run: AnyRun,
   view: ClusterStatusView | undefined,
@@ -66,13 +66,16 @@ function taskText(run: AnyRun): string {
   return run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
 }
 
-/** A screen has one warning at most. "Not working?" lists all of the cluster's. */
+/** A screen shows at most one warning. "Not working?" lists all of the cluster's warnings. */
 function hasOwnWarning(run: AnyRun): boolean {
   if (run.status !== "open" || run.phase.name !== "manual") return false;
   return Boolean(run.phase.annotations?.prohibitions) || latestRemarks(run).some((step) => isWarning(run, step));
 }
 
-/** The most severe problem, and among those the run's own. An overdue backup must not read as the cause of an incident. */
+/**
+ * The most severe problem, preferring the run's own among equals. Maintenance problems are left out, so that an overdue
+ * backup does not look like the cause of an incident.
+ */
 function primaryProblem(run: AnyRun, problems: readonly ProblemView[], quote?: LogQuote): ProblemView | undefined {
   const isOwn = ({ runbook }: ProblemView): boolean => runbook === run.runbook.id;
   const relevant = problems.filter(

@@ -5,7 +5,7 @@ import type { Store } from "./store.ts";
 
 /** A stand-in for the store that can be handed out before the store is open. */
 export type DeferredStore = {
-  /** Until the store is open, every call fails with the reason. Only `identities` works without it. */
+  /** Until the store is open, every call fails and says why. Only `identities` works before that. */
   readonly store: Omit<Store, "close">;
   readonly use: (opened: Store) => void;
   readonly opened: Promise<unknown>;

@@ -182,7 +182,7 @@ export function inboxKey(id: string): string {
 
 export type Row = Readonly<Record<string, string | number | boolean | null>>;
 
-/** Rows on their way between the two databases. */
+/** Rows that are being copied between the two databases. */
 export type RowPage = { readonly table: string; readonly rows: readonly Row[] };
 
 /** What `RunStore.append` demands: the run's number of events, and the timed lock of a new run. */

@@ -28,13 +28,15 @@ export type Store = {
   readonly identities: IdentityMemory;
   readonly diagnoses: DiagnosisStore;
   readonly timedLock: TimedLock;
-  /** Rewrites the file, whose free pages still hold the old text of what was changed. It blocks. Only SQLite has it. */
+  /**
+   * Rewrites the database file, whose free pages still hold deleted text. It blocks the process. Only SQLite has it.
+   */
   readonly eraseDeleted?: () => void;
   /** The store must not be used afterwards. */
   readonly close: () => Promise<void> | void;
 };
 
-/** The record of a restored store whose approvals and sessions are yet to be voided. */
+/** The record that marks a restored store whose approvals and sessions have not been voided yet. */
 export const RESTORED = { key: "restore:state", value: "pending" } as const;
 
 /** What the store knows about clusters, for commands that only read. */

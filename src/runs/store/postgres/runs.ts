@@ -52,7 +52,9 @@ export function createPostgresRuns({ database, instance, notifier }: PostgresOut
 const READ = `
   SELECT sequence, sealwatch.whole(text) AS text, hash FROM sealwatch.events WHERE run_id = $1 AND sequence >= $2 ORDER BY sequence`;
 
-/** One statement for the run's row and its events: an append between two reads would look like a break. */
+/**
+ * Reads the run's row and its events in one statement. An append between two reads would look like a broken hash chain.
+ */
 const VERIFY = `
   SELECT r.version, r.head, e.sequence, sealwatch.whole(e.text) AS text, e.hash
   FROM (SELECT $1::text AS id) AS asked

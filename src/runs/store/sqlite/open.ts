@@ -128,7 +128,9 @@ function prepare(database: Database, logger: Logger, busyTimeoutMs: number): num
   return schema;
 }
 
-/** The version before cannot open a migrated file. Without a copy for it, nothing is migrated. */
+/**
+ * The previous version cannot open a migrated file. So the file is copied first, and is not migrated if the copy fails.
+ */
 function migrateWithCopy(database: Database, logger: Logger): number {
   const path = database.sqlite.location() ?? database.path;
   let copy: string | undefined;

@@ -78,7 +78,7 @@ export function createSqliteRuns(database: Database, notifier: Notifier): RunSto
     list: async (filter) => attempt("list runs", path, () => list(filter)).map((row) => ListedRunRow.parse(row)),
     async verify(runId) {
       return attempt(`verify run ${runId}`, path, () => {
-        // One read transaction: an append between the two reads would look like a break.
+        // Use one read transaction, because an append between the two reads would look like a broken hash chain.
         sqlite.exec("BEGIN");
         try {
           return firstBreak(runId, readEntries(runId), readHead(runId));
