@@ -14,11 +14,16 @@ import {
   type Servers,
 } from "./state.ts";
 
-/** A StatefulSet in memory. `test/support/contracts/workload.contract.ts` holds it to the real API server. */
+/**
+ * A StatefulSet in memory. `test/support/contracts/workload.contract.ts` checks that it behaves like the real API
+ * server.
+ */
 export type SimulatedKubernetes = {
   readonly workload: Workload;
   readonly state: KubernetesState;
-  /** Takes effect before it returns, unless it throws. The promise settles when the pods have followed. */
+  /**
+   * The change takes effect before this returns, unless it throws. The promise settles when the pods have caught up.
+   */
   readonly apply: (change: Change) => Promise<void>;
 };
 

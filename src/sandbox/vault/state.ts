@@ -18,7 +18,7 @@ export type SimulatedClusterState = {
   kmsAvailable: boolean;
   /** Only a storage that the nodes share can be down. */
   isStorageDown?: boolean;
-  /** Only Vault Enterprise reports it, for both kinds alike; default: disabled. */
+  /** The role in both DR and performance replication. Only Vault Enterprise reports it. Default: disabled. */
   replication?: ReplicationRole;
   readonly system: SystemState;
   leases: {
@@ -58,7 +58,7 @@ export type ClusterSettings = {
   readonly deadAfterMs: number;
   /** How long a new member has no vote (`server_stabilization_time`). */
   readonly stabilizationMs: number;
-  /** After this long without contact to the leader, a Vault standby reports it. */
+  /** After this long without contact to the leader, a Vault standby reports its HA connection as unhealthy. */
   readonly heartbeatMs: number;
   /** How long a node that stepped down does not stand for election. */
   readonly stepDownMs: number;
@@ -118,9 +118,9 @@ type SystemState = {
   keyring: { readonly term: number; readonly installedAt: Timestamp; readonly encryptions: number };
   /** What is wrong with the connection `database/config/orders`; default: nothing. */
   database?: (typeof DATABASE_FAULTS)[number];
-  /** With it, a PKI is mounted at `pki/`. */
+  /** If set, a PKI secrets engine is mounted at `pki/`. */
   pki?: (typeof PKI_STATES)[number];
-  /** What the database behind `database/` does to Vault's requests; default: it works. */
+  /** How the database behind `database/` responds to Vault's requests; default: it works. */
   backend?: (typeof BACKEND_STATES)[number];
   /** What the audit log shows of one caller; default: sealwatch gets no audit log. */
   caller?: CallerState;
@@ -129,7 +129,7 @@ type SystemState = {
   /** The servers' configuration lets key holders make a root token without logging in. */
   isRootGenerationOpen?: boolean;
   readonly startedAt: Timestamp;
-  /** The metrics show the matching load. */
+  /** Why the cluster is slow. The metrics show the matching load. */
   slowness: Slowness;
 };
 

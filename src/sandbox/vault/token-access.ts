@@ -77,7 +77,10 @@ export function accessorOf(token: string): string {
   return createHash("sha256").update(token).digest("base64url").slice(0, 24);
 }
 
-/** An exact path wins, for a list also without its slash; else the longest pattern (`+` is one segment, a trailing `*` is any rest). */
+/**
+ * An exact path wins. For a list request, the path also matches without its trailing slash. Otherwise the longest
+ * pattern wins, where `+` matches one segment and a trailing `*` matches the rest.
+ */
 function mostSpecific(rules: readonly PolicyRule[], path: string): PolicyRule | undefined {
   const exact = rules.find((rule) => rule.path === path) ?? rules.find((rule) => `${rule.path}/` === path);
   if (exact !== undefined) return exact;

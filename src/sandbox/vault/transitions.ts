@@ -144,7 +144,7 @@ export function removeMember(state: SimulatedClusterState, raftNodeId: string, n
   const node = state.nodes.find((each) => each.raftNodeId === raftNodeId);
   if (node !== undefined) {
     node.removed = true;
-    // Vault ≥ 1.19 seals a removed node. OpenBao's keeps running and calls itself a standby.
+    // Vault 1.19 and later seal a removed node. A removed OpenBao node keeps running, and reports itself as a standby.
     if (state.settings.product === "vault") node.sealed = true;
   }
   settle(state, now);
