@@ -132,9 +132,9 @@ export type SlackBotConfig = SlackRoute & {
 
 export type GateApprovers = {
   readonly people: readonly SlackPerson[];
-  /** If it has ids, these groups are mentioned instead of each person. */
+  /** If it is not empty, these user groups are mentioned instead of each person. */
   readonly userGroups: readonly string[];
-  /** The member ids of those who are on call. The others are woken only by the reminder. */
+  /** The member ids of the approvers who are on call. The other approvers are mentioned only in the reminder. */
   readonly askFirst?: readonly string[];
 };
 

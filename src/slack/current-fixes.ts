@@ -28,7 +28,10 @@ export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, probl
   };
 }
 
-/** None while a run is open. A team's own set of runbooks may lack the action's, and then the problem's serves. */
+/**
+ * The runbook for the next action; undefined if an open run already handles it. A team's own set of runbooks may lack
+ * the action's runbook, and then the problem's runbook is used.
+ */
 export function nextFix(bot: Pick<Bot, "catalog">, { cluster, next, problems }: ClusterStatusView): Fix | undefined {
   if (next?.run !== null) return undefined;
   const isKnown = bot.catalog().has(next.runbook?.id ?? "");
@@ -38,13 +41,13 @@ export function nextFix(bot: Pick<Bot, "catalog">, { cluster, next, problems }: 
 }
 
 type CurrentFixes = {
-  /** Those for critical problems first. */
+  /** The fixes for critical problems come first. */
   readonly fixes: readonly (Fix & { readonly problem: ProblemView })[];
   /** The clusters that did not respond in time. */
   readonly unread: readonly string[];
 };
 
-/** A cluster that hangs must not keep people from its runbooks. */
+/** Limits the wait for a cluster's state, so that a cluster that hangs does not keep people from its runbooks. */
 const TIMEOUT_MS = 1500;
 
 /** For the problems of the named clusters, or of all if none is named. */

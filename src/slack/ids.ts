@@ -9,7 +9,9 @@ export const ACTIONS = {
   /** For a runbook that needs more inputs. It has its own id so that the form can open before anything is read. */
   openRunbookForm: "sealwatch.alert.open-form",
   approve: "sealwatch.gate.approve",
-  /** For a gate that needs a typed phrase. It has its own id for the same reason. */
+  /**
+   * For a gate that needs a typed phrase. Like `openRunbookForm`, it has its own id so that the form can open at once.
+   */
   confirmGate: "sealwatch.gate.confirm",
   reject: "sealwatch.gate.reject",
   reportDone: "sealwatch.manual.report-done",
@@ -32,7 +34,7 @@ export const ACTIONS = {
   /** Opens the form of a runbook that a run offers. */
   followUp: "sealwatch.run.follow-up",
   startFollowUp: "sealwatch.run.follow-up-start",
-  /** Aborts the run whose lock is in the way. */
+  /** Aborts the run that holds the cluster's lock. */
   stopBlocker: "sealwatch.run.stop-blocker",
   join: "sealwatch.run.join",
   startAnother: "sealwatch.run.start-another",
@@ -118,9 +120,9 @@ export const KEYS = {
   /** A question gets one reminder and one escalation; `question` is the key of its message. */
   reminder: (question: string): string => question.replace("/", "/remind:"),
   escalation: (question: string): string => question.replace("/", "/escalate:"),
-  /** What became of a message's direct message to one person. It has no ts. */
+  /** Records whether one person has been sent the direct message about a message. The record has no ts. */
   direct: (message: string, memberId: string): string => message.replace("/", `/direct:${memberId}:`),
-  /** Slack takes no replies to this card. The digest is the card's ts. */
+  /** Records that Slack refuses replies to this card. The record's digest is the card's ts. */
   noReplies: (card: string): string => card.replace("/", "/no-replies:"),
   evidence: (runId: string, index: number): string => `run:${runId}/evidence:${index}`,
   /** An uploaded file, by the hash of its content. */
@@ -166,7 +168,9 @@ export function readTarget(what: string): StepTarget {
   return prompt === undefined ? { step } : { step, prompt };
 }
 
-/** Slack refuses a row in which two buttons have the same `action_id`. The number plays no part in the click. */
+/**
+ * Slack refuses a row in which two buttons have the same `action_id`, so each gets a number. Click handlers ignore it.
+ */
 export function numbered(action: string, index: number): string {
   return `${action}#${index}`;
 }

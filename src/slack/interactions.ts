@@ -126,9 +126,9 @@ async function handleClick(context: ListenerContext, body: unknown): Promise<voi
 }
 
 /**
- * Slack shows a response with a `thread_ts` only to a person who has that thread open. So a click on a thread's root
- * (whose `thread_ts` is its own ts), or on a reply that is also shown in the channel, gets its response in the channel.
- * A click on an ephemeral message comes without `message`; its thread is in `container`.
+ * Slack shows a response with a `thread_ts` only to a person who has that thread open. So the response goes to the
+ * channel after a click on a thread's root (whose `thread_ts` is its own ts), or on a reply that is also shown in the
+ * channel. A click on an ephemeral message has no `message`, and its thread is in `container`.
  */
 function locationOfClick({ channel, message, container }: ClickBody, fallback: string): MessageLocation {
   const threadTs = message?.thread_ts ?? container?.thread_ts;
@@ -219,7 +219,7 @@ async function ifAdmitted<T>(
   }
 }
 
-/** With errors by block id the form stays open and shows them; without, it closes. */
+/** With errors, which are keyed by block id, the form stays open and shows them. Without errors, the form closes. */
 type ViewAck = (errors?: Readonly<Record<string, string>>) => Promise<void>;
 
 /**
@@ -247,8 +247,8 @@ async function handleSubmission(context: ListenerContext, body: unknown, ack: Vi
   }
   const outcome = await pending;
   if (outcome === "replayed") {
-    // An early ack would close the form before the first delivery can show its errors. That one is acked within the
-    // budget, so wait as long.
+    // This is a duplicate delivery. An early ack would close the form before the first delivery can show its errors.
+    // The first delivery is acked within the budget, so wait that long.
     await within(ackBudgetMs, new Promise(() => {}));
     return await acknowledge(bot, ack);
   }
@@ -279,7 +279,7 @@ async function submitForm(bot: Bot, body: SubmitBody): Promise<Outcome> {
   return await handler(stampForms(bot, user.id), { actor, slackId: user.id, body, metadata });
 }
 
-/** The id comes from outside, and every object has a `toString`. */
+/** Looks only at own properties, because the id is untrusted and could be an inherited name such as `toString`. */
 function handlerOf<T>(handlers: Readonly<Record<string, T>>, id: string): T | undefined {
   return Object.hasOwn(handlers, id) ? handlers[id] : undefined;
 }

@@ -58,7 +58,10 @@ function isOurs(
   return where === channel || clusters.some(({ name }) => channelOf(name) === where);
 }
 
-/** Slack does not promise to deliver an ephemeral message, so only the direct message or the mention counts. */
+/**
+ * Returns whether the author was warned. Slack does not promise to deliver an ephemeral message, so only the direct
+ * message or the mention counts.
+ */
 async function warnAuthor(bot: ScanDependencies, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
   const content = expanded(warning(kind, channel, await deletionOf(bot, message)));

@@ -7,7 +7,10 @@ export type Delay = (milliseconds: number, signal: AbortSignal) => Promise<void>
 
 export const realDelay: Delay = async (milliseconds, signal) => await wait(milliseconds, realTimers, signal);
 
-/** `finishesInTime` on real time: Slack's three seconds pass whatever clock the bot has, and during a stall. */
+/**
+ * Like `finishesInTime`, but in real time. Slack's three seconds pass whatever clock the bot has, and also during a
+ * stall.
+ */
 export function within(timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
   return finishesInTime(work, { timers: { after: realTimers.after }, timeoutMs });
 }

@@ -12,7 +12,7 @@ import { CLOSED, field, metadataOf, modal, NO_METADATA, openForm, type ModalHand
 
 const TITLE = "Add a note";
 
-/** The value has the id of a run, open or not, or of an incident. */
+/** The button's value has the id of an open or finished run, or of an incident. */
 export const openNoteForm: ButtonHandler = async (bot, { identify, value, triggerId, location }) =>
   await openForm(bot, { triggerId, title: TITLE }, async () => {
     if (!covers((await identify()).role, "responder")) {

@@ -62,7 +62,7 @@ export const submitGetHelp: ModalHandler = async (bot, { actor: by, body, metada
   return await sendCall(bot, call, handsOver ? members[0] : undefined);
 };
 
-/** `member` is the person to whom the run is handed, if it is. */
+/** `member` is the person to whom the run is handed over; undefined for a plain call for help. */
 async function sendCall(bot: Bot, call: HelpCall, member: string | undefined): Promise<Outcome> {
   for (const request of member === undefined ? [call] : handOverRequests(call)) {
     const result = await bot.runs.request(request);
@@ -73,7 +73,10 @@ async function sendCall(bot: Bot, call: HelpCall, member: string | undefined): P
   return CLOSED;
 }
 
-/** The form closes, so its message and its escalation go out as a call for help. */
+/**
+ * Sends a call for help instead of a handover that would leave too few approvers. The form closes, so its message and
+ * its escalation would otherwise be lost.
+ */
 async function inviteInstead(
   bot: Bot,
   call: HelpCall,

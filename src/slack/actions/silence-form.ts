@@ -29,7 +29,7 @@ type SilenceFormOrigin = {
   readonly words?: readonly string[];
 };
 
-/** The button of a card carries its group; that of the list carries `new`. */
+/** On a card, the button's value names the alert group. In the list of silences, the value is `new`. */
 export const openSilence: ButtonHandler = async (bot, click) =>
   await openSilenceForm(bot, click, {
     location: click.location,

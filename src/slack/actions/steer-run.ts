@@ -63,7 +63,7 @@ export const submitSkip = submitReason(({ actor, metadata }, reason) => ({
   reason,
 }));
 
-/** Skips a task by the exit that its runbook has labelled. */
+/** Skips a task with the skip label that its runbook defines. */
 export const leaveStep: ButtonHandler = async (bot, { identify, value }) => {
   const by = await identify();
   const run = await findChoice(bot, value, "skip");

@@ -101,7 +101,7 @@ function find(typedName: string): Subcommand | undefined {
   return name !== undefined && Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
 }
 
-/** "why is prod so slow?" names no caller. */
+/** Recognises a question such as "why is prod so slow?", whose words are not the name of a caller. */
 const QUESTION = /^(?:is|are|was|were|do|does|did|has|have|can|ca|wo|no)(?:n?['’]?t|not)? /iu;
 
 /** The arguments that request a runbook in `seal prod`, `runbok upgrade`, `run sealed-node` or `lease explosion`. */
@@ -118,7 +118,10 @@ function runbookArguments(bot: Bot, name: string, rest: readonly string[]): read
   return found === undefined || isQuestion ? argumentsWithoutSubcommand(bot, name, rest) : undefined;
 }
 
-/** The id of a run may contain that of its runbook, but also has a number or a prefix. */
+/**
+ * A run's id may contain its runbook's id, but it also has a number or a prefix. Such a word must match a runbook
+ * exactly.
+ */
 function isRunbook(bot: Bot, words: readonly string[]): boolean {
   const [first = ""] = words;
   if (words.length === 1 && /^run-|[\d/]/iu.test(first)) return bot.catalog().has(first);

@@ -49,7 +49,7 @@ export const status: Subcommand = {
   },
 };
 
-/** Only an outage keeps more than the title of its action. */
+/** Shortens the next action to its title, unless the cluster is Down or a run is in charge. */
 function shorten(view: ClusterStatusView): ClusterStatusView {
   const { next, condition } = view;
   if (next === undefined || condition === "Down" || next.isRunInCharge === true) return view;
@@ -72,7 +72,7 @@ type Row = {
   readonly below?: readonly Block[];
 };
 
-/** Each takes up to two of the 50 blocks that Slack allows. */
+/** Each row takes up to two of the 50 blocks that Slack allows. */
 const MAX_ROWS = 20;
 
 function toBlocks(all: readonly (string | Row)[], more: (left: number) => string): readonly Block[] {

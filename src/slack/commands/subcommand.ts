@@ -62,7 +62,7 @@ function unknownCluster(name: string, all: readonly Pick<VaultCluster, "name">[]
   );
 }
 
-/** For a longer word, no similar name is searched. */
+/** No similar name is suggested for a word that is longer than this. */
 const LONGEST_NAME = 100;
 
 /** Quotes (mrkdwn) a word that the person typed, cut to a safe length. */

@@ -100,7 +100,7 @@ const ROLES: Readonly<Partial<Record<RunChoice, Role>>> = {
   "mark-done": "approver",
 };
 
-/** Whether the run waits for something other than an approval that this person may do. */
+/** Whether the run waits for something other than an approval, and this person may provide it. */
 export function couldMoveOn(actor: Actor, run: OpenRun): boolean {
   // No person can end the wait for the cluster's lock; only the run that holds it can.
   if (run.phase.name === "locking" || run.phase.name === "gate") return false;
@@ -111,7 +111,7 @@ export function couldMoveOn(actor: Actor, run: OpenRun): boolean {
   });
 }
 
-/** Others may answer too, but the run does not wait for them. */
+/** Whether the run waits for this person. Other people may be allowed to answer too, but it is not their turn. */
 export function isTurnOf(actor: Actor, run: OpenRun): boolean {
   if (run.cancelling === undefined && neededKeyHolders(run).includes(actor.id)) return true;
   const hasNoOwner = run.origin.surface === "schedule" && run.assignee.id === run.startedBy.id;

@@ -12,14 +12,14 @@ export type AlertActionReader = (
   group: AlertGroup,
 ) => Promise<Pick<AlertCard, "next" | "recovery" | "changesOf"> & { readonly againAt?: Timestamp }>;
 
-/** The action changes without a notification, so a card that may show one is rendered again. */
+/** The next action can change without a notification, so a card that may show one is rendered again this often. */
 const REFRESH_MS = 10_000;
 const STALE_MS = 60_000;
 
 /** Only the newest cards show an action: in a storm, their edits would use up Slack's rate limit. */
 const MAX_CARDS = 20;
 
-/** Finds the next action for the card of an alert that a problem of the diagnosis stands for. */
+/** Finds the next action for an alert's card, if the alert corresponds to a problem of the diagnosis. */
 export function createAlertActionReader(
   insight: Pick<Insight, "cluster" | "alertActionSelector">,
   match: MatchAlert,
@@ -52,7 +52,7 @@ function offerChanges(view: ClusterStatusView, next: AlertCard["next"]): string 
   return next?.runbook?.id === CLIENTS_RUNBOOK && hasChanges(view) ? view.cluster : undefined;
 }
 
-/** The alert of a security event names nobody, and the list does. */
+/** The alert for a security event names no caller, so its card offers the list of recent changes, which does. */
 async function offerEvents(
   insight: Pick<Insight, "cluster">,
   group: AlertGroup,

@@ -111,7 +111,7 @@ async function currentMessages(
   intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf" | "related">,
 ): Promise<readonly DesiredMessage[]> {
   const { group, id, records, silences } = input;
-  // "Resolved" from before the alert came back must not stand beside "Firing".
+  // Leave out runs that ended before the alert fired again, so that their "Resolved" does not appear beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
   const runs = input.runs.filter(
     (run) => run.status === "open" || (findOccurrence(group, run.startedAt) === group && run.finishedAt >= since),
@@ -121,7 +121,8 @@ async function currentMessages(
   const card = { group, id, ...offered(group), runs, silences, ...intent, externalUrl };
   const again = firingAgainMessages(card, records);
   const added = await addedAlertMessages(store, sender.ledger, card);
-  // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
+  // Post the reply "fires again" before editing the card. Only the card's resolved state shows that the reply is still
+  // due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
   return [...again, ...alertMessages(card), ...added];
 }
@@ -148,7 +149,9 @@ function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: S
   return { location: { channel: root?.channel ?? configured, threadTs: root?.ts }, root, configured };
 }
 
-/** An edit notifies no one, so an alert that fires again under its old card gets a reply, also sent to the channel. */
+/**
+ * An edit notifies no one. So if an alert fires again on its old card, a reply is posted and also sent to the channel.
+ */
 function firingAgainMessages(alertCard: AlertCard, records: Records): readonly DesiredMessage[] {
   const { group, id } = alertCard;
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
@@ -191,7 +194,9 @@ function severityOf(group: AlertGroup): number {
   return 1 + each.reduce((worst, severity) => Math.min(worst, severity), SEVERITIES.length);
 }
 
-/** The card of an alert that pages ranks with a run's card; any other with the rest of a thread. */
+/**
+ * The card of an alert that pages has the same rank as a run's card. Other alert cards rank with a thread's replies.
+ */
 function rankOfAlert(severity: number): Rank {
   return severity === 1 ? 1 : 2;
 }

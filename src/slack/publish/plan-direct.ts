@@ -9,7 +9,7 @@ import { postedAt, type Records } from "./ledger.ts";
 import type { SlackCall } from "./plan.ts";
 import { LaterError, LostLockError, refusalOf, type Sender } from "./sender.ts";
 
-/** An older message is not announced, so that an upgrade or a new approver causes no flood. */
+/** A message that is older than this gets no direct messages, so that an upgrade or a new approver causes no flood. */
 const RECENT_MS = 5 * 60_000;
 const RETRY_MS = 10_000;
 
@@ -21,7 +21,9 @@ type DirectMessages = {
   readonly render: (text: string, about: SentMessage | undefined) => Promise<Content>;
 };
 
-/** One call for each person who has not had the direct message of a recent post. Each has a lane of their own. */
+/**
+ * One call for each person who has not yet had the direct message about a recent post. Each person has a separate lane.
+ */
 export function planDirect(
   sender: Sender,
   { isOff, wanted, records, now, render }: DirectMessages,
@@ -42,8 +44,8 @@ export function planDirect(
 }
 
 /**
- * A person whom Slack refuses is given up. If Slack's response is lost, the message is sent again: looking for it would
- * need the scope `im:history`, and a duplicate is better than no message.
+ * If Slack refuses a person, the message is not retried. If Slack's response is lost, the message is sent again:
+ * searching for it would need the scope `im:history`, and a duplicate is better than no message.
  */
 async function sendDirect(sender: Sender, key: string, member: string, content: Content): Promise<void> {
   const { outgoing, ledger, logger } = sender;

@@ -167,7 +167,7 @@ export async function renderRun(
 ): Promise<RenderedMessages> {
   const { run } = loaded;
   const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
-  // Only the catch-up of a direct message needs it.
+  // The incident is needed only for the catch-up in a direct message.
   const isCalling =
     run.status === "open" && run.notes.some(({ to, at }) => to !== undefined && rendering.clock.now() - at < CALL_MS);
   const incident = isCalling
@@ -199,10 +199,13 @@ export async function renderRun(
   return { ...rendered, againAt: Math.min(rendered.againAt ?? refreshAt, refreshAt) };
 }
 
-/** A call for help or a hand-over has been sent by then. A later catch-up has only the run's own notes. */
+/** A call for help or a handover has been sent within this time. After it, a catch-up has only the run's own notes. */
 const CALL_MS = 10 * 60_000;
 
-/** A cluster changes without any event of the run. Slack is called only if the card then differs. */
+/**
+ * A cluster can change without any event of the run, so the card is rendered again this often. Slack is called only if
+ * the card differs.
+ */
 const RERENDER_MS = 10_000;
 
 /** Permalinks are rarely needed. So it renders once to learn which are, fetches those, and renders again. */

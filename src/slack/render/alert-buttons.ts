@@ -7,7 +7,9 @@ import { joinButton } from "./joining.ts";
 
 const SHOWN_RUNBOOKS = 3;
 
-/** Join comes first. Each start has its own row, because Slack refuses the same action id twice in a row. */
+/**
+ * Join comes first. Each start button has its own row, because Slack refuses the same action id twice within one row.
+ */
 export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
   const open = [...card.runs, ...(card.related ?? [])].find(
     ({ status, dryRun, drill }) => status === "open" && !dryRun && !drill,

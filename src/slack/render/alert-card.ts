@@ -33,7 +33,7 @@ const SHOWN_PAGES = 3;
 const SUMMARY = 400;
 const DESCRIPTION = 1000;
 
-/** This runbook has no steps for any one alert, so the card must say the alert's own next step. */
+/** This runbook has no steps for a specific alert, so the card must show the alert's own next step. */
 const GENERAL_RUNBOOK = "diagnose";
 
 export type { AlertCard };
@@ -86,7 +86,7 @@ export function alertCard(card: AlertCard): Content {
   return { text: `${alertCardText(group, state)}${headline === undefined ? "" : `: ${line(headline)}`}`, blocks };
 }
 
-/** A card on a failing client is headed by the caller and its error, if the channel may see them. */
+/** The headline of a card about a failing client is the caller and its error, if the channel may see them. */
 function headlineOf({ group, next }: AlertCard): string | undefined {
   return group.status === "resolved" ? undefined : clientHeadline(next?.logQuotes);
 }
@@ -118,7 +118,10 @@ function silenceButton({ group, id, silences }: AlertCard, state: State): readon
 
 type State = "Firing" | "Silenced" | "May still fire" | "Resolved";
 
-/** Alertmanager leaves silenced alerts out of its notifications, so it calls a group resolved while one of them fires. */
+/**
+ * Alertmanager leaves silenced alerts out of its notifications, so it can report a group as resolved while a silenced
+ * alert still fires.
+ */
 function stateOf(group: AlertOccurrence, { silenced, unknown }: SilenceStatus): State {
   const firing = group.alerts.filter(({ status }) => status === "firing").map(({ fingerprint }) => fingerprint);
   if (firing.some((fingerprint) => !unknown.has(fingerprint))) return "Firing";
@@ -242,7 +245,9 @@ function adviceTexts(card: AlertCard): readonly string[] {
     : [...quoteLines(quotesAbove(next)), nextActionText(next, externalUrl)];
 }
 
-/** One description for each name of a firing alert; that of the first node stands for the others. */
+/**
+ * One description for each firing alert name. If several nodes have the alert, the first node's description is used.
+ */
 function descriptions({ group, runbook }: AlertCard): readonly string[] {
   if (runbook?.id !== GENERAL_RUNBOOK) return [];
   const firing = group.alerts.filter(

@@ -23,16 +23,19 @@ export type AlertCard = {
   readonly broken?: string | undefined;
   /** Notices of intentional operations on its cluster. */
   readonly notices?: readonly string[];
-  /** An intentional seal explains every firing alert, so the reopening replaces their runbooks. */
+  /**
+   * An intentional seal explains every firing alert, so the card offers the reopening runbook instead of their
+   * runbooks.
+   */
   readonly reopens?: boolean;
   readonly next?: NextAction | undefined;
-  /** The runbook that leads to `next`, if that is a recovery step. It replaces the alert's own. */
+  /** The runbook that leads to `next`, if `next` is a recovery step. It replaces the alert's own runbook. */
   readonly recovery?: string | undefined;
   /** The cluster whose recent changes a button shows. */
   readonly changesOf?: string | undefined;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
-  /** Open runs that deal with it, but have another thread. */
+  /** Open runs that deal with this alert, but have a different thread. */
   readonly related?: readonly OpenRun[];
   /** Undefined if silences cannot be made from Slack. */
   readonly silences?: GroupSilences | undefined;

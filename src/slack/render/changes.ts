@@ -4,7 +4,7 @@ import { ACTIONS } from "../ids.ts";
 import { buttons, context, section, type Block } from "./content.ts";
 import { bold, line, link, time } from "./mrkdwn.ts";
 
-/** With `LONGEST`, this stays within Slack's limits for a message. */
+/** Together with `LONGEST`, this keeps the list within Slack's limits for a message. */
 const MAX_CHANGES = 15;
 const LONGEST = 450;
 
@@ -32,7 +32,7 @@ export function changesBlocks(
   ];
 }
 
-/** Whether Slack has a list to show. */
+/** Whether there is a list of the cluster's changes to show. */
 export function hasChanges(view: ClusterStatusView | undefined): boolean {
   return view?.audit?.since !== undefined;
 }

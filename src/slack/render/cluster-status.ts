@@ -31,7 +31,9 @@ export function problemLine({ severity, says, detail }: ProblemView, withDetail 
 }
 
 const LONGEST_ADVICE = 700;
-/** A section has room for this. A command is never cut: a longer one is left to the runbook. */
+/**
+ * The longest command that fits into a section. A command is never truncated, so a longer one is left to the runbook.
+ */
 const LONGEST_COMMAND = 1200;
 
 export function nextActionText(

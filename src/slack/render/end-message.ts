@@ -10,7 +10,10 @@ import type { RunContext } from "./run-context.ts";
 import { formatModePrefix, outcomeSign, pageOf, took } from "./run-status.ts";
 import { runLine, runText } from "./runbook-text.ts";
 
-/** How a run ended. Its link holds the head of the hash chain, out of reach of someone who rewrites the store. */
+/**
+ * How a run ended. The message's link contains the head of the hash chain, which someone who rewrites the store cannot
+ * change in Slack.
+ */
 export function endMessage(
   run: FinishedRun,
   head: string,

@@ -42,7 +42,8 @@ export function gateMessage(message: GateMessage): Content {
     const wasPassed = record.outcome === "agreed" || record.outcome === "broken";
     return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
   }
-  // If the whole team is too small, a terminal does not help, and a note of the run has the remedy.
+  // If the whole team is too small, approving in a terminal does not help, and the run's own warning already has the
+  // remedy.
   const shortage = hasWarned(run) ? undefined : describeShortage(gate, approvers);
   const terminal = `An approver with a terminal can run ${code(`sealwatch approve ${run.id}`)}.`;
   const blocks: Block[] = [

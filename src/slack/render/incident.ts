@@ -57,7 +57,7 @@ export function incidentsPage({ externalUrl }: Links): string {
   return `${externalUrl.replace(/\/+$/u, "")}/incidents`;
 }
 
-/** A quote that is cut short stays code. */
+/** Closes the backticks of a truncated quote, so that it is still shown as code. */
 function logText(text: string): string {
   const cut = line(text, 600);
   return cut.split("`").length % 2 === 0 ? `${cut}\`` : cut;

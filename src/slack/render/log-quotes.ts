@@ -17,7 +17,7 @@ const MAX_ERROR = 60;
 export function clientHeadline([first]: readonly LogQuote[] = []): string | undefined {
   if (first?.relevance !== "client" || first.summary === undefined) return undefined;
   const error = first.text && `: ${cut(first.text, MAX_ERROR)}`;
-  // A header shows no code, so a name must not pass for an emoji.
+  // A header cannot show code, so replace the colons that could turn a name into an emoji.
   return `${cut(first.summary.replaceAll("`", ""), MAX_HEADLINE - error.length)}${error}`.replaceAll(/:(?=\S)/gu, "꞉");
 }
 

@@ -139,7 +139,7 @@ function assigneeIds({ assignee, startedBy, origin }: OpenRun, runContext: RunCo
   return member === undefined ? [] : [member];
 }
 
-/** The key holders' names, if the current task is for them. A withdrawn task has no commands, and wakes none. */
+/** The key holders' names, if the current task is for them. A withdrawn task has no commands, so it mentions nobody. */
 export function neededKeyHolders(run: OpenRun): readonly string[] {
   const { phase, site } = run;
   return phase.name === "manual" && taskAnnotations(run, phase.step).keyHolders ? (site?.keyHolders ?? []) : [];

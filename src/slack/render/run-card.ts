@@ -20,7 +20,7 @@ import { formatModePrefix, describeRunStatus, pageOf, TONE_SIGNS } from "./run-s
 
 export { pageOf };
 
-/** `remarks` are those that no message shows yet. */
+/** `remarks` are the remarks that no other message shows yet. */
 export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly Block[] = []): Content {
   const screen = screenOf(run, runContext);
   const now =
@@ -60,7 +60,10 @@ function statusUpdateButtons({ id, dryRun, drill }: AnyRun): readonly Button[] {
   return dryRun || drill ? [] : [{ action: ACTIONS.statusUpdate, text: "Status update", value: writeValue(id, "") }];
 }
 
-/** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
+/**
+ * Shows the first whole sentence, because half an instruction may say the opposite. The run's last message has the full
+ * text.
+ */
 export function outcomeLine(run: FinishedRun): string {
   return describeRunStatus({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
 }
@@ -114,7 +117,10 @@ function facts(run: AnyRun): readonly (string | undefined)[] {
   ];
 }
 
-/** Decisions have their buttons on the question, next to the facts that they rest on. A wait has only the card. */
+/**
+ * The buttons for a decision are on its question, next to the relevant facts. A wait has no message of its own, so its
+ * buttons are on the card.
+ */
 function cardButtons(run: OpenRun): readonly Button[] {
   const { choices } = viewRun(run);
   const value = writeValue(run.id, "");

@@ -22,9 +22,11 @@ export function memberIdOf(person: Person, { memberOf }: Pick<RunContext, "membe
 
 /** Who is asked at a gate, as ids of members (`U…`) or user groups (`S…`). */
 export type Approvers = {
-  /** Mentioned by the gate's message: only the starter or those on call, if their approval is enough. */
+  /**
+   * The people whom the gate's message mentions: only the starter or the people on call, if their approval is enough.
+   */
   readonly first: readonly string[];
-  /** Mentioned by its reminder. */
+  /** The people whom the gate's reminder mentions. */
   readonly all: readonly string[];
   /** The members for whom the user groups stand. */
   readonly inGroups?: readonly string[];

@@ -4,7 +4,7 @@ import { bold, code, codeBlock, line, link } from "./mrkdwn.ts";
 
 const MAX_FACTS = 1500;
 
-/** A longer one is left out, because a command that is cut may do harm. */
+/** A longer command is left out, because a truncated command may do harm. */
 const MAX_COMMAND = 700;
 
 type WhyRequest = {
