@@ -6,7 +6,7 @@ import { looksLikeSession } from "../people/identity/sessions.ts";
 import type { SignIn } from "./sign-in/sign-in.ts";
 import { bearerOf } from "./sign-in/visitor.ts";
 
-/** By the token of `sealwatch login`, or by an ID token of `access.oidc`. */
+/** Identifies the caller by the token of `sealwatch login`, or by an ID token of `access.oidc`. */
 export async function identify({ sessions, verify, actorOf }: SignIn, request: Request): Promise<Actor> {
   const token = requireToken(request);
   return await actorOf(
@@ -29,7 +29,7 @@ export function refuse(response: Response, status: number, error: string): void 
   response.status(status).json({ error });
 }
 
-/** The code distinguishes it from the 404 of an older server. */
+/** The `code` distinguishes this response from the 404 of an older server. */
 export function refuseUnknownCluster(response: Response): void {
   response.status(404).json({ error: "there is no such cluster", code: "no-such-cluster" });
 }

@@ -14,7 +14,7 @@ import type { SignIn } from "./sign-in/sign-in.ts";
 export type ClusterRouteOptions = Pick<WebOptions, "clusters" | "leftOut"> & {
   readonly signIn: SignIn;
   readonly reporter: Reporter;
-  /** They check the person's role themselves. */
+  /** The returned methods check the person's role themselves. */
   readonly silencesOf: (by: Actor) => ClusterSilences;
 };
 

@@ -95,7 +95,7 @@ export function createApiRouter(options: ApiOptions): Router {
   return router;
 }
 
-/** It has lines of the nodes' logs, so it needs a role (P18). */
+/** A cluster's view has lines of the nodes' logs, so the caller needs a role (P18). */
 function sendOfCluster(
   { signIn, clusters, poll }: ApiOptions,
   select: (view: ClusterStatusView, query: Readonly<Record<string, unknown>>) => object | undefined,
@@ -111,7 +111,9 @@ function sendOfCluster(
   };
 }
 
-/** The list, or one with its timeline. They have lines of the logs too. */
+/**
+ * Sends the list of incidents, or one incident with its timeline. Incidents have log lines, so the caller needs a role.
+ */
 function sendIncidents({ signIn, incidents }: ApiOptions): RequestHandler<{ id?: string }> {
   return async (request, response) => {
     const why = explainDenial(await identify(signIn, request), { verb: "see incidents", role: "viewer" });
@@ -157,7 +159,8 @@ function offerOf({ catalog, clusters, leftOut }: ApiOptions): AvailableRunbooks 
           ...(node.raftNodeId !== node.name && { raftNodeId: node.raftNodeId }),
         })),
       })),
-      // It still counts, or a command without a cluster would go to the other one.
+      // List a cluster with an invalid configuration too. Otherwise a command that names no cluster would go to the
+      // remaining one.
       ...(leftOut?.() ?? []).flatMap(({ cluster }) => (cluster === undefined ? [] : [{ name: cluster, nodes: [] }])),
     ],
   };
@@ -224,7 +227,7 @@ function sendResult(response: Response, result: RunResponse): void {
   response.status(result.ok ? 200 : 409).json(result.ok ? result : { ...result, why: redact(result.why) });
 }
 
-/** The code distinguishes it from the 404 of a wrong address. */
+/** The `code` distinguishes this response from the 404 of a wrong address. */
 function refuseUnknownRun(response: Response): void {
   response.status(404).json({ error: "there is no such run", code: "no-such-run" });
 }

@@ -23,10 +23,16 @@ export function createClusterReader(poll: Sources["poll"], clock: Clock): Source
   };
 }
 
-/** Spans two updates of a live page. An older reading does not stand in for a late one. */
+/**
+ * A cluster that responds late is shown with its last reading, if that is no older than this. The time covers two
+ * updates of a live page.
+ */
 const MAX_STALE_MS = 15_000;
 
-/** The wait for the rest begins when half have responded, so that a busy sealwatch does not call them all Unknown. */
+/**
+ * How long to wait for half of the clusters, and then for the rest. The short wait begins only after half have
+ * responded, so that a busy sealwatch does not show them all as Unknown.
+ */
 const WAIT_MS = { half: 10_000, rest: 1000 };
 
 export type PollAll = (

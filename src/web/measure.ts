@@ -10,11 +10,17 @@ import { timeoutSignal } from "../lib/running-time.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
-/** With scrapes at least this often, an open page adds no request to a cluster whose nodes stay as they are. */
+/**
+ * Older measurements are collected again. If scrapes come at least this often, an open page causes no extra requests
+ * while the nodes' states stay the same.
+ */
 const MAX_AGE_MS = 30_000;
 const COLLECT_MS = 3600;
 
-/** A page waits no longer for new numbers. It shows the earlier ones with their time, and a live page polls again. */
+/**
+ * How long a page waits for new measurements. After that it shows the earlier ones with their time, and a live page
+ * polls again.
+ */
 const MAX_WAIT_MS = 150;
 
 type MeasureOptions = {

@@ -19,7 +19,10 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** With `no-referrer`, a browser would hide the origin of our own forms too. */
+/**
+ * The referrer policy is `same-origin`, because with `no-referrer` a browser would also hide the origin of our own
+ * forms.
+ */
 const HEADERS = { "Content-Security-Policy": POLICY, "Cache-Control": "no-store", "Referrer-Policy": "same-origin" };
 
 /** Matches the start of an absolute path in an attribute. Text never matches, because its quotes are escaped. */
@@ -33,12 +36,12 @@ export function sendPage(response: Response, page: Page): void {
     .set(HEADERS)
     .type("html")
     .vary("Accept-Encoding");
-  // Compression can leak a secret that appears next to untrusted text. Only responses to forms contain one.
+  // Compression can leak a secret that appears next to untrusted text. Only responses to forms contain secrets.
   if (response.req.method !== "GET" || response.req.acceptsEncodings("gzip") === false) response.send(text);
   else response.set("Content-Encoding", "gzip").send(gzipSync(text));
 }
 
-/** After a form, so that reloading the page does not send it again. */
+/** Redirects after a form was submitted, so that reloading the page does not submit it again. */
 export function redirect(response: Response, path: string): void {
   response.redirect(303, basePathOf(response) + path);
 }
@@ -59,7 +62,7 @@ export function signInUrl(response: Response): string | undefined {
 
 function renderPage({ title, body, live, refreshSeconds, isWide }: Page, response: Response): Html {
   const version = live?.version !== undefined && html` data-version="${live.version}"`;
-  // Without JavaScript the page reloads itself, unless that would empty a run's form or a note.
+  // Without JavaScript the page reloads itself, unless that would clear what a person has typed into a form or a note.
   const reloads = live !== undefined && !body.text.includes(live.version === undefined ? "<textarea" : "<form");
   return html`<!doctype html>
     <html lang="en">

@@ -15,7 +15,7 @@ import { showWhy } from "./routes/why.ts";
 import { createSignInRouter } from "./sign-in/router.ts";
 import { identifyVisitor } from "./sign-in/visitor.ts";
 
-/** The pages. A GET changes nothing, and without `signIn` nothing does. */
+/** The pages of the web UI. A GET request never changes anything, and without `signIn` no request does. */
 export function createWebRouter(options: WebOptions): Router {
   const { signIn, clock, logger = silentLogger } = options;
   const poll = createClusterReader(options.poll, clock);

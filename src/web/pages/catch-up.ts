@@ -8,12 +8,12 @@ import { inline } from "./text.ts";
 
 export type CatchUpContext = FormContext & CatchUpSources & { readonly showsCatchUp?: boolean };
 
-/** Join for a responder who is not on the run yet, and afterwards the catch-up. */
+/** A responder who is not on the run yet sees the Join button. After joining, they see the catch-up. */
 export function catchUpPanel(run: AnyRun, context: CatchUpContext): Html | false {
   const { actor, showsCatchUp = false } = context;
   if (run.status !== "open" || actor === undefined || !covers(actor.role, "responder")) return false;
   const isStarter = run.startedBy.id === actor.id;
-  // Nothing may push Approve down.
+  // At a gate, Join is hidden so that it does not push the Approve button down.
   if (!isStarter && !isOnRun(run, actor)) return run.phase.name !== "gate" && joinForm(run.id);
   if (isStarter && !showsCatchUp && run.notes.every(({ kind }) => kind !== "assigned")) return false;
   const rows = catchUpOf(run, context).map(

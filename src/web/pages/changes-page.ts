@@ -26,7 +26,7 @@ function clusterSection({ cluster, at: now, audit }: ClusterStatusView, words: s
     ${found.length > shown.length && html`<p class="soft">And ${found.length - shown.length} more: search for them.</p>`}</section>`;
 }
 
-/** What a cluster's audit log offers. */
+/** The `why` form and the link to recent changes, if the cluster has an audit log. */
 export function auditTools({ cluster, audit }: ClusterStatusView): Html | false {
   return (
     audit?.since !== undefined &&

@@ -15,20 +15,22 @@ export type Brief = {
   readonly state: Html;
   readonly next: NextAction | undefined;
   readonly forbidden: readonly ForbiddableRemedy[];
-  /** The run in charge of the page's one cluster takes the place of this runbook. */
+  /** The page shows one cluster, and the run in charge of that cluster replaces this runbook. */
   readonly isReplaced?: boolean;
 };
 
 type Subject = {
   readonly runbook: string;
   readonly node: string | undefined;
-  /** The open run that the page offers already. */
+  /** The open run that the page already links to. */
   readonly run?: string | undefined;
 };
 
 const MAX_CLUSTERS = 3;
 
-/** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with the next action. */
+/**
+ * For the top of a runbook's page: each cluster's condition, and one problem of the worst cluster with its next action.
+ */
 export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Reader, subject: Subject): Brief {
   const all = clusters.map(({ view }) => visibleView(view, reader)).toSorted(worstFirst);
   const [worst] = all;
@@ -51,7 +53,9 @@ function briefAction(next: NextAction, subject: Subject): Html {
   return html`${logQuotes(briefQuotes(quotesAbove(next)))}${!isLong(next) && actionText(next)}${hasButton && actionButton(next)}`;
 }
 
-/** Such advice goes below Start, which it would push off a phone's screen. */
+/**
+ * Long advice is shown below the Start button, because above it, the advice would push the button off a phone's screen.
+ */
 export function isLong({ advice, warning, command, isRunInCharge }: NextAction): boolean {
   return isRunInCharge !== true && advice.length + warning.length > (command === "" ? 250 : 300);
 }

@@ -29,7 +29,7 @@ export function clusterLink(cluster: string): Html {
 }
 
 type CardOptions = {
-  /** An incident card has its lead problem and next step already. */
+  /** The cluster has an incident card, which already shows its lead problem and next step. */
   readonly hasIncidentCard: boolean;
   readonly isExpanded: boolean;
 };

@@ -67,8 +67,8 @@ export function visibleView(view: ClusterStatusView, { mayRead }: Reader): Clust
 }
 
 /**
- * Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known
- * vulnerability.
+ * The view without addresses, versions and error messages. Most warnings are left out too, because they may name a
+ * version with a known vulnerability.
  */
 function summaryOf(view: ClusterStatusView): ClusterStatusView {
   const problems = view.problems
@@ -88,7 +88,7 @@ function summaryOf(view: ClusterStatusView): ClusterStatusView {
   };
 }
 
-/** Without commands, people and the progress of a run, and only for a problem that is shown. */
+/** The next action without commands, people and a run's progress. Undefined unless its problem is shown. */
 function publicAction(view: ClusterStatusView): NextAction | undefined {
   const { next, problems } = view;
   const first = leadProblem(view);

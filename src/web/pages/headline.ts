@@ -7,7 +7,7 @@ import { clockTag } from "./text.ts";
 
 type ClusterState = Pick<ClusterStatusView, "cluster" | "condition" | "serves" | "at">;
 
-/** One sentence for all clusters, which the worst of them decide. Its time is that of the oldest reading. */
+/** One sentence for all clusters, chosen by the worst condition. The time shown is that of the oldest reading. */
 export function headline(
   clusters: readonly ClusterState[],
   alerts: readonly Pick<FiringAlert, "severity">[],

@@ -8,7 +8,7 @@ import { briefDuration } from "./text.ts";
 const HOUR = 3_600_000;
 export const HISTORY_MS = 24 * HOUR;
 
-/** The style sheet cuts the image into as many bars. */
+/** The number of bars. The style sheet divides the image into the same number. */
 const BARS = 48;
 const HEIGHTS = { Down: 10, Degraded: 8, Healthy: 6, Unknown: 2 } as const;
 

@@ -8,7 +8,7 @@ import { historySummary } from "./history-bar.ts";
 import { markOf, type ShownEntry } from "./incident-timeline.ts";
 import { axis, bars, grid, HATCHING, lane, legend, marks, type Bar, type Fill, type Mark } from "./lanes.ts";
 
-/** The other nodes are one click away. */
+/** The number of nodes that are shown at first. The others are collapsed. */
 const MAX_NODES = 7;
 const MAX_ALERTS = 4;
 
@@ -68,7 +68,7 @@ export function courseSection(incident: IncidentDetails, entries: readonly Shown
     ${legend()}</section>`;
 }
 
-/** Its summary is about the time `during` the incident, without the margins. */
+/** The lane's summary covers only the period `during`, without the margins around the incident. */
 function nodeLane(node: NodeCourse, entries: readonly ShownEntry[], course: Course, during: Period): Html {
   const { name, periods } = node;
   const downtime = describeDowntime(node, during);
@@ -90,7 +90,7 @@ function nodeLane(node: NodeCourse, entries: readonly ShownEntry[], course: Cour
   return lane(cleanText(name), text, html`${bars(states, course)}${marks(changes, course, "edge")}`);
 }
 
-/** In their own order. */
+/** The most affected nodes, in their original order. */
 function mostAffected(nodes: readonly NodeCourse[]): readonly NodeCourse[] {
   const weightOf = ({ periods }: NodeCourse): number =>
     periods.some((each) => !isServing(each) && each.state !== "unknown")
@@ -106,7 +106,7 @@ function describeRest(nodes: readonly NodeCourse[]): string {
   return `${nodes.length} more ${nodes.length === 1 ? "node" : "nodes"}: ${[...states].join(", ")}`;
 }
 
-/** One for each name. The last lane has all the others. */
+/** One lane for each alert name. If there are too many names, the last lane has all the remaining ones. */
 function alertLanes(alerts: readonly AlertPeriod[], course: Course): readonly Html[] {
   const names = [...new Set(alerts.map(({ name }) => name))];
   const own = names.length > MAX_ALERTS ? names.slice(0, MAX_ALERTS - 1) : names;

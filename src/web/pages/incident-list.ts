@@ -10,7 +10,9 @@ export function incidentPath({ id }: Incident): string {
   return `/incidents/${encodeURIComponent(id)}`;
 }
 
-/** Its own title may name a version, an address or an error, which a summary leaves out. */
+/**
+ * A visitor who may not read gets a generic title, because the real title may name a version, an address or an error.
+ */
 export function incidentTitle({ title, cluster, alerts }: Incident, { mayRead }: Reader): Html {
   return logText(mayRead ? title : `${alerts.find(({ isRelated }) => isRelated)?.name ?? "Incident"} on ${cluster}`);
 }
@@ -48,9 +50,9 @@ export function recentIncidents(
 type History = {
   readonly incidents: readonly Incident[];
   readonly clusters: readonly string[];
-  /** Empty for all. */
+  /** The cluster to filter by; empty for all clusters. */
   readonly cluster: string;
-  /** How many are skipped. */
+  /** How many incidents are skipped before this page. */
   readonly from: number;
 };
 

@@ -54,7 +54,7 @@ export function incidentPage({ incident, view, runs, refused }: IncidentContent,
   };
 }
 
-/** While the node still logs the cause, the card above the summary has it. */
+/** While the node still logs the cause, the card above the summary already quotes it. */
 function isQuotedNow({ cause = "" }: IncidentDetails, view: ClusterStatusView | undefined): boolean {
   return view?.next?.logQuotes?.some(({ text }) => text !== "" && cause.includes(text)) === true;
 }
@@ -85,7 +85,7 @@ function statusSection(incident: IncidentDetails, { now }: Reader): Html {
     <pre class="update">${cleanText(statusUpdate(incident, now))}</pre></section>`;
 }
 
-/** Each has its own cause: an incident can have several faults. */
+/** Each problem is shown with its own cause, because an incident can have several faults. */
 function problemSection({ problems, startedAt, cause }: IncidentDetails): Html | false {
   const isNewCause = (problem: ProblemPeriod): boolean =>
     problem.cause !== cause && problems.find((each) => each.cause === problem.cause) === problem;
@@ -104,7 +104,7 @@ function alertSection({ alerts, startedAt }: IncidentDetails): Html {
 
 const MAX_SIGNS = 8;
 
-/** Those that last come first. Warnings that only coincided with the incident are one click away. */
+/** Ongoing problems and alerts come first. Warnings that only coincided with the incident are collapsed. */
 function signSection<T extends ProblemPeriod | AlertPeriod>(
   title: string,
   signs: readonly T[],

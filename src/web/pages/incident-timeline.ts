@@ -4,7 +4,7 @@ import { CONDITION_TONES } from "./condition.ts";
 import { dayOf, type Mark } from "./lanes.ts";
 import { logText, type Reader } from "./text.ts";
 
-/** `id` is that of its row. */
+/** `id` is the HTML id of the entry's row. */
 export type ShownEntry = TimelineEntry & { readonly id: string };
 
 const KINDS: Readonly<Record<TimelineEntry["kind"], string>> = {
@@ -21,7 +21,9 @@ const KINDS: Readonly<Record<TimelineEntry["kind"], string>> = {
   note: "Note",
 };
 
-/** The others may hold people, reasons, versions or addresses. */
+/**
+ * The kinds of entry that a visitor who may not read sees. Other kinds may name people, reasons, versions or addresses.
+ */
 const SUMMARY_KINDS: ReadonlySet<TimelineEntry["kind"]> = new Set(["condition", "restart", "leader"]);
 
 const CHANGES: ReadonlySet<TimelineEntry["kind"]> = new Set(["restart", "leader", "version", "write"]);
@@ -54,7 +56,7 @@ export function timelineSection({ conditions, course }: IncidentDetails, entries
 
 const MAX_WRITES = 3;
 
-/** Of many writes in a row, the last ones are shown: they are the closest to what followed. */
+/** Of many consecutive writes, only the last are shown unfolded, because they are the closest to what followed. */
 function withFoldedWrites(entries: readonly ShownEntry[], row: (entry: ShownEntry) => Html): readonly Html[] {
   const groups: ShownEntry[][] = [];
   for (const entry of entries) {

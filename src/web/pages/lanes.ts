@@ -3,14 +3,15 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { briefDuration } from "./text.ts";
 
-/*
+/**
  * A state timeline in SVG that needs no script. Positions are percentages, so that it fills any width without
- * stretching its text. What depends on the width is rendered once for each screen, and the style sheet shows one.
+ * stretching its text. Parts that depend on the width are rendered once for each screen size, and the style sheet shows
+ * one version.
  */
 
 type Range = { readonly from: Timestamp; readonly to: Timestamp };
 
-/** Each has a pattern or an outline of its own, so that no state is shown by colour alone. */
+/** Each fill has its own pattern or outline, so that no state is shown by colour alone. */
 export type Fill = "full" | "light" | "impaired" | "failed" | "unknown" | "alert";
 
 export type Bar = Period & { readonly label: string; readonly fill: Fill };
@@ -33,7 +34,7 @@ const LETTER_PX = 7.2;
 const MARK_PX = 26;
 const TICK_PX = 70;
 
-/** A failure of seconds stays visible in an incident of days. */
+/** The minimum width of a bar, so that a failure of a few seconds stays visible in an incident of several days. */
 const MIN_PERCENT = 0.7;
 
 export const HATCHING = html`<svg class="hatching" aria-hidden="true"><pattern id="impaired" class="warn" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="7" height="7" /><path d="M1 0v7" /></pattern>
@@ -50,7 +51,7 @@ const ALERT_SHAPE = html`y="5" height="16" rx="8"`;
 
 const ORDER: readonly Fill[] = ["full", "light", "alert", "unknown", "impaired", "failed"];
 
-/** The worst is drawn last, because a short bar is widened over its neighbours. */
+/** The worst state is drawn last, because a short bar is widened and overlaps its neighbours. */
 export function bars(all: readonly Bar[], range: Range): Html {
   const placed = all
     .map((bar) => ({ ...bar, from: Math.max(bar.from, range.from), to: Math.min(bar.to ?? Infinity, range.to) }))
@@ -81,7 +82,10 @@ export function bars(all: readonly Bar[], range: Range): Html {
   return html`<g class="bars" aria-hidden="true">${rects}${labels}</g>`;
 }
 
-/** Marks that would overlap become one with their number, which links to the first. They are in order of time. */
+/**
+ * Marks that would overlap are merged into one, which shows their count and links to the first. `all` must be in order
+ * of time.
+ */
 export function marks(all: readonly Mark[], range: Range, position: "middle" | "edge" = "middle"): Html {
   const sets = SCREENS.map(({ name, width }) => {
     const groups: [Mark, ...Mark[]][] = [];
@@ -147,7 +151,10 @@ const STEPS = [
   ...[1, 2, 7, 14, 28].map((count) => count * DAY),
 ];
 
-/** At round times, and not so close to an edge that a label would reach beyond the page's margin. */
+/**
+ * Renders the ticks for each screen size. They are at round times, and far enough from the edges that no label extends
+ * beyond the page's margin.
+ */
 function perScreen(range: Range, render: (at: Timestamp, step: number) => Html): readonly Html[] {
   const length = range.to - range.from;
   return SCREENS.map(({ name, width }) => {

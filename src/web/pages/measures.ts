@@ -20,7 +20,10 @@ export function measureTiles({ vitals, backups }: Measures, { now, mayRead }: Re
   return html`<ul class="tiles"><li><p class="label">Last backup</p><b>${backupAge(backups, now)}</b></li>${tiles}</ul>`;
 }
 
-/** A point stands at the start of its step, so the line would end before the value that the tile shows. */
+/**
+ * Adds the latest value as a point. Each point stands at the start of its step, so the line would otherwise end before
+ * the value that the tile shows.
+ */
 function withLatest(vital: Vital): Vital {
   const { at, value, points } = vital;
   return at === undefined || value === undefined || points.length === 0
@@ -47,7 +50,7 @@ function roughTime(at: Timestamp, now: Timestamp): string {
 
 const TONE_ORDER = ["bad", "warn", "idle", "ok"];
 
-/** Of the destination in the worst state, so that a fresh copy hides no failing one. */
+/** The backup age at the destination in the worst state, so that a fresh destination does not hide a failing one. */
 export function backupAge(backups: readonly BackupFacts[], now: Timestamp): Html | string {
   const rank = (backup: BackupFacts): number => TONE_ORDER.indexOf(backupState(backup)[0]);
   const [worst] = backups.toSorted(

@@ -16,7 +16,7 @@ const MAX_CHARTS = 6;
 
 type Subject = Vital["name"];
 
-/** A step's chart with one of these units shows the same as that number of the cluster. */
+/** A step's chart with one of these units shows the same subject as the cluster measurement that the unit maps to. */
 const SUBJECT_OF_UNIT: ReadonlyMap<string, Subject> = new Map([
   ["s", "latency"],
   ["ms", "latency"],
@@ -26,17 +26,17 @@ const SUBJECT_OF_UNIT: ReadonlyMap<string, Subject> = new Map([
 
 const LEASE_CHECKS = ["vault.leases", "vault.leases-count", "vault.lease-culprits", "vault.irrevocable-leases"];
 
-/** `others` are the charts of steps that do not bear on the fault. */
+/** `others` are the charts of steps that are not relevant to the fault. */
 export type RunCharts = { readonly relevant: readonly TimedChart[]; readonly others: readonly TimedChart[] };
 
 /**
- * The charts that bear on the run's fault. Each subject has those of the run's own steps, or else the cluster's numbers
- * around the run, while this process remembers them.
+ * The charts that are relevant to the run's fault. For each subject, these are the charts of the run's own steps.
+ * Without those, they show the cluster's measurements around the run, as long as this process still has them.
  */
 export function selectCharts(run: AnyRun, vitals: readonly Vital[], now: Timestamp): RunCharts {
   const subjects = subjectsOf(run, vitals);
   const ofSteps = latestOfEachTitle(run.steps.flatMap(({ id }) => chartsOf(run, id))).slice(-MAX_CHARTS);
-  // A measurement of latency charts the leases too, in case that they are the cause.
+  // A latency measurement also charts the leases, in case they are the cause.
   const isAside = ({ unit }: TimedChart): boolean =>
     SUBJECT_OF_UNIT.get(unit) === "leases" && subjects.has("latency") && !subjects.has("leases");
   const charted = new Set(ofSteps.map(({ unit }) => SUBJECT_OF_UNIT.get(unit)));
@@ -50,7 +50,7 @@ function latestOfEachTitle(charts: readonly TimedChart[]): readonly TimedChart[]
   return charts.filter((chart) => charts.findLast(({ title }) => title === chart.title) === chart);
 }
 
-/** What the run has looked into, and what was not as usual while it ran. */
+/** The subjects that the run has checked, and those that were unusual while it ran. */
 function subjectsOf(run: AnyRun, vitals: readonly Vital[]): ReadonlySet<Subject> {
   const end = run.status === "finished" ? run.finishedAt : Infinity;
   const valuesOf = (subject: Subject, before: number): readonly number[] =>
@@ -60,7 +60,8 @@ function subjectsOf(run: AnyRun, vitals: readonly Vital[]): ReadonlySet<Subject>
   const measurements = resultsOfChecks(run, ["vault.latency"]);
   const bears: Readonly<Partial<Record<Subject, boolean>>> = {
     margin: Math.min(...valuesOf("margin", 0)) < Math.max(...valuesOf("margin", AROUND_MS)),
-    // This is autopilot's figure, which is a few seconds old. Under load, a healthy standby has hundreds.
+    // This is autopilot's lag, which is a few seconds old. Under load, even a healthy standby is hundreds of entries
+    // behind.
     lag: Math.max(...valuesOf("lag", 0)) > FOLLOWER_LAG.alert,
     latency: measurements.length > 0,
     leases: resultsOfChecks(run, LEASE_CHECKS).length > 0 || measurements.some(({ cause }) => cause === "leases"),

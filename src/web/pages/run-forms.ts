@@ -85,7 +85,7 @@ export function optionsForm(run: OpenRun, formContext: FormContext): Html | unde
   const options = answerOptions(run);
   if (!mayAnswer(formContext) || options.length === 0) return undefined;
   const { step, prompt } = stepTarget(run);
-  // Beside a task, the work must stay the most prominent thing.
+  // Beside a task, the answers are styled as links, so that the task stays the most prominent thing.
   const style = run.phase.name === "manual" && "link";
   const row = options.map(
     ({ value, label }, index) =>
@@ -125,7 +125,7 @@ export function leaveForm(run: OpenRun, formContext: FormContext): Html | undefi
   return collapsedForm(options, formContext, html`<p>${inline(consequence)}</p>`);
 }
 
-/** It stands beside Approve, so that approving is not the only answer in sight. */
+/** Reject is shown beside Approve, so that approving is not the only visible answer. */
 export function rejectForm({ id: runId }: OpenRun, gate: Gate, formContext: FormContext): Html | undefined {
   if (!mayAnswer(formContext)) return undefined;
   const key = `reject-${gate.id}`;
@@ -210,11 +210,11 @@ type CollapsedFormOptions = {
   readonly key: string;
   readonly button: string;
   readonly hidden: Hidden;
-  /** It looks like a button, and not like a link, while it is closed. */
+  /** While the form is collapsed, it looks like a button instead of a link. */
   readonly isButton?: boolean;
 };
 
-/** It takes two presses, so that a slip of the thumb does nothing. A refused form stays open. */
+/** A form that takes two presses, so that an accidental tap does nothing. A refused form stays open. */
 export function collapsedForm(
   { runId, key, button, hidden, isButton = false }: CollapsedFormOptions,
   { refusal }: FormContext,
@@ -229,7 +229,7 @@ export function textField(id: string, name: string, label: string, value = ""): 
   return html`<label>${label}<textarea id="${id}" name="${name}" rows="2" maxlength="${LONGEST_TEXT}" required>${value}</textarea></label>`;
 }
 
-/** A phone must neither capitalise nor suggest it. */
+/** A phone must neither capitalise nor suggest the phrase. */
 function phraseField(id: string, phrase: string, name = "phrase"): Html {
   return html`<label>Type the cluster's name, <code>${phrase}</code><input id="${id}" name="${name}" required autocomplete="off" autocapitalize="none" autocorrect="off" spellcheck="false" /></label>`;
 }

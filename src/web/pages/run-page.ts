@@ -21,11 +21,11 @@ import { inline, formatRelativeTime } from "./text.ts";
 import { assignWarning, shortageBanner } from "./too-few-approvers.ts";
 
 type RunPageContext = CatchUpContext & {
-  /** The person wanted to start it, and was led here instead. */
+  /** The person tried to start a run, and was redirected to this open run instead. */
   readonly wasOpen?: boolean;
   readonly slackUrl: string | undefined;
   readonly shortage?: Shortage | undefined;
-  /** Those of the run's cluster. */
+  /** The measurements of the run's cluster. */
   readonly vitals: readonly Vital[];
 };
 
@@ -63,7 +63,7 @@ function taskPanels(run: AnyRun, screen: Screen, context: RunPageContext, said: 
   const offers = offerLinks(run, screen, context.actor);
   if (run.status === "finished")
     return html`${situationBlock(screen)}${outcomePanel(run, html`${remarkList(run, screen.remarks)}${offers}`)}`;
-  // At a gate only warnings may push Approve down.
+  // At a gate, only warnings are shown above the Approve button.
   const { above = [], below = [] } = Object.groupBy(screen.remarks, (step) =>
     viewRun(run).gate === undefined || step.status !== "done" || isWarning(run, step) ? "above" : "below",
   );
@@ -95,7 +95,10 @@ function liveness({ run, version }: LoadedRun): Pick<Page, "live"> {
   return run.status === "open" ? { live: { url: `/runs/${encodeURIComponent(run.id)}.json?version`, version } } : {};
 }
 
-/** With its parts, the text is larger than all the rest of the run's page, which is fetched again at each event. */
+/**
+ * The runbook's text has its own page. With its parts, it is larger than the whole run page, which is fetched again at
+ * each event.
+ */
 export function runbookTextPage({ id, runbookText }: AnyRun): Page {
   const body = html`<h1>The runbook as it was when the run began</h1>
     <p><a href="/runs/${encodeURIComponent(id)}">Back to the run</a></p>

@@ -6,7 +6,7 @@ import type { Screen } from "../../runs/screen/screen.ts";
 import { TONE_MARKS } from "./run-screen.ts";
 import { clockTag, inline } from "./text.ts";
 
-/** Of each phase; a loop can make many. */
+/** The number of actions that are shown for each phase. A loop can produce many. */
 const MAX_ACTIONS = 5;
 
 /** What a mark means, for people who cannot see it. */
@@ -35,7 +35,7 @@ function phaseRow(run: AnyRun, { name, tone, actions }: ShownPhase): Html {
   return html`<li class="${tone}" ${tone === "current" && html`aria-current="step"`}><i role="img" aria-label="${TONE_LABELS[tone]}">${TONE_MARKS[tone]}</i><b>${name}</b>${actions.length > 0 && list}</li>`;
 }
 
-/** A title reads as an order, so the row begins with how the step ended. */
+/** A title alone would read as an instruction, so the row begins with how the step ended. */
 function actionRow({ startedAt }: AnyRun, step: StepRecord): Html {
   const { title, by, endedAt = startedAt } = step;
   const answer = answerOf(step);

@@ -6,7 +6,7 @@ import type { CatchUpContext } from "./catch-up.ts";
 import { collapsedForm, form, mayAnswer, textField, typedIn, type FormContext } from "./run-forms.ts";
 import { clockTag, prose } from "./text.ts";
 
-/** The timelines of the run and of its incident have the earlier ones. */
+/** The number of notes that are shown. Earlier notes are in the timelines of the run and of its incident. */
 const MAX_NOTES = 3;
 
 const WARNS_FIRST = { "warns-first": "yes" } as const;

@@ -21,7 +21,7 @@ function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
       <h3>If a person aborts</h3><p>${onAbort.says}</p>${stepList(onAbort.steps)}</section>`;
 }
 
-/** The texts of more long loops than this make a page too large for a phone. */
+/** With more long loops than this, their details are left out, because the page would be too large for a phone. */
 const MAX_LOOPS = 3;
 
 const isLongLoop = (step: FlowStep): boolean => step.repeats === true && isFolded(step);
@@ -34,7 +34,10 @@ function withinSize(steps: readonly FlowStep[]): readonly FlowStep[] {
   return flatten(steps).filter(isLongLoop).length > MAX_LOOPS ? steps.map(shorten) : steps;
 }
 
-/** Each output is explained at the first step that uses it. A long runbook's page would be too large for a phone. */
+/**
+ * Each output is explained only at the first step that uses it. Otherwise a long runbook's page would be too large for
+ * a phone.
+ */
 function explainedOnce(steps: readonly FlowStep[], explained: Set<string>): readonly FlowStep[] {
   return steps.map((step) => {
     const meanings = step.meanings.filter((meaning) => !explained.has(meaning));
@@ -69,7 +72,7 @@ function stepItem(step: FlowStep): Html {
   return html`<li><span>${number}</span><div><b>${inline(title)}</b> ${parts}</div></li>`;
 }
 
-/** Of a long `repeat`, only what people do is listed, without the conditions that choose among it. */
+/** For a long `repeat`, only its tasks, questions and calls are listed, without their conditions. */
 function innerSteps(step: FlowStep): readonly FlowStep[] {
   if (step.includes !== undefined) return step.steps.map(withoutDetails);
   if (!isFolded(step)) return step.steps;

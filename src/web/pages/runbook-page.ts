@@ -73,7 +73,10 @@ function startAndProcedure(
 
 const MAX_WORDS = 60;
 
-/** Stands in for the diagnosis if that finds nothing, as with a team's own alert. */
+/**
+ * The first paragraph of the runbook's `meaning`. It is shown if the diagnosis has no next action, as with a team's own
+ * alert.
+ */
 function gist(meaning: string): Html | false {
   const [first = ""] = meaning.split("\n\n");
   return first.split(/\s+/u).length <= MAX_WORDS && prose(formatWritten(first));

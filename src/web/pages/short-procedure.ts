@@ -40,7 +40,7 @@ export function shortProcedure(
     ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "The whole procedure".</p>`}</section>`;
 }
 
-/** A link's values end up in commands, so only plain names and addresses are filled in. */
+/** Values from the page's URL end up in commands, so only plain names and addresses are filled in. */
 function written(line: string, { entry: { runbook }, prepared: { inputs, cluster } }: Start): Omit<Line, "remedies"> {
   const node = cluster?.nodes.find(({ name }) =>
     Object.entries(runbook.inputs).some(([input, { type }]) => type === "node" && inputs[input] === name),
@@ -83,7 +83,10 @@ function isDeclared(step: Step, { runbook, included }: Start["entry"]): boolean 
   return isExplicit(owner ?? runbook, step);
 }
 
-/** A rebuild or an emergency stop is meant for a cluster in which much is forbidden. Its run guards each step. */
+/**
+ * The prohibitions that withhold a task. A stop or a wipe with `outage` has none: a rebuild or an emergency stop is
+ * meant for a cluster in which much is forbidden, and its run guards each step itself.
+ */
 function manualRemedies(step: Step | undefined): readonly ForbiddableRemedy[] {
   if (step === undefined || !("manual" in step) || step.remedy === undefined) return [];
   const { kind, outage } = step.remedy;

@@ -3,7 +3,7 @@ import type { Shortage } from "../../runs/engine/approver-shortage.ts";
 import { form, mayAnswer, type FormContext, type Refusal } from "./run-forms.ts";
 import { inline } from "./text.ts";
 
-/** With a button if a hand-over ends the shortage. */
+/** The banner has a button if a handover would end the shortage. */
 export function shortageBanner(runId: string, { text, handTo }: Shortage, context: FormContext): Html {
   const { responders = [], actor } = context;
   const button =
@@ -18,7 +18,7 @@ export function shortageBanner(runId: string, { text, handTo }: Shortage, contex
   return html`<p class="banner warn">${inline(text)}</p>${button}`;
 }
 
-/** Asks before a person is put in charge whose approval is needed. Joining is the prominent answer. */
+/** Asks for confirmation before a person whose approval is needed is put in charge. Join is the prominent choice. */
 export function assignWarning(runId: string, { why, typed }: Refusal, { help }: FormContext): Html {
   const { person } = typed;
   const call = { type: "call-help", [`person.${person}`]: person ?? "", reason: "Please join this run." };

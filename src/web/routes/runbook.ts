@@ -93,7 +93,7 @@ function sendMissing(web: Web, response: Response, id: string): void {
   sendPage(response, unavailablePage(reason, "This runbook cannot be started"));
 }
 
-/** The page reports a store that fails with its lists of runs. */
+/** A store failure is ignored here, because the page already reports it with its lists of runs. */
 async function findOpen({ runs, clusters }: Web, work: Work): Promise<OpenRun | undefined> {
   const [only, other] = clusters();
   const cluster = work.cluster ?? (other === undefined ? only?.name : undefined);

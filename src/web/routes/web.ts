@@ -34,7 +34,7 @@ export type WebOptions = Sources & {
   readonly leftOut?: () => readonly SkippedConfigPart[];
   /** One sentence for each subsystem of sealwatch that does not work; default: none. */
   readonly errors?: () => readonly string[];
-  /** Without them, a page waits for every cluster and for the store. */
+  /** Without timers, a page waits for every cluster and for the store without a time limit. */
   readonly timers?: Timers;
   readonly logger?: Logger;
 };
@@ -73,7 +73,7 @@ export async function readCluster(web: Web, response: Response, cluster: VaultCl
   return { view: withOfferedRunbook(view, catalog()), measures };
 }
 
-/** No cluster holds up or breaks the page. */
+/** A slow or failing cluster neither delays nor breaks the page. */
 export async function readClusters(
   web: Web,
   response: Response,
@@ -107,7 +107,7 @@ export async function readStore<T>(
   }
 }
 
-/** The message names hosts and files. */
+/** The message names hosts and files, so only a visitor who may read sees it. */
 export function shownFailure(message: string, response: Response): string {
   return visitorOf(response).mayRead ? message : "the store does not answer; sealwatch's log says why";
 }
