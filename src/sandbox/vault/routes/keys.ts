@@ -22,8 +22,8 @@ type Kind = "rootGeneration" | "rekey";
 export const KEY_ROUTES: readonly Route[] = [
   { method: "GET", path: "sys/key-status", needs: ["read"], onStandby: "read", handle: handleKeyStatus },
   { method: "PUT", path: "sys/rotate", needs: ["update", "sudo"], onStandby: "forwarded", handle: handleRotate },
-  // Key ceremonies. OpenBao requires a token, and wraps its response in an envelope. Vault has different paths, and
-  // before 2.0 it uses neither a token nor an envelope.
+  // Key ceremonies. OpenBao requires a token, and wraps its response in an envelope. Vault has different paths, uses
+  // no envelope, and requires a token only from 2.0 on.
   ...openBaoCeremony("sys/generate-root-token/attempt", "rootGeneration"),
   ...openBaoCeremony("sys/rotate/root/init", "rekey"),
   {
