@@ -5,9 +5,9 @@ import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../
 import { readSysHealth } from "../endpoints/health.ts";
 import { dropStaleConnections } from "./stale-connections.ts";
 
-/** The observed behaviour of an address that leads to another node from call to call. */
+/** The observed behaviour of an address that leads to a different node from call to call. */
 export type Rotation = {
-  /** OpenBao's standbys respond for themselves where Vault's redirect. */
+  /** OpenBao's standbys respond for themselves to requests that Vault's standbys redirect. */
   readonly standbysRespond: boolean;
 };
 
@@ -16,13 +16,13 @@ export type EntryTransport = { readonly transport: VaultTransport; readonly rota
 
 type StreamRequest = Parameters<VaultTransport["stream"]>[0];
 
-/** Their responses do not say which node gave them. */
+/** The responses of these paths do not say which node gave them. */
 const ANONYMOUS = new Set(["sys/host-info", "sys/in-flight-req"]);
 
 /** A standby forwards every other call to the leader. */
 const NOT_FORWARDED = new Set([...ANONYMOUS, "sys/metrics", "sys/seal", "sys/storage/raft/snapshot"]);
 
-/** With five nodes in random order, one call in a thousand misses the leader this often. */
+/** With five nodes in random order, only one call in a thousand misses the leader this many times in a row. */
 const ATTEMPTS = 31;
 
 const STANDBY_PAGE = /^\w+_core_active(?:\{[^}]*\})? 0$/mu;
@@ -76,7 +76,9 @@ function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
   return { signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
 }
 
-/** A node that seals during a change also responds with "sealed", so that does not prove that nothing happened. */
+/**
+ * A node that seals during a change also responds with "sealed", so that response does not prove that nothing happened.
+ */
 function mayRepeat({ path, method = "GET", isQuery }: StreamRequest & Partial<VaultRequest>, error: unknown): boolean {
   if (!(error instanceof FailureError)) return false;
   if (error.message.includes("cannot seal when in standby mode")) return true;
@@ -85,8 +87,8 @@ function mayRepeat({ path, method = "GET", isQuery }: StreamRequest & Partial<Va
 }
 
 /**
- * Gives a metrics page if it is the leader's. A node reports no role in its first second, and a telemetry filter may hide
- * the role for good. So a page without one is taken only if no recent page had one.
+ * Returns a metrics page only if it is the leader's. A node reports no role in its first second, and a telemetry filter
+ * may hide the role for good. So a page without a role is accepted only if no recent page had one.
  */
 function createPageFilter(): (page: VaultStream) => Promise<VaultStream | undefined> {
   let pagesSinceRole = Infinity;
@@ -99,7 +101,10 @@ function createPageFilter(): (page: VaultStream) => Promise<VaultStream | undefi
   };
 }
 
-/** Sends calls that are meant for the leader, and refuses those that a standby would take for its own. */
+/**
+ * Sends calls that are meant for the leader. Refuses a call if a standby might execute it itself instead of forwarding
+ * it.
+ */
 export function toLeader({ transport, rotation }: EntryTransport): VaultTransport {
   const guard = async ({ path, signal, timeoutMs }: StreamRequest): Promise<void> => {
     if (!NOT_FORWARDED.has(path)) return;
@@ -115,8 +120,8 @@ export function toLeader({ transport, rotation }: EntryTransport): VaultTranspor
 }
 
 /**
- * A node whose address came from a response. SAFETY: only reads without a token are sent there. While it leads, all
- * other calls go to the configured address; otherwise they are refused.
+ * The transport for a node whose address came from a response. SAFETY: only reads without a token are sent to that
+ * address. While the node leads, all other calls go to the configured address. Otherwise they are refused.
  */
 export function peerTransport(direct: VaultTransport, leader: VaultTransport): VaultTransport {
   let leads = false;
