@@ -14,7 +14,7 @@ import { revokeCredential, type RevocationResult } from "./revoke.ts";
 import { sessionCluster } from "./session-cluster.ts";
 
 type OperatorDependencies = Pick<MintingOptions, "cluster" | "transports" | "clusterId"> & {
-  /** Without it there is no login, so nothing is minted. */
+  /** If this is undefined, there is no login, and so nothing is minted. */
   readonly login: LoginDependencies | undefined;
 };
 
@@ -68,13 +68,13 @@ function unusable(name: string, why: string, advice: string): string {
   return `cannot give a token for actions on ${name}: ${why}; ${advice}`;
 }
 
-/** `transports` is called for each request, because nodes come and go. */
+/** `transports` is called for each request, because discovery adds and removes nodes. */
 type MintingOptions = {
   /** A function, because the cluster holds its operator and so is created after it. */
   readonly cluster: () => VaultCluster;
   readonly name: string;
   readonly config: OperatorConfig;
-  /** The cluster's namespace; the auth method's own wins. */
+  /** The cluster's namespace. The auth method's own namespace takes priority. */
   readonly namespace: string | undefined;
   readonly transports: () => readonly VaultTransport[];
   readonly clusterId: () => string | undefined;
@@ -85,14 +85,14 @@ type MintingOptions = {
 };
 
 /**
- * Choosing a node, logging in and minting get a third of the call's time, within these bounds. That way a call that has
- * to get past a blocked audit device gets its token too, which then takes 40 s.
+ * Choosing a node, logging in and minting get a third of the call's time, within these bounds. Behind a blocked audit
+ * device they take 40 s, and a call that has to get past such a device must still get its token.
  */
 const OPEN_MS = { least: 10_000, most: 120_000 };
 
 /**
  * For each approved call, logs in and mints a token that has only the action's policy, lives only for the call's time
- * and is not renewable. A token with more than that is revoked unused. Nothing is kept after the call.
+ * and is not renewable. A token that grants more is revoked unused. Nothing is kept after the call.
  */
 export function createMintingOperator(options: MintingOptions): Operator {
   const { config } = options;
@@ -126,7 +126,7 @@ class MintedCredential {
   readonly #logger: Logger;
   #over = false;
   #ending: Promise<OperatorEnd> | undefined;
-  /** When the last of its tokens expires by itself. */
+  /** When the last of the credential's tokens expires by itself. */
   #diesAt: Timestamp = 0;
 
   constructor(options: MintingOptions, call: OperatorCall) {
