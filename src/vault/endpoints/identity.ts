@@ -23,7 +23,7 @@ const Entity = z
       .array(Alias)
       .nullish()
       .transform((aliases) => aliases ?? []),
-    /** Also the groups that contain its groups. */
+    /** This includes the groups that contain the entity's groups. */
     group_ids: Names,
   })
   .transform(camel);

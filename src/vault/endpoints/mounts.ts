@@ -13,11 +13,11 @@ export type Mount = {
   /** The plugin: `kv`, `userpass`. */
   readonly type?: string | undefined;
   /**
-   * The kind of plugin that serves it; `none` if its plugin did not load. Absent if the server does not say, as before
-   * Vault 1.12.
+   * The kind of plugin that serves the mount; `none` if the plugin did not load. Absent if the server does not say, as
+   * before Vault 1.12.
    */
   readonly running?: "builtin" | "external" | "none";
-  /** It is version 2 of the KV engine. */
+  /** The mount is version 2 of the KV engine. */
   readonly isVersioned?: true;
 };
 
@@ -32,7 +32,7 @@ const MountEntry = z
   .transform(({ options, ...entry }) => ({ ...entry, ...(options?.version === "2" && { isVersioned: true as const }) }))
   .transform(({ running_plugin_version: version, running_sha256: sha256 = "", ...entry }): Omit<Mount, "path"> => {
     if (version === undefined) return entry;
-    // An external plugin may have no version, or no checksum.
+    // An external plugin may lack a version or a checksum, so a plugin counts as not loaded only if it lacks both.
     if (version === "" && sha256 === "") return { ...entry, running: "none" };
     return { ...entry, running: sha256 === "" && version.includes("builtin") ? "builtin" : "external" };
   });
@@ -45,7 +45,7 @@ export const sysMounts = mountTable("sys/mounts", "");
  */
 export const sysAuthMethods = mountTable("sys/auth", "auth/");
 
-/** Both tables for the diagnosis. Checks, which must see a change at once, use those above. */
+/** Both tables, cached, for the diagnosis. Checks must see a change at once, and use the uncached endpoints above. */
 export const cachedMountTables = [sysMounts, sysAuthMethods].map((table) => ({
   ...table,
   interval: READ_INTERVALS.state,
@@ -71,8 +71,8 @@ export async function readMounts(node: VaultNode, namespace: string, call: CallO
 }
 
 /**
- * Queries a mount's plugin for help on a path that it does not have. Any valid token may do that, and it touches
- * neither storage nor the plugin's backend. A plugin that runs returns 404, or 200 if it takes every path.
+ * Asks a mount's plugin for help on a path that does not exist. Any valid token may do that, and the request touches
+ * neither storage nor the plugin's backend. A running plugin returns 404, or 200 if it accepts every path.
  */
 export function mountHelp(mount: string): Endpoint<unknown> {
   const path = escapePath(`${mount}sealwatch-probe`);

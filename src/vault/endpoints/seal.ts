@@ -71,12 +71,12 @@ const PAUSE_MS = 200;
 export type SealOptions = CallOptions & { readonly pause?: (milliseconds: number) => Promise<void> };
 
 /**
- * `PUT sys/seal` (`update`, `sudo`) seals this very node: it is never forwarded. Vault accepts it on the active node
- * only, OpenBao ≥ 2.5 on standbys too. A sealed node returns 204.
+ * `PUT sys/seal` (`update`, `sudo`) seals the node that gets the request, and is never forwarded. Vault accepts it on
+ * the active node only, OpenBao ≥ 2.5 on standbys too. A sealed node returns 204.
  *
- * OpenBao returns 500 and does nothing while a standby does not yet know a token that was just made ("invalid request",
- * about 100 ms; such a token can also get a 403), and while a node is losing its leadership ("internal error", about a
- * second). Sealing twice does no harm, so this retries for up to 3 s.
+ * OpenBao returns 500 and does nothing in two cases. A standby may not yet know a token that was just created ("invalid
+ * request", about 100 ms; such a token can also get a 403). Or a node is losing its leadership ("internal error", about
+ * a second). Sealing twice does no harm, so this function retries for up to 3 s.
  */
 export async function sealNode(transport: VaultTransport, { pause, ...options }: SealOptions = {}): Promise<void> {
   let denials = 0;

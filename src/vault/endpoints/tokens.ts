@@ -25,7 +25,7 @@ const OwnToken = z
     expiresAtSeconds: parseGoTime(expire_time ?? ""),
     /** Time left by Vault's clock; 0 if it never expires. */
     ttlSeconds: ttl,
-    /** The life that it was issued with; 0 if it never expires. */
+    /** The TTL that the token was issued with; 0 if it never expires. */
     creationTtlSeconds: creation_ttl,
     ...token,
   }));
@@ -42,7 +42,7 @@ export const tokenLookupSelf: Endpoint<OwnToken> = {
   response: enveloped(OwnToken),
 };
 
-/** The same without a token. Vault refuses it, but only after it has audited it. */
+/** The same request without a token. Vault refuses it, but only after auditing it. */
 export const anonymousLookupSelf: Endpoint<unknown> = {
   path: tokenLookupSelf.path,
   token: "none",
@@ -51,14 +51,16 @@ export const anonymousLookupSelf: Endpoint<unknown> = {
 
 const OwnOrigin = z.object({
   accessor: z.string().default(""),
-  /** Where it was created, which is also the prefix of its lease: `auth/kubernetes/login`. */
+  /** Where the token was created, which is also the prefix of its lease: `auth/kubernetes/login`. */
   path: z.string().default(""),
   /** The namespace that `path` is in; absent for the root namespace. */
   namespace_path: z.string().optional(),
 });
 type OwnOrigin = Parsed<typeof OwnOrigin>;
 
-/** The same path, read for what would revoke the read token. Compare the response, but never show it. */
+/**
+ * The same path, read to find out which revocations would hit the read token. Compare the response, but never show it.
+ */
 export const ownOrigin: Endpoint<OwnOrigin> = {
   path: "auth/token/lookup-self",
   token: "read",
@@ -95,8 +97,8 @@ export function ownCapabilities(paths: readonly string[], namespace?: string): E
 }
 
 /**
- * The same for the token for actions. Undefined if that token may not query its capabilities; throws `denied` if it is
- * not valid or none is configured.
+ * Like `ownCapabilities`, for the token for actions. Undefined if that token may not query its capabilities. Throws
+ * `denied` if the token is not valid or none is configured.
  */
 export async function readOperateCapabilities(
   transport: VaultTransport,
@@ -137,7 +139,8 @@ async function isValid(transport: VaultTransport, options: CallOptions): Promise
     return true;
   } catch (error) {
     if (error instanceof FailureError && error.reason === "denied") return false;
-    // Too many mounts to read still prove the token. A server without this path gets the benefit of the doubt.
+    // A response that is too large to read still proves that the token is valid. If the server lacks this path, the
+    // token is assumed to be valid.
     if (error instanceof FailureError && (error.reason === "too-large" || error.reason === "not-found")) return true;
     throw error;
   }
@@ -155,8 +158,9 @@ function asRead({ nodeName }: VaultTransport, error: FailureError): FailureError
 const MAX_ACCESSOR_BYTES = 64 * 1024 * 1024;
 
 /**
- * `LIST auth/token/accessors` (`list`, `sudo`): unpaginated, for every live token of the namespace but batch tokens,
- * which have none. Accessors are enough to revoke tokens: DO NOT GRANT THIS to a token that only monitors.
+ * `LIST auth/token/accessors` (`list`, `sudo`): the accessor of every live token in the namespace, without pagination.
+ * Batch tokens have no accessor. Accessors are enough to revoke tokens: DO NOT GRANT THIS to a token that only
+ * monitors.
  */
 export const tokenAccessors: Endpoint<readonly string[]> = {
   path: "auth/token/accessors",
@@ -180,7 +184,7 @@ const FoundToken = z
   })
   .transform((token) => ({
     displayName: token.display_name,
-    /** Where it was created: `auth/userpass/login/alice`. */
+    /** Where the token was created: `auth/userpass/login/alice`. */
     path: token.path,
     policies: [...new Set([...(token.policies ?? []), ...(token.identity_policies ?? [])])] as readonly string[],
     /** `service`, `batch` … */
@@ -195,8 +199,8 @@ const FoundToken = z
 export type FoundToken = Parsed<typeof FoundToken>;
 
 /**
- * `POST auth/token/lookup-accessor` (`update`); an unknown accessor is `not-found`. The policy for it shows any
- * token whose accessor is known: a token that only monitors gets it only for `clients.tokens`.
+ * `POST auth/token/lookup-accessor` (`update`); an unknown accessor is `not-found`. This permission reveals any token
+ * whose accessor is known, so a monitoring token gets it only for `clients.tokens`.
  */
 export function tokenByAccessor(accessor: string): Endpoint<FoundToken> {
   return { path: "auth/token/lookup-accessor", token: "read", question: { accessor }, response: enveloped(FoundToken) };
@@ -213,7 +217,7 @@ export function tokenLifeByAccessor(accessor: string): Endpoint<OwnToken> {
   return { ...tokenByAccessor(accessor), interval: READ_INTERVALS.state, response: enveloped(OwnToken) };
 }
 
-/** Leaves time for the revocation to arrive: Vault accepts none for a token that has expired. */
+/** Leaves time for the revocation to arrive, because Vault refuses to revoke a token that has expired. */
 const LAST_SECONDS = 2;
 
 /**
