@@ -21,13 +21,13 @@ type FindOptions = ActiveNodeOptions &
   Partial<Pick<VaultCluster, "knownIdentity">> & { readonly asLeader?: ((node: VaultNode) => VaultNode) | undefined };
 
 /**
- * Queries every node for `sys/leader` and returns the one that says it is active. Of two, the one that became active
- * later wins, because a leader that was cut off keeps claiming the lead until it notices. If a rate limit refuses
- * `sys/leader`, `sys/health` decides. Nodes whose cluster id is another cluster's are left out.
+ * Queries every node for `sys/leader`, and returns the node that says it is active. If two nodes do, the one that
+ * became active later wins, because a leader that was cut off keeps claiming the lead until it notices. If a rate limit
+ * refuses `sys/leader`, `sys/health` decides. Nodes with another cluster's id are left out.
  *
- * Throws `no-leader`, with what each node said; also if a server without high availability is not the only one serving.
- * Throws `wrong-cluster` if only another cluster's node leads, or if nothing shows which of several clusters is ours,
- * and `aborted` or `timeout` if the caller's signal ended first.
+ * Throws `no-leader`, with what each node said, if no node is active. It also does so if a server without high
+ * availability is not the only one serving. Throws `wrong-cluster` if only another cluster's node leads, or if nothing
+ * shows which of several clusters is ours. Throws `aborted` or `timeout` if the caller's signal ended first.
  */
 export async function findActiveNode(
   cluster: string,
@@ -108,9 +108,7 @@ function describe({ node, leader, refusals }: NodeReport): string {
   return `${node.name}: standby, ${leaderAddress === "" ? "knows of no leader" : `names ${leaderAddress}`}`;
 }
 
-/**
- * A server without high availability shares its storage with no other, so any other serving node is another cluster.
- */
+/** A server without high availability does not share its storage, so any other serving node is another cluster. */
 function severalClusters(cluster: string, alone: readonly string[]): FailureError {
   return new FailureError({
     reason: "no-leader",

@@ -23,15 +23,17 @@ export type VaultRequest = CallOptions & {
   readonly isQuery?: true;
   /** With `none` no token is sent, so that tokens go only where they are needed. A `Secret` is sent as it is. */
   readonly token: "none" | "read" | "operate" | Secret;
-  /** Replaces the cluster's namespace; `root` sends none. `requestNamespace` decides whether it is sent. */
+  /**
+   * Replaces the cluster's namespace; `root` sends no namespace. `requestNamespace` decides whether the value is sent.
+   */
   readonly namespace?: string;
   /** Status codes outside 2xx that count as success (as for `sys/health`), unless the body is Vault's `errors`. */
   readonly accept?: readonly number[];
   /** Vault responds with a wrapping token of this lifetime, in place of the data. */
   readonly wrapMs?: number;
-  /** A load balancer then chooses a node again for the next call. */
+  /** Closes the connection after the call, so that a load balancer chooses a node again for the next call. */
   readonly closesConnection?: boolean;
-  /** A `cert` login's client certificate, shown instead of the cluster's. */
+  /** A `cert` login's client certificate, which is presented instead of the cluster's. */
   readonly certificate?: { readonly certFile: string; readonly keyFile: string; readonly section: string };
   /** For a login: what to check if it is refused. */
   readonly ifRefused?: string;
@@ -75,11 +77,14 @@ export type ListenerCertificate = {
   readonly notAfter: Timestamp;
   /** The earliest expiry in its chain, as far as the listener sends the chain or our CA files complete it. */
   readonly chainNotAfter: Timestamp;
-  /** It lacks the name that we expect: `tls.serverName`, else the host of the address. */
+  /** The certificate lacks the name that we expect: `tls.serverName`, or else the host of the address. */
   readonly nameMismatch: boolean;
-  /** It is signed by one of our CAs and valid at this time. Its name does not count here. */
+  /** The certificate is signed by one of our CAs and is valid now. Its name is not considered here. */
   readonly trusted: boolean;
-  /** Its host names and IP addresses. Like `issuer`, this is UNTRUSTED INPUT if the certificate is not trusted. */
+  /**
+   * The certificate's host names and IP addresses. Like `issuer`, they are UNTRUSTED INPUT if the certificate is not
+   * trusted.
+   */
   readonly names: readonly string[];
   readonly issuer: string;
 };
@@ -111,9 +116,12 @@ export type AuthStats = {
 export type TokenSource = {
   /** Returns the current token within the call's time limit; throws `denied` if there is none. */
   readonly read: (options?: CallOptions) => Promise<Secret>;
-  /** Reports a 403 for this token. Returns at once; the source checks in the background whether it is still valid. */
+  /**
+   * Reports a 403 for this token. Returns at once; the source checks in the background whether the token is still
+   * valid.
+   */
   readonly denied?: (token: Secret) => void;
-  /** Only a source that logs in has it. */
+  /** Only a source that logs in has statistics. */
   readonly stats?: () => AuthStats;
   /** Revokes a token that the source got by logging in. */
   readonly close?: () => Promise<void>;

@@ -13,7 +13,7 @@ export type TokenConfig = Pick<
   ClusterConfig,
   "name" | "token" | "operatorToken" | "operator" | "auth" | "namespace" | "readOnly"
 > & {
-  /** Where `auth` stands in the configuration, if it is not the cluster's own. */
+  /** The configuration key of `auth`, if it is not the cluster's own `auth`. */
   readonly authKey?: string;
 };
 
@@ -26,7 +26,7 @@ export type LoginDependencies = {
   readonly random: () => number;
 };
 
-/** `transports` is called at each login, because nodes come and go. */
+/** `transports` is called at each login, because discovery adds and removes nodes. */
 type TokenDependencies = {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Without it, calls that need the token from `auth` are denied. */

@@ -14,7 +14,10 @@ export type VaultCluster = {
   readonly name: string;
   /** `clusters[].namespace`. Paths and lease prefixes are relative to it. */
   readonly namespace?: string | undefined;
-  /** Read this when it is needed: discovery adds and removes nodes. The array stays the same until they change. */
+  /**
+   * Read this property each time that it is needed, because discovery adds and removes nodes. The array stays the same
+   * object until the nodes change.
+   */
   readonly nodes: readonly VaultNode[];
   /** From the configuration, else the highest number seen since the start. */
   readonly expectedNodes: number;
@@ -29,16 +32,16 @@ export type VaultCluster = {
   /** Only if the configuration has `clients`. */
   readonly clients?: ClusterClients | undefined;
   readonly runsInPods?: boolean;
-  /** Also gives a node that discovery expects back. Throws `not-found`, suggesting the nearest name. */
+  /** Also returns a node that discovery expects to come back. Throws `not-found`, suggesting the nearest name. */
   readonly node: (name: string) => VaultNode;
   /**
-   * The node that says of itself that it is active, or the only address if that forwards to it. Throws `no-leader`,
-   * or `wrong-cluster` if only another cluster's node says so.
+   * The node that says it is active, or the only configured address if that forwards to the active node. Throws
+   * `no-leader`, or `wrong-cluster` if only another cluster's node says it is active.
    */
   readonly activeNode: (options?: ActiveNodeOptions) => Promise<VaultNode>;
   /**
-   * Queries the nodes, and throws `wrong-cluster` if they report another identity than the known one. If no node can
-   * say, returns the remembered one, or undefined if none was ever seen.
+   * Queries the nodes, and throws `wrong-cluster` if they report another identity than the known one. If no node
+   * reports an identity, returns the remembered one, or undefined if none was ever seen.
    */
   readonly identity: (options?: CallOptions) => Promise<ClusterIdentity | undefined>;
   /** The configured (`isPinned`, with an empty name) or remembered identity. Queries no node. */
@@ -62,7 +65,10 @@ export type ClusterClients = {
 export type ClientCanary = {
   readonly name: string;
   readonly intervalMs: number;
-  /** Logs in and reads, as configured. `path` is the last one that it requested. Absent if it may not log in. */
+  /**
+   * Logs in and reads, as configured. `path` is the last path that was requested. Undefined if this process may not log
+   * in.
+   */
   readonly request:
     ((call: CallOptions) => Promise<{ readonly path: string; readonly error?: FailureError }>) | undefined;
 };
@@ -77,7 +83,7 @@ export type ActiveNodeOptions = CallOptions & {
   readonly healthOf?: (node: VaultNode) => Promise<SysHealth>;
 };
 
-/** Only unsealed nodes report it, so it is remembered for the time when none can. */
+/** Only unsealed nodes report the identity, so it is remembered for the times when no node is unsealed. */
 export type ClusterIdentity = { readonly clusterId: string; readonly clusterName: string };
 
 /** Keeps identities across restarts; the store implements it. */
@@ -93,7 +99,9 @@ export type Operator = {
    * approved calls. `none`: no changes.
    */
   readonly kind: "minted" | "static" | "read-only" | "none";
-  /** Shown in the gate before the approval: where the credential will come from, and when there can be none. */
+  /**
+   * The text that the gate shows before the approval: where the credential will come from, and when none is available.
+   */
   readonly describe: (action: string) => string;
   /** If this throws `FailureError`, the action was not called. For `static`, `end` revokes nothing. */
   readonly open: (call: OperatorCall, options: CallOptions) => Promise<OperatorSession>;
@@ -105,9 +113,9 @@ export type OperatorCall = {
   readonly action: string;
   readonly run: string;
   readonly step: string;
-  /** The longest that the credential may live. */
+  /** The longest time that the credential may live. */
   readonly ttlMs: number;
-  /** A minted token then works for one request. */
+  /** If set, a minted token works for only one request. */
   readonly isSingleUse?: boolean;
 };
 
@@ -116,7 +124,7 @@ export type OperatorEnd = { readonly text: string; readonly revoked: "verified" 
 
 /** The credential of one approved call, for as long as its step lasts. */
 export type OperatorSession = {
-  /** The same cluster, but calls with the token for actions use this credential. */
+  /** The same cluster, except that calls which need the token for actions use this credential. */
   readonly cluster: VaultCluster;
   /**
    * Revokes the credential and verifies that. Never throws and takes at most 5 s; a second call gives the same result.

@@ -52,9 +52,11 @@ export type ClusterDependencies = {
   readonly report?: (failure: Failure) => void;
   readonly transportFor?: (node: NodeAddress) => VaultTransport;
   readonly observe?: ObserveCall;
-  /** With it, reads are slowed down after a rate limit has refused one. */
+  /** If this is set, reads are slowed down after a rate limit has refused a read. */
   readonly time?: { readonly clock: Clock; readonly timers: Timers };
-  /** For a process that polls the cluster: it caches responses and, with `time`, keeps connections alive. */
+  /**
+   * Set in a process that polls the cluster. It turns on the response cache and, with `time`, keep-alive connections.
+   */
   readonly readIntervalMs?: () => number;
 };
 
@@ -121,7 +123,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
 
 type Closable = { readonly close: () => Promise<unknown> } | undefined;
 
-/** Tokens are revoked over the connections, so those close last. */
+/** Tokens are revoked over the connections, so the connections close last. */
 async function closeInOrder(tokens: readonly Closable[], connections: readonly Closable[]): Promise<void> {
   for (const parts of [tokens, connections]) await Promise.all(parts.map(async (part) => await part?.close()));
 }
@@ -202,7 +204,7 @@ function otherNode({ name: cluster, nodes, clients }: VaultCluster, name: string
   });
 }
 
-/** Goes by the keys of the first `sys/health` that responds. */
+/** Detects the product from the keys of the first `sys/health` response. */
 export async function detectProduct(nodes: readonly VaultNode[], options: CallOptions = {}): Promise<Product> {
   try {
     const health = await Promise.any(nodes.map(async (node) => await node.health(options)));

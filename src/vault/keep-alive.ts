@@ -6,13 +6,15 @@ import { isRead } from "./stalled-reads.ts";
 /** Longer than a scrape interval of a minute, and shorter than the five minutes after which Vault closes a connection. */
 const IDLE_MS = 70_000;
 
-/** Limits how long a connection hides what no probe shows, such as our own expired client certificate. */
+/**
+ * Limits how long an open connection can hide a fault that no probe shows, such as our own expired client certificate.
+ */
 const MAX_AGE_MS = 600_000;
 
 /** How long a read waits for the probe of the listener. */
 const PROBE_MS = 300;
 
-/** How long a status request may go unanswered before a new connection is tried beside the old one. */
+/** How long a status request may go unanswered before a new connection is tried in parallel with the old one. */
 const HEDGE_AFTER_MS = 500;
 
 const NO_RESPONSE_REASONS = ["unreachable", "timeout", "aborted"];
@@ -21,12 +23,12 @@ type Time = { readonly clock: Clock; readonly timers: Timers };
 type TransportRequest = Parameters<VaultTransport["stream"]>[0] & Partial<Pick<VaultRequest, "method">>;
 type Send<T> = (transport: VaultTransport, call: CallOptions) => Promise<T>;
 
-/** `since` is the time of its first response. */
+/** `since` is the time of the pool's first response. */
 type Pool = { readonly transport: VaultTransport; since?: Timestamp };
 
 /**
- * Keeps a node's connections from scrape to scrape, while reporting what a new client would meet. Only reads use them:
- * a change that is lost on a dead connection could not be repeated.
+ * Keeps a node's connections open from scrape to scrape, while still reporting the faults that a new client would see.
+ * Only reads use these connections, because a change that is lost on a dead connection could not be repeated.
  */
 export function withKeepAlive(open: (idleMs?: number) => VaultTransport, time: Time): VaultTransport {
   const brief = open();
@@ -48,7 +50,7 @@ export function withKeepAlive(open: (idleMs?: number) => VaultTransport, time: T
   };
   const route = async <T>(vaultRequest: TransportRequest, send: Send<T>): Promise<T> => {
     if (!isRead(vaultRequest)) return await send(brief, {});
-    // A poll begins its probe in the same tick as its reads.
+    // A poll begins its probe in the same tick as its reads, so wait one tick before awaiting the probe.
     await Promise.resolve().then(async () => await probed);
     if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > MAX_AGE_MS) retire(pool);
     const used = pool;
@@ -77,7 +79,9 @@ export function withKeepAlive(open: (idleMs?: number) => VaultTransport, time: T
   };
 }
 
-/** Identifies the peer of a new connection and the verdict on its certificate; undefined if none can be made. */
+/**
+ * Identifies the peer of a new connection and the verdict on its certificate; undefined if no connection could be made.
+ */
 function identify({ remoteAddress, certificate }: ListenerProbe, address: string): string | undefined {
   if (remoteAddress === undefined || (address.startsWith("https:") && certificate === undefined)) return undefined;
   return JSON.stringify([remoteAddress, certificate]);
@@ -90,11 +94,14 @@ type Attempt = Time & {
   readonly retire: () => void;
 };
 
-/** A firewall may have dropped the connection, with a reset or without. Neither says anything about the node. */
+/**
+ * Sends on a kept connection, and falls back to a new one. A firewall may have dropped the kept connection, with or
+ * without a reset, which says nothing about the node.
+ */
 async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const { vaultRequest, old, brief, retire, clock, timers } = attempt;
   const { timeoutMs } = vaultRequest;
-  // A read without a token is quick and cheap, so a delay is suspect and a second one does no harm.
+  // A read without a token is quick and cheap, so a delay is suspect and a second request does no harm.
   const isStatus = vaultRequest.token === "none";
   const elapsed = stopwatch(clock);
   const first = send(old, {});

@@ -20,11 +20,11 @@ export async function loadNodeVault(): Promise<typeof NodeVaultLibrary> {
 }
 
 /**
- * node-vault makes every plain call, with `send` as its HTTP layer: its own follows redirects with the token, cannot be
- * aborted and has no timeouts. Also switched off are:
+ * node-vault makes every plain call, with `send` as its HTTP layer. Its own HTTP layer follows redirects with the
+ * token, cannot be aborted and has no timeouts. These features are also switched off:
  * - its response handler, which loses the status code of `sys/health` and refuses a 202;
  * - token, namespace and path prefix from the environment, and the logging of bodies when DEBUG is set;
- * - its schemas, which drop the fields of newer servers: a body is sent exactly as it was approved.
+ * - its schemas, which drop the fields of newer servers. A body must be sent exactly as it was approved.
  */
 export async function openNodeVault(endpoint: string): Promise<NodeVault> {
   const nodeVault = await loadNodeVault();
@@ -51,7 +51,9 @@ export async function openNodeVault(endpoint: string): Promise<NodeVault> {
 
 type CommandMatch = { readonly name: string; readonly values: Readonly<Record<string, string>> };
 
-/** Finds node-vault's command for a call, such as `stepDown`, and the values that make its template this path. */
+/**
+ * Finds node-vault's command for a call, such as `stepDown`, and the values that fill its template to give this path.
+ */
 export function commandFinder(commands: Commands): (method: string, path: string) => CommandMatch | undefined {
   // A command whose schema has no properties, such as `certLogin`, throws before it sends.
   const usable = Object.entries(commands).filter(
@@ -68,7 +70,10 @@ export function commandFinder(commands: Commands): (method: string, path: string
   };
 }
 
-/** A value has only characters that Mustache leaves alone. Only its default mount tells one login from another. */
+/**
+ * A value matches only characters that Mustache does not escape. A login matches only at its default mount, because
+ * nothing else distinguishes the login commands.
+ */
 function patternOf(template: string): RegExp {
   const pattern = template
     .slice(1)

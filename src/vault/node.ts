@@ -31,7 +31,10 @@ export type VaultNode = {
   readonly irrevocableLeases: (options?: CallOptions) => Promise<IrrevocableLeases>;
   /** Connects and inspects the certificate. Sends nothing and never throws: the other calls report why they fail. */
   readonly probeListener: (options?: CallOptions) => Promise<ListenerProbe>;
-  /** What the token for actions may do on these paths; undefined if it may not query that, `denied` if it is not valid. */
+  /**
+   * What the token for actions may do on these paths. Undefined if the token may not query that. Throws `denied` if the
+   * token is not valid.
+   */
   readonly operateCapabilities: (paths: readonly string[], options?: CallOptions) => Promise<Capabilities | undefined>;
 
   // THESE THREE NEED AN APPROVAL. They send the token for actions, and `guardCluster` checks each of them.

@@ -1,7 +1,10 @@
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import type { ObserveCall } from "./observe-transport.ts";
 
-/** Counts a replica's audited requests to one cluster, so that work which can wait takes only what the rest leaves. */
+/**
+ * Counts a replica's audited requests to one cluster, so that work which can wait uses only the requests that other
+ * work leaves over.
+ */
 export type RequestBudget = {
   readonly observe: ObserveCall;
   /** How many requests such work may make now. */
@@ -11,13 +14,15 @@ export type RequestBudget = {
 /** Five requests in 15 s. */
 const MS_PER_REQUEST = 3000;
 
-/** A little more than the ten minutes in which every slow read comes round, so that it always holds a whole round. */
+/**
+ * A little more than the ten minutes in which every slow read recurs, so that the window always holds a whole round.
+ */
 const WINDOW_MS = 630_000;
 
-/** Kept for reads that the schedule does not foresee. */
+/** These requests are held back for reads that the schedule does not foresee. */
 const RESERVE = 3;
 
-/** Spreads what is spare over several polls. */
+/** Spreads the spare requests over several polls. */
 const MAX_SPARE = 5;
 
 /** Vault audits every other path, even without a token. */
@@ -41,7 +46,8 @@ export function createRequestBudget(clock: Clock): RequestBudget {
     spare: () => {
       const now = clock.now();
       const recent = times.filter((at) => now - at < WINDOW_MS);
-      // A start or a long pause earns nothing, or the first polls after it would take too much.
+      // Idle time before the first recent request earns no budget. Otherwise the first polls after a start or a long
+      // pause would make too many requests.
       const allowed = Math.floor((now - (recent[0] ?? now)) / MS_PER_REQUEST);
       return Math.max(0, Math.min(MAX_SPARE, allowed - recent.length - RESERVE));
     },

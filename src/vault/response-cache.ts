@@ -6,8 +6,8 @@ import { raftConfiguration, type RaftConfiguration } from "./endpoints/raft.ts";
 
 /**
  * - `scrape` drives the refresh: it reads once in each interval, whoever else has read in between.
- * - `view`, such as a page or a card, uses what a scrape has read, and reads only if that is overdue.
- * - `fresh` always reads, and caches its responses for the others, so that none of them goes back in time.
+ * - `view`, such as a page or a card, uses what a scrape has read, and reads only if the scrape is overdue.
+ * - `fresh` always reads. It caches its responses for the other readers, so that none of them sees older data later.
  */
 export type ReaderKind = "scrape" | "view" | "fresh";
 
@@ -17,9 +17,9 @@ type CacheQuery<T> = {
   /** For errors: `sys/audit on vault-0`. */
   readonly what: string;
   readonly intervals: number;
-  /** For a `not-found` that no invalidation key can change. */
+  /** How many intervals a `not-found` stays cached, if no invalidation key can change it. */
   readonly intervalsIfAbsent?: number | undefined;
-  /** The response is outdated when this changes. Without a result, it lasts one interval. */
+  /** The response is outdated when this key changes. If the key is unavailable, the response lasts one interval. */
   readonly invalidationKey?: Promise<string | undefined> | undefined;
   readonly call: CallOptions;
   readonly read: () => Promise<T>;
@@ -35,11 +35,11 @@ export type ResponseCache = {
   readonly isOn: () => boolean;
   /** Takes a fingerprint of each node's token-free status, by node name. Any change invalidates the whole cache. */
   readonly follow: (signals: ReadonlyMap<string, string>, now: Timestamp) => void;
-  /** An expired response is never returned: if the new read fails, so does this. */
+  /** An expired response is never returned: if the new read fails, `get` fails too. */
   readonly get: <T>(query: CacheQuery<T>, requester: CacheRequester) => Promise<CachedResponse<T>>;
   /**
-   * Raft's configuration if a poll has just read it, or found it still valid. Makes no request. It is the same object
-   * until it is read again.
+   * Raft's configuration, if a poll has just read it or found it still valid. Makes no request. Returns the same object
+   * until the configuration is read again.
    */
   readonly members: () => Promise<RaftConfiguration | undefined>;
 };
@@ -49,7 +49,7 @@ type CacheEntry = Pick<CacheQuery<unknown>, "invalidationKey" | "path"> & {
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
   intervals: number;
-  /** The last poll that read it or compared its invalidation key. */
+  /** The last poll that read the entry or compared its invalidation key. */
   checkedBy: CacheRequester;
   isAbsent?: true;
 };
@@ -57,7 +57,7 @@ type CacheEntry = Pick<CacheQuery<unknown>, "invalidationKey" | "path"> & {
 /** The part of an interval by which a scrape may be early or late. */
 const JITTER = 0.1;
 
-/** Querying again at once would only add the same refusal to the audit log. */
+/** These failures are cached, because querying again at once would only add the same refusal to the audit log. */
 const CACHEABLE_FAILURES: ReadonlySet<FailureReason> = new Set(["denied", "not-found", "refused", "standby"]);
 
 export function createResponseCache(intervalMs: () => number): ResponseCache {

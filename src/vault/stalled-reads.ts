@@ -2,17 +2,21 @@ import { repeatIfStalled, type Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { ListenerProbe, VaultRequest, VaultTransport } from "./call.ts";
 
-/** A read that took longer to fail, in running time, had its chance. */
+/** A read that took longer than this to fail, in running time, is not repeated. */
 const QUICK_FAILURE_MS = 500;
 
-/** True if the request changes nothing. A GET with another token may be an action's, such as one for credentials. */
+/**
+ * True if the request changes nothing. A GET with any other token may belong to an action, such as fetching
+ * credentials.
+ */
 export function isRead({ method = "GET", token }: Pick<VaultRequest, "token"> & Partial<VaultRequest>): boolean {
   return method === "GET" && (token === "none" || token === "read");
 }
 
 /**
- * Repeats a read whose connection failed while this process stalled. A server closes a connection on which no request
- * comes, and Node gives up on a name's first address by the wall clock. A CHANGE IS NEVER REPEATED.
+ * Repeats a read whose connection failed while this process was stalled. A stall causes such failures: a server closes
+ * a connection on which no request arrives, and Node gives up on a name's first address by the wall clock. A CHANGE IS
+ * NEVER REPEATED.
  */
 export function withStalledReads(transport: VaultTransport, clock: Clock): VaultTransport {
   const read = async <T>(send: () => Promise<T>): Promise<T> => await repeatIfStalled(clock, send, isConnectionLost);
