@@ -3,10 +3,10 @@ import { hasStackFrames } from "../plain-line.ts";
 import { FollowedFile } from "./followed-file.ts";
 import type { LogSink, LogSource } from "./log-source.ts";
 
-/** How much is read at most in one call. Of more, the newest lines are read. */
+/** The most that one call reads. If more is unread, only the newest lines are read. */
 const MAX_READ_BYTES = 512 * 1024;
 
-/** How far it goes back instead, to the start of a stack dump. */
+/** The larger limit that applies when reading back to the start of a stack dump. */
 const MAX_DUMP_BYTES = 8 * 1024 * 1024;
 
 const CHUNK_BYTES = 32 * 1024;

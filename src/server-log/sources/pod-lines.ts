@@ -11,16 +11,19 @@ import type { LogSink } from "./log-source.ts";
 /** How far back the first read goes. */
 const FIRST_SECONDS = 3600;
 
-/** Of more new lines, the newest are read. A stack dump and audit records get the long limit. */
+/** If there are more new lines, only the newest are read. A stack dump and audit records get the long limit. */
 const TAIL_LINES = { usual: 5000, long: 25_000 } as const;
 
-/** So that a read ends, however fast the log grows. */
+/** Makes sure that a read ends, however fast the log grows. */
 const MAX_PAGES = 20;
 
-/** So that a scrape never waits long for the reader. */
+/** The reader yields after this many lines, so that a scrape never waits long for it. */
 const LINES_AT_ONCE = 50;
 
-/** The kubelet's prefix. It is in the host's local time, whose offset may change between two lines. */
+/**
+ * The timestamp that the kubelet puts before each line. It is in the host's local time, whose offset may change between
+ * two lines.
+ */
 const TIME = /^(?<second>\d{4}-\d\d-\d\dT[\d:]{8})(?:\.(?<fraction>\d{1,9}))?(?<zone>Z|[+-][\d:]{5}) ?/u;
 
 /** `nanos` is the Unix time in nanoseconds, because many lines share a millisecond. */
@@ -32,12 +35,12 @@ export type PodSinks = { readonly server: LogSink; readonly audit: () => AuditSt
 /** One response of the kubelet. */
 type Page = {
   readonly query: LogQuery & { readonly tailLines: number };
-  /** Those that are new. */
+  /** Only the lines that were not read before. */
   readonly lines: readonly PodLine[];
   readonly isCut: boolean;
-  /** The limit on bytes has ended it. */
+  /** The limit on bytes has ended the page. */
   readonly hasMore: boolean;
-  /** It does not reach back to the last line that was read. */
+  /** The page does not reach back to the last line that was read. */
   readonly followsGap: boolean;
 };
 
@@ -53,7 +56,7 @@ export class PodLines {
     this.#sinks = sinks;
   }
 
-  /** With `isHurried`, it does not go far back for audit records. */
+  /** With `isHurried`, the request does not go far back for audit records. */
   async firstPage(
     container: Pick<LogQuery, "pod" | "container" | "previous">,
     signal: AbortSignal,
@@ -70,7 +73,7 @@ export class PodLines {
     return page.isCut && needsMore ? await request(TAIL_LINES.long) : page;
   }
 
-  /** Reads a page and those after it, but nothing from the time of the line `end` on. */
+  /** Reads a page and the following pages, but stops at the time of the line `end`. */
   async readFrom(first: Page, signal: AbortSignal, end?: PodLine): Promise<void> {
     let page = first;
     for (let count = 1; ; count++) {
@@ -84,7 +87,7 @@ export class PodLines {
     if (!first.query.previous) this.#sinks.audit()?.noteCaughtUp();
   }
 
-  /** The API takes whole seconds, so the rest of a second that fills a page is out of reach. */
+  /** The API takes whole seconds, so if one second has more lines than fit in a page, the rest cannot be read. */
   #nextQuery({ query: { pod, container, previous, tailLines, sinceTime: before = 0 } }: Page): Page["query"] {
     const sinceTime = Math.max(secondOf(this.#lastNanos), before + 1000);
     return { pod, container, previous, tailLines, sinceTime, timestamps: true };

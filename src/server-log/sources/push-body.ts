@@ -19,8 +19,8 @@ const DECODERS = new Map<string, () => Transform>([
 ]);
 
 /**
- * `turnBytes` are read in one turn of the event loop. With many more, a scrape would wait. With far fewer, refusing a
- * backlog's retries would take all the time, and the backlog would never shrink.
+ * `turnBytes` is how much is read in one turn of the event loop. A much higher limit would make a scrape wait. With a
+ * much lower one, refusing a backlog's retries would take all the time, and the backlog would never shrink.
  */
 type ReadLimits = { readonly lineBytes: number; readonly turnBytes: number };
 
@@ -41,7 +41,7 @@ export async function receiveBody(
   decoder.on("data", (chunk: Buffer) => {
     const fault = check((bytes += chunk.length));
     if (fault !== undefined) return resolve(fault);
-    // A small piece would keep the whole buffer that it is a part of, and cost more than its bytes.
+    // Small pieces are copied together, because each would keep the whole buffer alive that it is a part of.
     const last = chunks.at(-1);
     if (last !== undefined && last.length + chunk.length <= 4096) chunks.splice(-1, 1, Buffer.concat([last, chunk]));
     else chunks.push(chunk);
@@ -55,7 +55,10 @@ export async function receiveBody(
   return fault ?? Buffer.concat(received);
 }
 
-/** Gives a body's lines to the sink. Returns false, and gives none, if it is OTLP that cannot be decoded. */
+/**
+ * Passes a body's lines to the sink. Returns false, without passing any line, if the body is OTLP that cannot be
+ * decoded.
+ */
 export async function readLines(body: Buffer, sink: Pick<LogSink, "read">, limits: ReadLimits): Promise<boolean> {
   const { lineBytes: maxBytes, turnBytes } = limits;
   const bytes = body.toString("utf8", 0, 3) === "\uFEFF" ? body.subarray(3) : body;

@@ -2,7 +2,7 @@ import type { Clock } from "../../lib/clock.ts";
 
 export const WINDOW_MS = 10_000;
 
-/** What each node may send in a window. `charge` always counts, so the last body may pass the limit. */
+/** How much each node may send in a window. `charge` always counts, so the last body may exceed the limit. */
 export type Quotas = {
   readonly isUsedUp: (node: object) => boolean;
   readonly charge: (node: object, bytes: number) => void;

@@ -12,13 +12,13 @@ const MIB = 1024 * 1024;
 /** After decompression. Fluent Bit ends a chunk once it is above 2 MB, and the chunk's JSON is longer still. */
 const BODY_MIB = 4;
 
-/** For each route by itself, so that a backlog of audit records keeps out no error. */
+/** Each route has its own limit, so that a backlog of audit records does not keep out the server's errors. */
 const IN_FLIGHT_MIB = 32;
 
 /** The buffers of a request's socket and decoder. */
 const REQUEST_OVERHEAD_BYTES = 128 * 1024;
 
-/** In a window, a request counts as at least this much. */
+/** A request counts as at least this many bytes towards a node's quota. */
 const MIN_REQUEST_BYTES = 4096;
 
 /** Each node may send `windowMib` in a window. */
@@ -44,7 +44,7 @@ const ROUTES = [
 type Route = (typeof ROUTES)[number];
 export type LogKind = Route["kind"];
 
-/** `noteDropped` gets 0 bytes if the shipper may still send them. */
+/** `noteDropped` is called with 0 bytes if the shipper may still send the data again. */
 export type PushSink = Pick<LogSink, "read"> & { readonly noteDropped: (bytes: number) => void };
 
 export type PushOptions = {
@@ -55,7 +55,7 @@ export type PushOptions = {
   readonly clock: Clock;
 };
 
-/** `isLost`: the same body would be refused again. */
+/** `isLost`: the data is lost, because the same body would be refused again. */
 type Refusal = {
   readonly status: number;
   readonly why: string;
@@ -115,11 +115,12 @@ export function createPushRouter({ isAuthorized, findSink, clock }: PushOptions)
 
 type Receiver = (request: Request, sink: PushSink) => Promise<Refusal | undefined>;
 
-/** A body is read whole or not at all, so one that is sent again repeats no line. */
+/** A body is read completely or not at all, so a body that is sent again repeats no line. */
 function createReceiver(route: Route, clock: Clock): Receiver {
   const quotas = createQuotas(clock, route.windowMib * MIB);
   const reserve = createMemoryBudget(IN_FLIGHT_MIB * MIB);
-  // One body at a time: the lines of two must not mix, and parsed JSON takes several times its size.
+  // Bodies are read one at a time, because the lines of two bodies must not mix, and parsed JSON takes several times
+  // the body's size.
   let queue: Promise<unknown> = Promise.resolve();
   return async (request, sink) => {
     if (quotas.isUsedUp(sink)) {
@@ -135,7 +136,7 @@ function createReceiver(route: Route, clock: Clock): Receiver {
       const body = check(declaredBytes(request)) ?? (await receiveBody(request, check));
       if (body === "busy") {
         reservation.release();
-        // A retry before the waiting bodies are read would only take time from them.
+        // The refusal is delayed, because a retry before the waiting bodies are read would only take time from them.
         await queue;
         return REFUSALS.busy;
       }
@@ -159,7 +160,7 @@ function overQuota({ windowMib, advice }: Route): Refusal {
   };
 }
 
-/** 0 for a body in chunks. */
+/** 0 for a chunked body. */
 function declaredBytes(request: Pick<Request, "get">): number {
   return Number(request.get("content-length")) || 0;
 }
