@@ -16,16 +16,16 @@ export type LogEntry = {
 /** Reads one node's log, in any format and envelope. */
 export type EntryReader = {
   readonly read: Unwrapper["read"];
-  /** Ends the open entry. Entries without a time, and without a later line that has one, get this one. */
+  /** Ends the open entry. Entries that have no time, and no later line with a time, get the time `at`. */
   readonly flush: (at: Timestamp) => void;
 };
 
 type Untimed = Pick<LogEntry, "kind" | "text"> & { readonly at: Timestamp | undefined };
 
-/** A crash loop may write nothing but lines without a time. */
+/** Limits the entries that wait for a time, because a crash loop may write nothing but lines without one. */
 const MAX_UNTIMED = 20;
 
-/** What follows a message after a longer pause is no part of it. */
+/** A line that follows a message after a longer pause is not part of that message. */
 const SAME_OUTPUT_MS = 1000;
 
 export function createEntryReader(onEntry: (entry: LogEntry) => void): EntryReader {
@@ -45,7 +45,10 @@ class ReaderState {
   /** A line in the text format, which continuation lines may follow. */
   #open: string | undefined;
   #untimed: Untimed[] = [];
-  /** The rest of a text without a level: advice, a stack or the banner. `isError` while its cause may still follow. */
+  /**
+   * Set while skipping the rest of a text without a level: advice, a stack or the banner. `isError` is true while the
+   * cause of an error may still follow.
+   */
   #skipping: { readonly at: Timestamp | undefined; readonly isError: boolean } | undefined;
   /** The banner has ended, and the server has not yet said that it has started. */
   #isStarting = false;
@@ -109,7 +112,7 @@ class ReaderState {
   #extendError(kind: PlainKind, line: string): boolean {
     const last = this.#untimed.at(-1);
     if (this.#skipping?.isError !== true || last === undefined) return false;
-    // Of unknown lines, a wrapper script may have written the first, and the server the last.
+    // Unknown lines are joined, because a wrapper script may have written the first and the server the last.
     const isMoreOutput = kind === "output" && last.kind === "output" && !this.#repeatsLast(line);
     if (!isMoreOutput && !continuesError(last.text, line)) return false;
     if (last.text.length < MAX_LINE_BYTES) this.#untimed.splice(-1, 1, { ...last, text: `${last.text}\n${line}` });
@@ -123,12 +126,15 @@ class ReaderState {
     return (kind === "output" && !this.#repeatsLast(line)) || followsCrash;
   }
 
-  /** That is another attempt to start. */
+  /** A line that repeats the last message comes from another attempt to start. */
   #repeatsLast(line: string): boolean {
     return this.#untimed.at(-1)?.text.split("\n", 1)[0] === line;
   }
 
-  /** Each is later than the one before, because their order tells whether the server has started since it exited. */
+  /**
+   * Gives each waiting entry a later time than the one before, because their order tells whether the server has started
+   * since it exited.
+   */
   #date(fallback: Timestamp): void {
     for (const { at = fallback, kind, text } of this.#untimed) {
       this.#lastUntimedAt = Math.max(at, this.#lastUntimedAt + 1);

@@ -6,7 +6,7 @@ import { fromJson, type LeveledLine } from "./log-line.ts";
 import { createPrefixRemover } from "./prefix.ts";
 
 /**
- * What a server wrote: a line of text, or a line of JSON that is parsed already. It is undefined for JSON of no known
+ * What a server wrote: a line of text, or an already parsed line of JSON. `content` is undefined for JSON of no known
  * form. `at` is the envelope's time.
  */
 export type Payload = { readonly content: string | LeveledLine | undefined; readonly at: Timestamp | undefined };
@@ -21,17 +21,23 @@ type Origin = { readonly line: LogLine; readonly at: Timestamp | undefined };
 /** Longer lines are cut. */
 export const MAX_LINE_BYTES = 32 * 1024;
 
-/** A line with its envelope, which cannot be read if it is cut. journald puts up to 48 KiB of text into one. */
+/**
+ * The limit for a line with its envelope, which cannot be read if it is cut. journald puts up to 48 KiB of text into
+ * one envelope.
+ */
 export const MAX_ENVELOPE_BYTES = 128 * 1024;
 
-/** A runtime's, inside a shipper's, inside an export's. */
+/** A container runtime's envelope may be inside a shipper's, and that inside an export's. */
 const MAX_WRAPPERS = 3;
 
 const PREFIX_TIME = new RegExp(ISO_TIME, "u");
 
 const TIME_KEYS = ["__REALTIME_TIMESTAMP", "time", "timestamp", "@timestamp", "date", "ISODATE"];
 
-/** Takes the envelopes of container runtimes, journald and shippers off each line, and any prefix. Audit records are dropped. */
+/**
+ * Removes the envelopes of container runtimes, journald and shippers from each line, and any prefix. Audit records are
+ * dropped.
+ */
 export function createUnwrapper(onPayload: (payload: Payload) => void): Unwrapper {
   let at: Timestamp | undefined;
   const read = (line: LogLine): void => {
@@ -64,7 +70,7 @@ export function createUnwrapper(onPayload: (payload: Payload) => void): Unwrappe
     if (inner === undefined) give({ content: undefined, at }, line);
     else if ("part" in inner) joiner.add(inner.part, line);
   };
-  /** Lines from inside envelopes that still wait for their prefix are older. */
+  /** Lines from inner envelopes that still wait for their prefix are older, so they are passed on first. */
   const give = (payload: Payload, { depth }: LogLine): void => {
     for (const remover of removers.slice(depth + 1)) remover.flush();
     onPayload(payload);

@@ -57,7 +57,7 @@ export const GENERAL_CAUSES: readonly (readonly [advice: string, cause: string])
   .flatMap((ofSubject) => Object.values(ofSubject))
   .map(([cause, advice]) => [advice, cause]);
 
-/** Advice from what an error is about and how that fails, for errors that no list has. */
+/** Advice for errors that have no specific hint, derived from the error's subject and its kind of failure. */
 export function findGeneralHints(text: string): readonly HintMatch[] {
   const ofSubject = ADVICE[subjectOf(text)] ?? {};
   return FAILURES.flatMap(([kind, pattern]) => {
@@ -68,7 +68,9 @@ export function findGeneralHints(text: string): readonly HintMatch[] {
   });
 }
 
-/** Advice for an error about a peer that is known to run. While a peer is down, the same error needs none. */
+/**
+ * Advice for an error about a peer that is known to be running. While a peer is down, the same error needs no advice.
+ */
 export function hintAboutRunningPeer(text: string): string {
   if (subjectOf(text) !== "peer" || !/connection refused/iu.test(text)) return "";
   return "The other node runs, but refuses connections at this address. Check that its cluster_addr and its listener still use this address, and check the firewall.";

@@ -3,10 +3,10 @@ import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { fingerprintOf, toQuote } from "./message.ts";
 
-/** The handshakes of one address that have failed alike, without a long pause. */
+/** The handshakes from one address that have failed in the same way, without a long pause. */
 export const FailedHandshakes = z.object({
   address: z.string(),
-  /** Redacted. The client chooses a part of it. */
+  /** Redacted, because the client chooses a part of this text. */
   error: z.string(),
   from: z.number(),
   to: z.number(),
@@ -25,7 +25,7 @@ export function parseHandshake(message: string, at: Timestamp): FailedHandshakes
   return { address, error: toQuote(error, MAX_ERROR), from: at, to: at, count: 1 };
 }
 
-/** Those that have repeated stay, so that a scan from many addresses does not push out a client. */
+/** Repeated failures are kept in preference, so that a scan from many addresses does not push out a real client. */
 export function mergeHandshakes(
   all: readonly FailedHandshakes[],
   combine: (left: number, right: number) => number,

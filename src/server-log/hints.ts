@@ -3,7 +3,7 @@ import { findGeneralHints, GENERAL_CAUSES, type HintMatch } from "./general-hint
 /** One line of advice for the errors that contain `match`, in any letter case. */
 export type Hint = { readonly match: string; readonly advice: string };
 
-/** A log must not choose a command or a link, so no advice has one. `cause` completes "because of". */
+/** Log text must not choose a command or a link, so no advice contains either. `cause` completes "because of". */
 const HINTS: readonly (readonly [cause: string, advice: string, ...matches: readonly string[]])[] = [
   [
     "a failed mlock",
@@ -115,8 +115,8 @@ const BUILT_IN: readonly Hint[] = HINTS.flatMap(([, advice, ...matches]) =>
 );
 
 /**
- * The team's own hints come first. Otherwise the match that ends last wins, because Go wraps errors from the outside in.
- * Of two that end together, the longer is more specific. Empty if none matches.
+ * The team's own hints come first. Otherwise the match that ends last wins, because Go wraps errors from the outside
+ * in. If two matches end together, the longer one is more specific. Empty if no hint matches.
  */
 export function hintFor(text: string, own: readonly Hint[]): string {
   const [innermost] = [...findHints(text, BUILT_IN), ...findGeneralHints(text)].toSorted(
@@ -140,7 +140,7 @@ export function ownHint(text: string, own: readonly Hint[]): string {
   return findHints(text, own)[0]?.advice ?? "";
 }
 
-/** Whether a hint names this very error, and not only its kind. */
+/** Whether a hint matches this specific error, and not only its general kind. */
 export function isWellKnown(text: string, own: readonly Hint[]): boolean {
   return findHints(text, [...own, ...BUILT_IN]).length > 0;
 }

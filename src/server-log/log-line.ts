@@ -15,7 +15,7 @@ export type LeveledLine = {
 
 const ERROR_KEYS = ["error", "err", "errors", "reason", "cause", "panic"];
 
-/** Raft names a peer in the first two, and a joining node the leader that it has tried in the third. */
+/** Raft names a peer in `peer` or `target`. A joining node names the leader that it has tried in `leader_addr`. */
 const PEER_KEYS = ["peer", "target", "leader_addr"];
 const HOST_AND_PORT = /(?<![\w.-])(?:[\w.-]{1,253}|\[[\da-f:]{2,45}\]):\d{1,5}(?!\d)/u;
 
@@ -36,8 +36,8 @@ const LEVELS: ReadonlyMap<string, LeveledLine["level"]> = new Map([
 ]);
 
 /**
- * Go's HTTP server logs only failures, and Vault gives them the level info. Failed handshakes stay there: health checks
- * cause them all day, and any stranger can choose their words.
+ * Go's HTTP server logs only failures, but Vault gives them the level info, so some are raised to error. Failed
+ * handshakes stay at info, because health checks cause them all day and any stranger can choose their text.
  */
 function levelOf(message: string, given: LeveledLine["level"]): LeveledLine["level"] {
   return /^http: (?:Accept error|panic serving)/u.test(message) ? "error" : given;

@@ -15,7 +15,7 @@ export function toQuote(message: string, maxLength: number): string {
   return `${start}: … ${end}`.toWellFormed();
 }
 
-/** The same for messages that differ only in ids, addresses and numbers. */
+/** Returns the same text for messages that differ only in ids, addresses and numbers. */
 export function fingerprintOf(text: string): string {
   return text.replaceAll(/[^\s:=,"]+/gu, (word) => (/\d/u.test(word) ? "#" : word)).replaceAll(/#(?::#)+/gu, "#");
 }

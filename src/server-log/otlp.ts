@@ -2,12 +2,12 @@ import type { Timestamp } from "../lib/clock.ts";
 import { isRecord } from "../lib/json.ts";
 import { toTimestamp } from "./envelope.ts";
 
-/** A log record's body as one line. A body that the shipper has parsed is JSON again. */
+/** A log record's body as one line. A body that the shipper has parsed is turned back into JSON. */
 export type OtlpLine = { readonly text: string; readonly at: Timestamp | undefined };
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Reads an `ExportLogsServiceRequest` in OTLP's JSON encoding. Undefined if it is none. */
+/** Reads an `ExportLogsServiceRequest` in OTLP's JSON encoding. Undefined if the input is not such a request. */
 export function otlpLines(request: unknown): readonly OtlpLine[] | undefined {
   let level: readonly unknown[] = [request];
   for (const key of ["resourceLogs", "scopeLogs", "logRecords"]) {
@@ -28,7 +28,7 @@ function listAt(fields: unknown, key: string): readonly Fields[] {
   return Array.isArray(list) ? list.filter(isRecord) : [];
 }
 
-/** Deeper than anything that is read of an audit record. */
+/** Deeper than any field that sealwatch reads of an audit record. */
 const MAX_DEPTH = 10;
 
 function valueOf(value: unknown, depth = 0): unknown {

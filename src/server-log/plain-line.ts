@@ -1,10 +1,14 @@
 import { findLineStart, isInBlock, visibleText } from "../audit-log/line-start.ts";
 
 /**
- * What a line without a level is. Vault writes these itself when it starts or exits, and so do the Go runtime and systemd.
- * - `crash`: a panic, or a kill. `exit`: an error that ends a start. `stop`: an orderly shutdown.
- * - `notice`: the first line of a text that is no failure, such as the banner. `banner-end`: its last rows.
- * - `unreadable`: a routine message in a form that is not read, whose fields name users; or bytes that are no text.
+ * The kind of a line without a level. Vault writes such lines when it starts or exits, and so do the Go runtime and
+ * systemd.
+ * - `crash`: a panic, or a kill.
+ * - `exit`: an error that ends a start.
+ * - `stop`: an orderly shutdown.
+ * - `notice`: the first line of a text that is no failure, such as the banner.
+ * - `banner-end`: the banner's last rows.
+ * - `unreadable`: a routine message in an unsupported format, whose fields name users, or bytes that are not text.
  * - `output`: anything else. It may be an exit message if the log ends with it.
  */
 export type PlainKind =
@@ -43,7 +47,10 @@ export function hasStackFrames(text: string): boolean {
   return /\.go:\d+ \+0x/u.test(text);
 }
 
-/** An audit device on stdout writes its records between the server's own lines, in which a client may imitate one. */
+/**
+ * An audit device on stdout writes its records between the server's own lines. A client may imitate a record inside one
+ * of those lines, and that must not count.
+ */
 export function isAuditLine(text: string): boolean {
   if (!text.includes('"request":{')) return false;
   const line = text.startsWith('{"') ? text : visibleText(text);

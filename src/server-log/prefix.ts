@@ -1,9 +1,9 @@
 import { commonPrefixLength, findLineStart, MAX_PREFIX, type LineStart } from "../audit-log/line-start.ts";
 
-/** Takes off what another program has put before each line of one log. */
+/** Removes the prefix that another program has put before each line of one log. */
 export type PrefixRemover<Context> = {
   readonly add: (line: string, context: Context) => void;
-  /** Gives the lines that wait for a prefix to be learned. */
+  /** Passes on the lines that are waiting for the prefix to be learned. */
   readonly flush: () => void;
 };
 
@@ -12,14 +12,18 @@ type OnLine<Context> = (prefix: string, content: string, context: Context) => vo
 /** How many lines are compared to learn the prefix. */
 const SAMPLE_LINES = 20;
 
-/** After this many lines with a level behind a longer prefix, and none behind the learned one, the log has changed. */
+/**
+ * The log's format has changed after this many lines have their level behind a longer prefix than the learned one, with
+ * no line in between that fits.
+ */
 const MAX_MISSES = 10;
 
 const NO_PREFIX = /^/u;
 
 /**
- * Lines with a known start show the prefix's shape, which is then taken off the lines that have none. The shortest one
- * wins, because a client's text can only make it seem longer. Behind a prefix that fits, no start is looked for.
+ * Lines with a recognisable start reveal the prefix's shape, which is then also removed from the other lines. The
+ * shortest prefix wins, because a client's text can only make a prefix seem longer. If the learned prefix fits a line,
+ * a start further along that line is ignored.
  */
 export function createPrefixRemover<Context>(onLine: OnLine<Context>): PrefixRemover<Context> {
   let shape: RegExp | undefined;
@@ -77,7 +81,10 @@ function shapeOf(prefix: string): RegExp {
 
 const CLOCK = String.raw`\d:\d\d:\d\d`;
 
-/** Names, numbers and months differ from line to line. A time of day and the marks around a word do not. */
+/**
+ * Names, numbers and months differ from line to line, so only the form of a time of day and the punctuation around a
+ * word must match.
+ */
 function wordPattern(word: string): string {
   const first = /^[[<]/u.test(word) ? `${escape(word.slice(0, 1))} *` : "";
   const clock = new RegExp(CLOCK, "u").test(word) ? String.raw`(?=\S*${CLOCK})` : "";
@@ -85,7 +92,10 @@ function wordPattern(word: string): string {
   return String.raw`${first}${clock}\S+${last}`;
 }
 
-/** No space follows it, so it ends with the same number of its last mark, as `<30>` and `vault.log:12:` do. */
+/**
+ * No space follows this word, so its end is found by counting its last punctuation mark, as in `<30>` and
+ * `vault.log:12:`.
+ */
 function attachedWordPattern(word: string): string {
   const mark = /[^\p{L}\p{N}]$/u.exec(word)?.[0];
   if (mark === undefined) return escape(word);

@@ -1,7 +1,7 @@
-/** What an error is about. `mount` is a secrets engine, an auth method or their clients. `node` is all the rest. */
+/** What an error is about. `mount` is a secrets engine, an auth method or their clients. `node` is everything else. */
 export type ErrorSubject = "mount" | "kms" | "file" | "peer" | "storage" | "node";
 
-/** The first match decides. A text is a logger's name, a message and its error. */
+/** The first match decides. The matched text consists of a logger's name, a message and its error. */
 const SUBJECTS: readonly (readonly [ErrorSubject, RegExp])[] = [
   ["mount", /^(?:(?:auth|secrets)[.:]|rollback:|expiration: failed to revoke|core: login )/u],
   ["file", /(?:^|[: "])(?:open|read|write|mkdir|l?stat|sync|rename|remove|chmod|chown) \S*\/\S*: /u],

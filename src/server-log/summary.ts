@@ -10,15 +10,18 @@ const KINDS = ["warn", "error", "crash", "exit", "stop", "output"] as const;
 /** Messages that differ only in ids and numbers. */
 const LogGroup = z.object({
   kind: z.enum(KINDS),
-  /** The first of the current burst, redacted. */
+  /** The first message of the current burst, redacted. */
   text: z.string(),
-  /** The host and port of the other node that they are about. */
+  /** The host and port of the other node that the messages are about. */
   peer: z.string().optional(),
-  /** Since when it has been logged without a pause of `EPISODE_GAP_MS`, and of `BURST_GAP_MS`. */
+  /**
+   * Since when the message has been logged without a pause of `EPISODE_GAP_MS`. `burstAt` is the same for
+   * `BURST_GAP_MS`.
+   */
   episodeAt: z.number(),
   burstAt: z.number(),
   lastAt: z.number(),
-  /** The newest intervals in which it was logged, each with its start and a count. */
+  /** The newest intervals in which the message was logged, each as its start and a count. */
   counts: z.array(z.tuple([z.number(), z.number()])).readonly(),
 });
 
@@ -28,19 +31,19 @@ export type LogGroup = Readonly<z.infer<typeof LogGroup>>;
 export const LogSummary = z.object({
   /** What was logged before this is unknown. */
   coveredFrom: z.number(),
-  /** The newest line of any kind, and the newest with a level; 0 if there is none. */
+  /** The times of the newest line of any kind, and of the newest line with a level; 0 if there is none. */
   lastLineAt: z.number(),
   lastLeveledAt: z.number(),
   /** When the server last said that it has started; 0 if unknown. */
   startedAt: z.number(),
-  /** When its process last began, and when it was last unsealed, began to seal, and lost the lead; 0 if unknown. */
+  /** When the process last started, was unsealed, began to seal, and lost leadership; 0 if unknown. */
   launchedAt: z.number().default(0),
   unsealedAt: z.number().default(0),
   sealedAt: z.number().default(0),
   leadLostAt: z.number().default(0),
   /** When lines were last left out because they came too fast; 0 if never. */
   droppedAt: z.number(),
-  /** The newest line that was not understood; 0 if there is none. */
+  /** The time of the newest line that was not understood; 0 if there is none. */
   unreadableAt: z.number().default(0),
   groups: z.array(LogGroup).readonly(),
   handshakes: z.array(FailedHandshakes).readonly().optional(),
@@ -54,7 +57,7 @@ const BURST_GAP_MS = 60_000;
 const EPISODE_GAP_MS = 15 * 60_000;
 const MAX_TEXT = 280;
 
-/** For each kind, so that a flood of errors cannot push out an exit message. */
+/** Each kind has its own limit, so that a flood of errors cannot push out an exit message. */
 const MAX_GROUPS: Readonly<Record<LogGroup["kind"], number>> = {
   error: 24,
   warn: 12,
@@ -66,7 +69,10 @@ const MAX_GROUPS: Readonly<Record<LogGroup["kind"], number>> = {
 
 type EventTime = "launchedAt" | "startedAt" | "unsealedAt" | "sealedAt" | "leadLostAt" | "unreadableAt";
 
-/** The messages with which Vault and OpenBao change their state. The first is the first line of every process. */
+/**
+ * The messages that Vault and OpenBao log when their state changes. The first of them is the first line of every
+ * process.
+ */
 const STATE_CHANGES: ReadonlyMap<string, EventTime> = new Map([
   ["proxy environment", "launchedAt"],
   ["vault is unsealed", "unsealedAt"],
@@ -80,7 +86,7 @@ function eventOf({ kind, module, text }: LogEntry): EventTime | undefined {
   return module === "core" || module === "" ? STATE_CHANGES.get(text) : undefined;
 }
 
-/** It is not redacted, so it is kept only where raft has written it. */
+/** The peer's address is not redacted, so it is kept only if raft has written it. */
 function peerOf({ module, text, peer }: LogEntry): Pick<LogGroup, "peer"> {
   return peer !== undefined && subjectOf(`${module}: ${text}`) === "peer" ? { peer } : {};
 }
@@ -140,8 +146,8 @@ export function createSummarizer(now: () => Timestamp): Summarizer {
 }
 
 /**
- * Joins what two readers have seen of one log. The order does not matter, and neither does a repetition, so replicas
- * need no lock. Counts are lower bounds if each has seen other lines.
+ * Merges what two readers have seen of one log. Neither order nor repetition matters, so replicas need no lock. Counts
+ * are lower bounds if the readers have seen different lines.
  */
 export function mergeSummaries(left: LogSummary, right: LogSummary): LogSummary {
   const groups = new Map<string, LogGroup>();
@@ -166,14 +172,14 @@ export function mergeSummaries(left: LogSummary, right: LogSummary): LogSummary 
   };
 }
 
-/** Whether the log is in a form that is not read: no line has a level, or the newest ones have none that is found. */
+/** Whether the log is in an unsupported format: no level was found in any line, or in the newest lines. */
 export function isNotUnderstood({ lastLeveledAt, unreadableAt, groups }: LogSummary): boolean {
   if (lastLeveledAt > 0) return unreadableAt - lastLeveledAt > BURST_GAP_MS;
   const hasOnlyOutput = groups.length > 0 && groups.every(({ kind }) => kind === "output");
   return unreadableAt > 0 || hasOnlyOutput;
 }
 
-/** How often it was logged since then, as far as the kept intervals tell. */
+/** How often the message was logged after `since`, as far as the kept intervals show. */
 export function countSince({ counts }: LogGroup, since: Timestamp): number {
   return counts.reduce((sum, [start, count]) => (start + INTERVAL_MS > since ? sum + count : sum), 0);
 }
