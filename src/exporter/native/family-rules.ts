@@ -2,7 +2,7 @@ import type { Exporter } from "../../config/sections/exporter.ts";
 import { WELL_KNOWN_METRICS } from "../../vault/telemetry/metric-names.ts";
 import { copyOf } from "../../vault/telemetry/text-format.ts";
 
-/** Why a sample of a node's page is not on ours. */
+/** Why a sample of a node's metrics page is left out of sealwatch's page. */
 export const DROP_REASONS = [
   "boot",
   "duplicate",
@@ -22,12 +22,12 @@ export type DropReason = (typeof DROP_REASONS)[number];
 export type FamilyRules = {
   /** Why the whole family is dropped; undefined if it is shown. */
   readonly whyNot: DropReason | undefined;
-  /** Put in front of its name on our page. */
+  /** The prefix that the family's name gets on our page. */
   readonly prefix: "" | "vault_";
   readonly isLeaderOnly: boolean;
-  /** Whether it is a difference of unsigned numbers, which wraps around when a follower is ahead. */
+  /** Whether the family is a difference of unsigned numbers, which wraps around when a follower is ahead. */
   readonly mayUnderflow: boolean;
-  /** Whether collectors may want samples of it. */
+  /** Whether collectors may want samples of the family. */
   readonly isWanted: boolean;
 };
 
@@ -80,7 +80,10 @@ export function createFamilyRules({
   };
 }
 
-/** Tests whether a family may have samples with these names, which are without the prefix, or shows the prefix. */
+/**
+ * Returns a test for whether a family may have samples with these names, or is a well-known family that reveals the
+ * metric prefix. The names have no prefix.
+ */
 function wantedFamilies(names: readonly string[]): (family: string) => boolean {
   const families = names.flatMap((name) => [name, name.replace(/_(?:sum|count|bucket)$/u, "")]);
   return fitsAny([...new Set([...families, ...WELL_KNOWN_METRICS])].map((name) => `*_${name}`));
@@ -92,8 +95,8 @@ export type PassthroughConfig = Exporter["passthrough"];
 type FamilyPatterns = { readonly include: readonly string[]; readonly exclude: readonly string[] };
 
 /**
- * This family is shown only if `include` spells it out: its label `expiring` is a time, so some of its 168 series are
- * new every hour. The collector `leases` says the same in three series.
+ * This family is shown only if `include` names it explicitly. Its label `expiring` is a time, so some of its 168 series
+ * are new every hour. The collector `leases` gives the same information in three series.
  */
 const CHURNING = "leases_by_expiration";
 

@@ -35,13 +35,13 @@ type Passthrough = {
    * aborts every call.
    */
   readonly page: AsyncIterable<Uint8Array>;
-  /** One for each node that was queried; complete once the page has ended. */
+  /** One outcome for each node that was queried; complete once the page has ended. */
   readonly outcomes: () => readonly NodeOutcome[];
   /** The wanted samples of a cluster's active node; settles when that node's page has ended. Throws like any call. */
   readonly native: (cluster: string) => Promise<readonly NativeSample[]>;
 };
 
-/** With a failure, the samples before it may still be on the page. */
+/** Even with a failure, the samples that were read before it may be on the page. */
 type NodeOutcome = {
   readonly cluster: string;
   readonly node: string;
@@ -65,7 +65,7 @@ type Native = { readonly capture: NativeCapture; readonly done: PromiseWithResol
 
 function createNative(wanted: readonly string[]): Native {
   const done = Promise.withResolvers<readonly NativeSample[]>();
-  // There may be no collector that awaits it.
+  // No collector may be awaiting this promise, and its rejection must not go unhandled.
   done.promise.catch(() => undefined);
   return { capture: createNativeCapture(wanted), done };
 }
@@ -178,12 +178,12 @@ async function fetchNodePages(
   );
 }
 
-/** The share of a scrape's time for which one node may keep the others waiting. */
+/** The share of a scrape's time for which one node may keep the other nodes' pages waiting. */
 const WAIT_SHARE = 0.25;
 
 /**
- * After this share of a scrape's time no node is waited for, so that several slow ones leave time to send the others'
- * pages.
+ * After this share of a scrape's time no node is waited for, so that several slow nodes leave time to send the other
+ * nodes' pages.
  */
 const WAIT_UNTIL_SHARE = 0.8;
 
@@ -193,8 +193,8 @@ const LONG_BYTES = 2 * 1024 * 1024;
 type OpenBodyOptions = PassthroughOptions & { readonly isAlone: boolean };
 
 /**
- * Opens a node's page. Only the time in which we wait for the node counts against it, not the time in which it waits
- * for us.
+ * Opens a node's page. Only the time in which we wait for the node counts towards its limit, and not the time in which
+ * the node waits for us.
  */
 async function openBody({ node }: NodeProbe, options: OpenBodyOptions): Promise<AsyncIterable<Uint8Array>> {
   const { timeoutMs, elapsed, isAlone } = options;
@@ -271,7 +271,7 @@ export function passthroughFamilies(outcomes: readonly NodeOutcome[]): readonly 
   ];
 }
 
-/** Only the reasons that dropped something: the others would be up to ten zeros for each node. */
+/** Lists only the reasons that dropped something. The others would add up to ten zeros for each node. */
 function droppedBy(outcome: NodeOutcome): readonly Sample[] {
   const reasons = Object.entries(outcome.tally.dropped) as [DropReason, number][];
   return reasons.flatMap(([reason, value]) =>

@@ -71,7 +71,7 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   const knownAs = (name: string, family: PageFamily): ShortName | undefined => {
     const short = shorten(name, family.type) ?? { name: name.slice(name.indexOf("_") + 1) };
     if (isWanted(short.name)) return short;
-    // A filter may have hidden the gauges that show the host name. The parts of a summary never have one:
+    // A filter may have hidden the gauges that reveal the host name. The parts of a summary never have a host name:
     // `vault_core_check_token_count` is how often a token was checked, not `token_count` on a host `core_check`.
     const mayHaveHost = name === family.name && family.type !== "summary";
     const wanted = mayHaveHost ? names.find((each) => short.name.endsWith(`_${each}`)) : undefined;
@@ -104,7 +104,7 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   };
 }
 
-/** What follows the name of a sample that has neither labels nor a timestamp. */
+/** Parses the text after a sample's name, if the sample has neither labels nor a timestamp. */
 function readPlain(rest: string): Pick<NativeSample, "labels" | "value"> | undefined {
   return PLAIN_VALUE.test(rest) ? { labels: {}, value: Number(rest) } : undefined;
 }

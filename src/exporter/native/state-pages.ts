@@ -6,9 +6,9 @@ import { NodePage } from "./node-page.ts";
 import { escapeValue } from "../../vault/telemetry/text-format.ts";
 
 /**
- * `vault_core_active` and `vault_core_unsealed` from the probes, for the nodes that are not in `served`. With a token, a
- * sealed node and a standby of Vault give no metrics, so the common rule `vault_core_unsealed == 0` would never fire.
- * The mode `active` adds only sealed nodes. A node whose state is unknown gets nothing.
+ * Builds `vault_core_active` and `vault_core_unsealed` from the probes, for the nodes that are not in `served`. When
+ * metrics need a token, a sealed node and a standby of Vault give none, so the common rule `vault_core_unsealed == 0`
+ * would never fire. The mode `active` adds only sealed nodes. A node whose state is unknown gets no samples.
  */
 export async function statePages(
   { cluster, probes }: ClusterReads,
