@@ -39,7 +39,7 @@ type WalkLimits = Omit<Exporter["leaseWalk"], "interval">;
 /** Why a walk did not count everything: one of our limits, the node's condition, or a failed call. */
 export type Shortfall = SearchLimit | Warning | Failure;
 
-/** `wholeAt` is when the mount was counted to its end. Without it, `leases` is a lower bound. */
+/** `wholeAt` is when the mount was counted completely. If it is undefined, `leases` is a lower bound. */
 export type MountCount = { readonly leases: number; readonly wholeAt: Timestamp | undefined };
 
 /** `shortfall` is undefined if the walk counted everything. */
@@ -47,7 +47,7 @@ export type Walk = {
   /** By mount, for example `auth/userpass/`, including those that the walk did not reach. */
   readonly mounts: ReadonlyMap<string, MountCount>;
   readonly requests: number;
-  /** How many more leases Vault counts; undefined if it does not say. */
+  /** How many more leases Vault counts than the walk found; undefined if Vault does not report its total. */
   readonly unseen: number | undefined;
   readonly shortfall: Shortfall | undefined;
 };
@@ -85,7 +85,7 @@ export async function walkLeases(options: WalkOptions): Promise<Walk> {
   }
 }
 
-/** A known mount in a namespace that was skipped is not gone, only not reached. */
+/** A known mount in a skipped namespace is reported as not reached, because it may still exist. */
 function countsOf({ mounts, finishedAt, skipped }: LeaseSearch<Warning>, known: readonly string[]): Walk["mounts"] {
   const namespaces = [...skipped.keys()].filter((namespace) => namespace !== "");
   const unreached = known.filter((mount) => namespaces.some((namespace) => mount.startsWith(namespace)));
@@ -102,7 +102,7 @@ function createThrottle(
 ): (signal: AbortSignal) => Promise<void> {
   let nextAt = clock.now();
   return async (signal) => {
-    // It is more than one gap if the clock was set back.
+    // The wait is capped at one gap, because it would be longer if the clock was set back.
     const early = Math.min(nextAt - clock.now(), 1000 / requestsPerSecond);
     if (early > 0) await wait(early, timers, signal);
     nextAt = clock.now() + 1000 / requestsPerSecond;
@@ -110,7 +110,10 @@ function createThrottle(
 }
 
 const HEALTH_MS = 5000;
-/** Five responses make the baseline, and three slow ones in a row a slow node: a single one may be our own pause. */
+/**
+ * Five responses make the baseline. The node is slow after three slow responses in a row, because a single slow
+ * response may be due to a pause of our own process.
+ */
 const BASELINE_RESPONSES = 5;
 const SLOW_RESPONSES = 3;
 /** The health check follows a list only if this much time has passed since the last one. */
@@ -132,9 +135,9 @@ type WatchOptions = {
 };
 
 /**
- * Measures how fast a node responds to `sys/health` (no token, no storage) before the walk, and returns a function that
- * compares with that: `slow` if the node takes longer, `standby` if it no longer leads. Both functions throw if the
- * node does not respond.
+ * Measures how fast a node responds to `sys/health` (no token, no storage) before the walk. Returns a function that
+ * compares with that baseline: it returns `slow` if the node takes longer, and `standby` if the node no longer leads.
+ * Both functions throw if the node does not respond.
  */
 async function watchNode(options: WatchOptions): Promise<Watch> {
   const { clock, maxLatency, node, signal } = options;
