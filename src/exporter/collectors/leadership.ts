@@ -59,7 +59,7 @@ type LeaderState = {
 
 const NOTHING: LeaderState = { requestedAt: 0, leader: undefined, changes: 0, leads: new Map() };
 
-/** If no leader is seen for a while and then the same one again, that is not a change. */
+/** If no leader is seen for a while and then the same leader again, that is not a change. */
 export function createLeaderHistory(): LeaderHistory {
   const clusters = new Map<string, LeaderState>();
   return (cluster, probes) => {

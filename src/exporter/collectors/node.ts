@@ -106,7 +106,7 @@ type UnsealRestarts = (cluster: string, probes: readonly NodeProbe[]) => Readonl
 
 type UnsealState = {
   readonly requestedAt: Timestamp;
-  /** Of the unseal that is in progress or was abandoned; empty if there is none to compare with. */
+  /** The nonce of the unseal that is in progress or was abandoned; empty if there is none to compare with. */
   readonly nonce: string;
   readonly restarts: number;
 };

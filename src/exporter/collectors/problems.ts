@@ -52,7 +52,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     graceMs: 100,
     async collect(context) {
       const evaluation = await diagnosis.poll(context);
-      // An outage on purpose still alerts, and the rules find it by these problems.
+      // An intentional outage still alerts, and the alert rules find it by these problems.
       const problems = [...evaluation.problems, ...evaluation.consequences.filter(({ isIntended }) => isIntended)];
       const unknown = [...evaluation.unknown, ...(evaluation.unchecked ?? [])];
       return [
@@ -87,7 +87,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   };
 }
 
-/** Without people's names: `/metrics` may be open to those who cannot read runs. */
+/** People's names are left out, because `/metrics` may be open to readers who may not see runs. */
 function operationSamples(operations: Operations | undefined): readonly Sample[] {
   const sample = (kind: string, { run, at }: Operation, node = ""): Sample => ({
     labels: { operation: kind, vault_node: node, run },

@@ -17,7 +17,7 @@ import {
 /** The share of the deadline for each call, and also for reading all single quotas together. */
 const DEADLINE_SHARE = 0.25;
 const MAX_QUOTAS = 100;
-/** The more quotas, the more rarely each is read, so that together they cost the same. */
+/** The more quotas there are, the more rarely each is read, so that their total cost stays the same. */
 const INTERVALS = { least: 20, perQuota: 5 };
 const NATIVE = "quota_rate_limit_violation";
 
@@ -126,8 +126,8 @@ async function readQuotas(
 }
 
 /**
- * Adds up by quota: Vault has several series for one, for example one with the empty cluster name from before its first
- * unseal.
+ * Sums by quota, because Vault has several series for one quota. For example, a series from before the first unseal has
+ * an empty cluster name.
  */
 function violationFamily(native: readonly NativeSample[]): Family {
   const sums = new Map<string, number>();

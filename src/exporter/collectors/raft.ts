@@ -160,8 +160,8 @@ async function readTopology(
 }
 
 /**
- * With another storage, raft may still hold the lock (`ha_storage`). So the server is queried: without raft it does not
- * have the path.
+ * With another storage, raft may still hold the HA lock (`ha_storage`). So the server is asked for raft's
+ * configuration, a path that does not exist without raft.
  */
 async function mayHaveRaft(node: VaultNode, { storageType }: SysSealStatus, budget: CallOptions): Promise<boolean> {
   if (storageType === "raft" || storageType === "") return true;
@@ -174,7 +174,7 @@ async function mayHaveRaft(node: VaultNode, { storageType }: SysSealStatus, budg
   }
 }
 
-/** The active node must be a member. If it cannot be matched, other nodes may be unmatched too without any sign. */
+/** The active node must be a member. If it matches none, other nodes may be unmatched too without anyone noticing. */
 function unmatched(active: VaultNode, listed: readonly Member[]): Failure {
   const members = listed.map(({ id, address }) => `${id} at ${address}`).join(", ");
   const why = `neither its raftNodeId (${active.raftNodeId}) nor its host (${active.address}) is one of theirs (${members})`;

@@ -80,7 +80,7 @@ export function createRequestsCollector(): Collector {
     native: [...TIMERS.flatMap(({ native }) => [`${native}_count`, `${native}_sum`]), TOKEN_CREATION],
     async collect(context) {
       const [{ name: node }, all] = await Promise.all([context.active(), context.native()]);
-      // Only gauges have a host in their name, so these are other metrics whose names end alike.
+      // Only gauges have a host in their name, so a sample with a host is another metric whose name merely ends alike.
       const samples = all.filter(({ host }) => host === undefined);
       const valueOf = (wanted: string) => samples.find(({ name }) => name === wanted)?.value;
       const family = (declaration: FamilyDeclaration, value: number | undefined) =>
@@ -101,9 +101,9 @@ export function createRequestsCollector(): Collector {
 type Tally = { readonly node: string; readonly bySeries: ReadonlyMap<string, number>; readonly total: number };
 
 /**
- * Adds up the growth of each series. Their plain sum would fall whenever Vault forgets an unused one
- * (`prometheus_retention_time`), and Prometheus would take all that remains for new tokens. A series that fell adds
- * nothing, because concurrent scrapes may end in any order.
+ * Adds up the growth of each series. A plain sum would fall whenever Vault forgets an unused series
+ * (`prometheus_retention_time`). Prometheus would see a counter reset, and count the rest as new tokens. A series that
+ * fell adds nothing, because concurrent scrapes may end in any order.
  */
 function tallyTokens(node: string, samples: readonly NativeSample[], before: Tally | undefined): Tally {
   const created = samples.filter(({ name, labels }) => name === TOKEN_CREATION && labels["token_type"] !== "batch");
