@@ -22,8 +22,8 @@ export function signalsOf({ oneAddress }: VaultCluster, probes: readonly NodePro
 const DEADLINE_SHARE = 0.4;
 
 /**
- * The present value of an invalidation key, from what the poll reads anyway: `names` are those that `native` returns.
- * Undefined if it cannot be had. Throws only `timeout`.
+ * The current value of an invalidation key, taken from what the poll reads anyway. `names` are the metrics that
+ * `native` returns. Undefined if the value is unavailable. Throws only `timeout`.
  */
 export async function readInvalidationKey(
   invalidationKey: InvalidationKey,

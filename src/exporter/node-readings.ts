@@ -129,7 +129,7 @@ export const STATE_READINGS: readonly NodeMetric[] = [
   ),
 ];
 
-/** The status code, `sys/health` or `sys/seal-status` may say so. */
+/** A removal can show in the status code, in `sys/health` or in `sys/seal-status`. */
 function removed({ health, seal }: NodeProbe): number | undefined {
   if (health?.statusCode === 530) return 1;
   return oneIf(health?.removedFromCluster ?? seal?.removedFromCluster);

@@ -72,8 +72,8 @@ type ProbeTarget = {
 type TargetFinding = { readonly ok: true; readonly target: ProbeTarget } | { readonly ok: false; readonly why: string };
 
 /**
- * Finds a target ONLY by its configured name: an address taken from the query would receive our token. A cluster's name
- * wins over `cluster/node`, and that over a node's name alone, which must be unique.
+ * Finds a target ONLY by its configured name, because an address taken from the query would receive our token. A
+ * cluster's name is tried first, then `cluster/node`, and then a node's name alone, which must be unique.
  */
 function findTarget(clusters: readonly VaultCluster[], targetName: string): TargetFinding {
   const named = clusters.find(({ name }) => name === targetName);

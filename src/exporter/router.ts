@@ -16,7 +16,7 @@ import { createFailureLog, createLastSuccess, scrape, type ScrapeDeadline, type 
 import type { SelfMetrics } from "./self.ts";
 
 export type MetricsRouterOptions = {
-  /** Called at every scrape, so that a reload applies from the next one on. */
+  /** Called at every scrape, so that a reload applies from the next scrape on. */
   readonly setup: () => ExporterSetup;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -38,8 +38,8 @@ const ALL = "all";
 
 /**
  * At most 4 concurrent scrapes of one target and module, and 64 in total. That is enough for two Prometheus servers and
- * a browser; more is a mistake that must not load Vault. Concurrent scrapes are not merged: the second caller would get
- * older data and the first one's deadline.
+ * a browser. More scrapes are a mistake that must not load Vault. Concurrent scrapes are not merged, because the second
+ * caller would get older data and the first caller's deadline.
  */
 const MAX_CONCURRENT = { perKey: 4, total: 64 };
 
@@ -109,7 +109,7 @@ async function handleScrape(
 export function scrapeTimeoutMs(header: string | undefined, { defaultMs, offsetMs }: ScrapeTimeouts): number {
   const headerMs = Number(header) * 1000;
   if (!Number.isFinite(headerMs) || headerMs <= 0) return defaultMs;
-  // 16.1 * 1000 has a fraction.
+  // Rounded, because floating point leaves a fraction in a product such as 16.1 * 1000.
   return Math.round(Math.min(MAX_SCRAPE_MS, Math.max(headerMs / 2, headerMs - offsetMs)));
 }
 
@@ -136,7 +136,7 @@ async function sendMetrics(
     if (!response.destroyed) await sendExposition(exchange, format, [() => page]);
     return;
   }
-  // If the connection breaks during Vault's part, ours is never awaited.
+  // If the connection breaks while Vault's metrics are being sent, this promise is never awaited.
   ours.catch(() => undefined);
   await sendExposition(exchange, format, [native, ours, async () => await expose(nativeFamilies(), format)]);
 }
@@ -164,7 +164,7 @@ function deadlineOf({ deadline }: Scraper, response: Response, timeoutMs: number
   };
 }
 
-/** A function is called only after the parts before it have been read. */
+/** A part that is a function is called only after the parts before it have been read. */
 type PagePart = (() => string | Promise<string>) | Promise<string> | AsyncIterable<Uint8Array>;
 
 /**

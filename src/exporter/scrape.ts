@@ -85,7 +85,7 @@ type NativePage = {
    * Never throws. The caller MUST read it at once and to the end: collectors wait for samples in it.
    */
   readonly native: AsyncIterable<Uint8Array> | undefined;
-  /** How reading Vault's own metrics went; complete once `native` has ended. */
+  /** The metrics on how reading Vault's own metrics went; complete once `native` has ended. */
   readonly nativeFamilies: () => readonly Family[];
 };
 
@@ -140,7 +140,8 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   const failures: Failure[] = [];
   const unseen: Failure[] = [];
   const note = (failure: Failure): void => {
-    // What one address or a namespace's token cannot show is no fault of a collector. `status` says it once.
+    // Data that a single address or a namespace's token cannot show is not a collector's failure. `status` reports that
+    // gap once.
     const isBeyondEntry = failure.reason === "standby" && cluster.oneAddress?.entry() !== undefined;
     (isBeyondEntry || failure.namespace === "root-only" ? unseen : failures).push(failure);
   };
@@ -182,7 +183,7 @@ async function isOnDrSecondary({ probes }: ClusterReads): Promise<boolean> {
 /** When each collector last succeeded, since the start of the program. */
 type LastSuccess = {
   readonly note: (outcomes: readonly CollectorOutcome[]) => void;
-  /** 0 if it never did. */
+  /** 0 if the collector has never succeeded. */
   readonly of: (outcome: Pick<CollectorOutcome, "cluster" | "collector">) => Timestamp;
 };
 
