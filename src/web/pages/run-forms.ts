@@ -148,7 +148,7 @@ export function stopBlockerForm({ runId, owner }: Blocker, formContext: FormCont
 const OTHERS: Readonly<Partial<Record<RunChoice, readonly [button: string, asks?: string]>>> = {
   retry: ["Try again"],
   reopen: ["Re-open the run"],
-  "mark-done": ["Mark as done", "How do you know that it took effect?"],
+  "mark-done": ["It took effect", "How do you know that it took effect?"],
   skip: ["Skip", "Why can this step be left out?"],
   abort: ["Abort", "Why do you end this run?"],
 };
@@ -183,9 +183,9 @@ function breakGlassForm({ id, cluster, gate, choices }: RunView, formContext: Fo
   if (gate === undefined || !choices.includes("approve") || !formContext.breakGlass) return undefined;
   const key = `break-glass-${gate.id}`;
   const hidden = { type: "break-glass", gateId: gate.id, planHash: gate.planHash };
-  const question = "Why must one person be enough? Everyone will see this.";
+  const question = "You pass this gate alone. Why must one person be enough? Everyone will see this.";
   const fields = html`${textField(`${key}-reason`, "reason", question, typedIn("break-glass", "reason", formContext))}${phraseField(`${key}-phrase`, cluster)}`;
-  return collapsedForm({ runId: id, key, button: "Pass the gate alone", hidden }, formContext, fields);
+  return collapsedForm({ runId: id, key, button: "Break-glass", hidden }, formContext, fields);
 }
 
 export function mayAnswer({ actor }: FormContext): boolean {

@@ -39,7 +39,7 @@ function noteForm({ id: runId }: AnyRun, context: FormContext): Html {
 }
 
 function chargeForms(run: OpenRun, context: FormContext): Html {
-  return html`${run.assignee.name !== context.actor?.name && form(run.id, { type: "assign", ...WARNS_FIRST }, html`<button id="take-over">Take charge</button>`)}
+  return html`${run.assignee.name !== context.actor?.name && form(run.id, { type: "assign", ...WARNS_FIRST }, html`<button id="take-over">Take over</button>`)}
     ${handOverForm(run, context)}${helpForm(run, context)}`;
 }
 
@@ -72,7 +72,7 @@ function helpForm({ id: runId }: OpenRun, context: FormContext): Html | undefine
     typedIn("call-help", "reason", context),
   );
   return collapsedForm(
-    { runId, key: "call-help", button: "Call for help", hidden: { type: "call-help" }, isButton: true },
+    { runId, key: "call-help", button: "Get help", hidden: { type: "call-help" }, isButton: true },
     context,
     html`${ticks}${reason}`,
   );

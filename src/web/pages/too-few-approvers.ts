@@ -26,7 +26,7 @@ export function assignWarning(runId: string, { why, typed }: Refusal, { help }: 
     person === undefined
       ? [
           form(runId, { type: "join" }, html`<button class="go" id="join-instead">Join instead</button>`),
-          form(runId, { type: "assign" }, html`<button id="assign-anyway">Take charge anyway</button>`),
+          form(runId, { type: "assign" }, html`<button id="assign-anyway">Take over anyway</button>`),
         ]
       : [
           help === undefined
