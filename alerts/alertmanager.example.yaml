@@ -1,4 +1,4 @@
-# A complete configuration of Alertmanager 0.25 or newer for the alerts of this folder; docs/alerting.md explains it.
+# A complete configuration of Alertmanager 0.25 or newer for the alerts of this folder. See docs/alerting.md.
 # Give all Alertmanager replicas the same file. prometheus.example.yaml is the matching Prometheus configuration.
 #
 #   amtool check-config alertmanager.example.yaml
@@ -12,16 +12,17 @@ route:
   group_interval: 5m
   repeat_interval: 4h
   routes:
-    # The first route: every alert that names a Vault cluster and a runbook, whoever wrote its rule. The alerts about
-    # sealwatch itself have no runbook, except those about its token; the routes below never depend on sealwatch.
+    # The first route sends sealwatch every alert that names a Vault cluster and a runbook, including your own alerts.
+    # The alerts about sealwatch itself have no runbook and skip this route, except those about its token.
     - matchers: ['runbook != ""', 'vault_cluster != ""']
       receiver: sealwatch
       group_by: [alertname, vault_cluster]
       group_wait: 30s
       group_interval: 1m
-      # A repeat posts nothing. An outage that ended under a silence and comes back is only sent with the next repeat.
+      # Repeats post nothing to Slack. They are frequent because of outages that end during a silence and then return:
+      # Alertmanager reports such an outage only with the next repeat.
       repeat_interval: 1m
-      # The routes below are tried too: a card wakes nobody.
+      # sealwatch pages no one, so the alert must also go through the routes below.
       continue: true
       routes:
         - matchers: [alertname = "VaultClusterSealed"]
@@ -38,7 +39,7 @@ route:
     - matchers: [severity = "critical"]
       receiver: pager
       routes:
-        # One alert for the whole cluster, and itself the cause: there is nothing to wait for.
+        # This alert covers the whole cluster and names the cause, so Alertmanager need not wait for other alerts.
         - matchers: [alertname = "VaultClusterSealed"]
           group_wait: 1s
     - matchers: [severity = "warning"]
@@ -48,8 +49,8 @@ route:
       receiver: notes
       repeat_interval: 4d
 
-    # The last route, with the matchers of the first. Alertmanager uses the receiver at the top only for an alert that
-    # no route matches, so without this one, these alerts could reach sealwatch alone.
+    # Keep this route last, with the same matchers as the first route. Alertmanager uses the default receiver only for
+    # an alert that matches no route. Without this route, a Vault alert could reach sealwatch and page no one.
     - matchers: ['runbook != ""', 'vault_cluster != ""']
       receiver: pager
 
@@ -81,11 +82,11 @@ receivers:
 
   - name: sealwatch
     webhook_configs:
-      # One address, also for several replicas of sealwatch: they share their store.
+      # List one address, even for several replicas of sealwatch, because the replicas share their store.
       - url: http://sealwatch.example.org:9410/alertmanager
-        # The card is closed when the alert is.
+        # This lets sealwatch mark the alert's card as resolved.
         send_resolved: true
-        # Leave max_alerts unset: a group that it truncates is never shown as resolved.
+        # Do not set max_alerts. sealwatch never shows a truncated group as resolved.
         http_config:
           authorization:
             type: Bearer
@@ -93,9 +94,10 @@ receivers:
             credentials_file: /etc/alertmanager/secrets/sealwatch-token
           follow_redirects: false
 
-# Only consequences are inhibited, and a ticket never inhibits a page. A cluster outage never hides the nodes that
-# have to be brought back (VaultNodeSealed, VaultNodeUnreachable), or an independent risk: key, certificate, disk.
-# Two missing labels are equal, so each target must have vault_cluster: another team's alert may have the same name.
+# These rules inhibit only consequences, and a warning never inhibits a critical alert. A cluster outage never hides
+# the nodes that you must bring back (VaultNodeSealed, VaultNodeUnreachable), or a risk to a key, certificate or disk.
+# Each target must have the label vault_cluster. Alertmanager treats two missing labels as equal, so it could otherwise
+# inhibit another team's alert of the same name.
 inhibit_rules:
   # A cluster that is down is reported once, in this order: unreachable, sealed, no active node.
   - source_matchers: [alertname = "VaultClusterUnreachable"]
@@ -110,28 +112,28 @@ inhibit_rules:
       - alertname =~ "VaultQuorumAtRisk|VaultStandbyCutOff|VaultStandbyStalled|VaultFollowerLagging|VaultNonVoterStuck"
       - vault_cluster != ""
     equal: [vault_cluster]
-  # Without an active node nothing is answered, replicated or backed up. These are sent when there is one again.
+  # Without an active node, requests, replication and backups all fail. These alerts wait until a node is active.
   - source_matchers: *down
     target_matchers:
       - alertname =~ "VaultRequestsFail|VaultRequestsSlow|VaultReplicationLagging|VaultBackupStale|VaultSnapshotFailing"
       - vault_cluster != ""
     equal: [vault_cluster]
-  # Nothing that needs a token can be read without an active node, or while it cannot audit. These three need none.
+  # Collectors that need a token fail while no node is active or auditing is blocked. The three excepted need no token.
   - source_matchers: [alertname =~ "VaultClusterUnreachable|VaultClusterSealed|VaultNoActiveNode|VaultAuditBlocked"]
     target_matchers: [alertname = "SealwatchCollectorFailing", collector !~ "node|backup|kms-key", vault_cluster != ""]
     equal: [vault_cluster]
 
-  # One key, one page: these name the cause, usually before the active node notices, and have the same runbook.
+  # The alerts about a KMS key name the cause and have the same runbook. They usually fire before Vault notices.
   # A silenced alert inhibits too, so remove a retired key from `kmsKeys` instead of silencing it.
   - source_matchers: [alertname =~ "VaultKmsKeyDisabled|VaultKmsKeyPendingDeletion"]
     target_matchers: [alertname = "VaultKmsUnavailable", vault_cluster != ""]
     equal: [vault_cluster]
 
-  # One node, one alert. A sealed node is a lost voter whose cause is known: its runbook is the one to open.
+  # A sealed node also puts quorum at risk. Only VaultNodeSealed is sent, because it names the cause.
   - source_matchers: [alertname = "VaultNodeSealed"]
     target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
-  # A lost voter that already puts quorum at risk: the page names the same node, and has the same runbook.
+  # VaultQuorumAtRisk names the unreachable node too, and has the same runbook.
   - source_matchers: [alertname = "VaultQuorumAtRisk"]
     target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
     equal: [vault_cluster, vault_node]

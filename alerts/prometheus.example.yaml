@@ -1,16 +1,16 @@
-# A complete configuration of Prometheus for the alerts of this folder; docs/alerting.md explains it.
+# A complete configuration of Prometheus for the alerts of this folder. See docs/alerting.md.
 # Both servers of a pair get the same file, except for the label `replica`.
 #
 #   promtool check config prometheus.example.yaml
 global:
-  # Shorter than the `for` of VaultClusterSealed (20s), so that a single scrape pages no one.
+  # Shorter than the `for` of VaultClusterSealed (20s), so that one bad scrape cannot page anyone.
   scrape_interval: 15s
-  # sealwatch answers shortly before this, with what it has found by then.
+  # sealwatch responds shortly before this timeout, with the values that it has read by then.
   scrape_timeout: 10s
-  # Shorter than Alertmanager's group_wait, so that a cause arrives in time to inhibit what began with it.
+  # Shorter than Alertmanager's group_wait, so that a cause arrives in time to inhibit its consequences.
   evaluation_interval: 15s
   external_labels:
-    # Where people reach sealwatch (its `externalUrl`): the base of every alert's link.
+    # The address at which people reach sealwatch (its `externalUrl`). Every alert's link begins with it.
     sealwatch_url: https://sealwatch.example.org
     replica: prometheus-0
 
@@ -20,7 +20,7 @@ rule_files: ["*.rules.yaml"]
 scrape_configs:
   - job_name: sealwatch
     static_configs:
-      # Every replica, not a load balancer before them. The rules make one alert of what several report.
+      # List every replica, and not their load balancer. The rules merge the replicas' series into one alert.
       - targets: ["sealwatch-0.example.org:9410", "sealwatch-1.example.org:9410"]
 
 alerting:
@@ -29,7 +29,7 @@ alerting:
     - action: labeldrop
       regex: replica
   alertmanagers:
-    # Every Alertmanager, not a load balancer before them. They agree on which one notifies; start each with
+    # List every Alertmanager, and not their load balancer. To avoid double notifications, start each one with
     #   --cluster.peer=alertmanager-0.example.org:9094 --cluster.peer=alertmanager-1.example.org:9094
     - static_configs:
         - targets: ["alertmanager-0.example.org:9093", "alertmanager-1.example.org:9093"]

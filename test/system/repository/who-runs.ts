@@ -18,9 +18,13 @@ const KNOWN_HERE =
   /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |npm run test:all -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
 
 export const QUICK_START = "docs/getting-started.md";
+export const ALERTING = "docs/alerting.md";
 
-export function whoRuns(line: string, file?: string): "documented-commands" | "quick-start" | "nobody" | undefined {
+type Runner = "documented-commands" | "quick-start" | "add-a-pager" | "nobody";
+
+export function whoRuns(line: string, file?: string): Runner | undefined {
   if (file === QUICK_START) return "quick-start";
+  if (file === ALERTING && /^(?:amtool|curl) /u.test(line)) return "add-a-pager";
   if (NOT_RUN.some(([form]) => form.test(line))) return "nobody";
   return KNOWN_HERE.test(line) ? "documented-commands" : undefined;
 }
