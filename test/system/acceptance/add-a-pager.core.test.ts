@@ -8,7 +8,7 @@ import { alertmanagerTexts, openShell, pagerCommands, startRecorder } from "./ad
 import { runLine } from "./quick-start-shell.ts";
 
 type Receiver = { readonly name: string };
-type PostedAlert = { readonly labels: Readonly<Record<string, string>> };
+type PostedAlert = Readonly<Record<"labels" | "annotations", Readonly<Record<string, string>>>>;
 
 const pagersOf = (yaml: string): readonly Receiver[] =>
   (parse(yaml) as { receivers: readonly Receiver[] }).receivers.filter(({ name }) => name !== "sealwatch");
@@ -32,7 +32,9 @@ describeWith(["amtool"], "the guide's steps for adding a pager", () => {
     expect(await runLine(route, shell)).toMatch(/^sealwatch,pager$/mu);
 
     await runLine(page, shell);
-    const [[{ labels }]] = api.posted as [[PostedAlert]];
+    const [[{ labels, annotations }]] = api.posted as [[PostedAlert]];
+    // The receivers make the page's text from this annotation.
+    expect(annotations["summary"]).toMatch(/^\w/u);
     const matchers = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
     const routeOfPage = `amtool config routes test --config.file=alertmanager/alertmanager.yml ${matchers.join(" ")}`;
     expect(await runLine(routeOfPage, shell)).toMatch(/^pager$/mu);
