@@ -13,7 +13,7 @@ const OwnToken = z
     creation_ttl: z.number().default(0),
     // Missing for a root token.
     renewable: z.boolean().default(false),
-    /** It outlives the token that created it. */
+    /** An orphan token outlives the token that created it. */
     orphan: z.boolean().default(false),
     namespace_path: z.string().optional(),
     last_renewal_time: z.number().nullish(),
@@ -193,7 +193,7 @@ const FoundToken = z
     ttlSeconds: token.ttl,
     /** RFC 3339; empty if it never expires. */
     expires: token.expire_time ?? "",
-    /** It outlives the token that created it. */
+    /** An orphan token outlives the token that created it. */
     orphan: token.orphan,
   }));
 export type FoundToken = Parsed<typeof FoundToken>;
