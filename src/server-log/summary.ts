@@ -36,7 +36,7 @@ export const LogSummary = z.object({
   lastLeveledAt: z.number(),
   /** When the server last said that it has started; 0 if unknown. */
   startedAt: z.number(),
-  /** When the process last started, was unsealed, began to seal, and lost leadership; 0 if unknown. */
+  /** When the process was last launched, was unsealed, began to seal, and lost leadership; 0 if unknown. */
   launchedAt: z.number().default(0),
   unsealedAt: z.number().default(0),
   sealedAt: z.number().default(0),
