@@ -67,7 +67,7 @@ function readyOf({ status }: Store | ExternalSecret): z.infer<typeof Conditions>
   return status.conditions.find(({ type }) => type === "Ready");
 }
 
-/** The condition's message is fixed. Vault's answer is only in the event. */
+/** The condition always has the same message. Vault's response is only in the event. */
 function toStore(store: Store, warnings: readonly Warning[] = []): SyncObject {
   const ready = readyOf(store);
   const warning = warnings.find(({ reason }) => ["InvalidProviderConfig", "ValidationFailed"].includes(reason));
@@ -101,13 +101,13 @@ const WITHOUT_TARGET: ReadonlyMap<string | undefined, string> = new Map([
   ["ResourceMissing", MISSING],
 ]);
 
-/** Its events are never quoted: the error of a template or a decoder may hold the secret. */
+/** An ExternalSecret's events are never quoted, because the error of a template or a decoder may hold the secret. */
 function whyNotSynced(secret: ExternalSecret, at: Timestamp): NotReady | undefined {
   const ready = readyOf(secret);
   if (ready === undefined) return neverSynced(secret, at);
   if (ready.status !== "True") return { message: secretMessage(ready.message), since: ready.lastTransitionTime };
   const message = WITHOUT_TARGET.get(ready.reason);
-  // The condition has stayed true, so its time does not say since when.
+  // The condition has stayed true, so its transition time does not say when the target disappeared.
   if (message !== undefined) return { message };
   const { spec, status } = secret;
   // Up to version 0.10, the controller never refreshes an immutable target.

@@ -59,7 +59,7 @@ export async function readDelivery(
   return { at, injector, syncs: syncs.flat() };
 }
 
-/** Reads a tool's Deployment beside its objects. */
+/** Reads a tool's Deployment in parallel with its objects. */
 async function readTool<T>(
   shared: Omit<ReadContext, "attempt">,
   settings: ControllerSettings,

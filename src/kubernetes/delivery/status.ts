@@ -52,7 +52,7 @@ export function storeMessage(text: string): string {
   return line.length <= HEAD + TAIL ? line : `${line.slice(0, HEAD)}…${line.slice(-TAIL)}`.toWellFormed();
 }
 
-/** Also hides all that is quoted: a template's error quotes the value that it failed on. */
+/** Also hides all quoted text, because a template's error quotes the value that it failed on. */
 export function secretMessage(text: string): string {
   return storeMessage(redactServerMessage(text).replaceAll(/"(?:[^"\\]|\\.)*"?/gu, '"…"'));
 }

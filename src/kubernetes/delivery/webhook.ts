@@ -11,7 +11,7 @@ import type { Webhook } from "./report.ts";
 
 const HANDSHAKE_MS = 2000;
 
-/** Only in the same Kubernetes cluster does the name of the webhook's Service mean this injector. */
+/** The name of the webhook's Service leads to this injector only from inside the same Kubernetes cluster. */
 export async function readWebhook(
   context: ReadContext,
   settings: InjectorSettings,
@@ -33,7 +33,7 @@ export async function readWebhook(
   };
 }
 
-/** The injector keeps the CA of the first webhook only. */
+/** The injector maintains the CA of the first webhook only. */
 async function getWebhook(
   { requests, signal }: ReadContext,
   settings: InjectorSettings,
@@ -53,7 +53,7 @@ async function getWebhook(
   return found?.webhooks?.[0];
 }
 
-/** Skips what is no certificate, as the API server does. */
+/** Skips blocks that are not certificates, as the API server does. */
 function parseBundle(base64: string): readonly X509Certificate[] {
   const blocks = Buffer.from(base64, "base64")
     .toString()
@@ -71,7 +71,10 @@ function hostnameOf(address: string): string {
   return new URL(address).hostname.replaceAll(/[[\]]/gu, "");
 }
 
-/** Makes the API server's handshake and sends nothing. Returns why the certificate is not valid, if it is not. */
+/**
+ * Makes the same TLS handshake as the API server, and sends nothing. Returns why the certificate is invalid, or
+ * undefined if it is valid.
+ */
 async function verify(
   address: string | undefined,
   name: string,
