@@ -23,7 +23,7 @@ export type Request<T> = {
   readonly send: (client: Kubernetes["client"], configuration: Configuration) => Promise<T>;
 };
 
-/** They throw `FailureError`. */
+/** All of these methods throw `FailureError`. */
 export type Requests = {
   readonly read: <T>(request: Request<T>, options: Options) => Promise<T>;
   /** Undefined if the API server responds with one of these statuses. */
@@ -78,7 +78,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   429: "retry when the other pods are ready",
 };
 
-/** The wording of an RBAC denial. Any other 403 comes from an admission policy or webhook, which no Role helps with. */
+/** The wording of an RBAC denial. Any other 403 comes from an admission policy or webhook, which no Role can fix. */
 const BY_RBAC = /\bcannot [a-z]+ resource "/u;
 
 /** With a 4xx the API server says that it changed nothing. After any other failure, only the probe can tell. */
