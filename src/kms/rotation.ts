@@ -4,10 +4,13 @@ import type { KeyDescription } from "./key.ts";
 
 export type Rotation = Pick<KeyDescription, "rotatedAt" | "rotatesAt">;
 
-/** Well within the time for a description, so that a slow response here does not cost the key's state. */
+/** Well within the time limit for describing a key, so that a slow response here does not lose the key's state. */
 const ROTATION_MS = 5000;
 
-/** Adds an enabled key's rotation, which takes further calls and rights. If they fail, the key's state still stands. */
+/**
+ * Adds an enabled key's rotation, which needs further calls and permissions. If those calls fail, the key's state is
+ * still returned.
+ */
 export async function withRotation(
   description: KeyDescription,
   signal: AbortSignal,
