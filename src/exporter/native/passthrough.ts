@@ -271,7 +271,7 @@ export function passthroughFamilies(outcomes: readonly NodeOutcome[]): readonly 
   ];
 }
 
-/** Lists only the reasons that dropped something. The others would add up to ten zeros for each node. */
+/** Lists only the reasons that dropped something. The others would give each node as many as ten zeros. */
 function droppedBy(outcome: NodeOutcome): readonly Sample[] {
   const reasons = Object.entries(outcome.tally.dropped) as [DropReason, number][];
   return reasons.flatMap(([reason, value]) =>
