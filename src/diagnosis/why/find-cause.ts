@@ -88,7 +88,7 @@ function writesBefore(failing: FailingFlow, { activity, lookup }: WhyContext): r
     from: Math.min(since, (usual?.to ?? Infinity) - SLACK_MS),
     to: failed.from + SLACK_MS,
   };
-  // A write to a role or a group has not changed this token, unless the request differs from the last good one.
+  // A write that only grants policies counts only if the token's policies can be compared with a good request's.
   const bears = ({ parts }: TouchingWrite): boolean =>
     parts.length > 0 && (difference !== undefined || parts.join() !== "grant");
   return findTouchingWrites(subject, activity.changes, lookup).filter(bears);
