@@ -13,13 +13,16 @@ export type CloudLimits = {
   /** Longest wait for a login, for the response headers, and between two chunks in either direction. */
   readonly idleTimeoutMs: number;
   readonly attempts: number;
-  /** The pause before the second attempt. It doubles with each further one. */
+  /** The pause before the second attempt. It doubles with each further attempt. */
   readonly pauseMs: number;
-  /** Most pages in one listing. A page has up to 1000 objects. */
+  /** The maximum number of pages in one listing. A page has up to 1000 objects. */
   readonly pages: number;
   /** The size limit of a response that is not an object's content. */
   readonly bodyBytes: number;
-  /** An upload holds one part in memory. Google wants a multiple of 256 KiB; Azure's 50 000 parts make 400 GB. */
+  /**
+   * An upload holds one part in memory. Google wants a multiple of 256 KiB. Azure allows 50 000 parts, which makes 400
+   * GB.
+   */
   readonly partBytes: number;
 };
 
@@ -43,7 +46,7 @@ export type CloudRequest = {
   readonly isDownload?: boolean;
   /** The status 401 is an expected response, which says how to log in. */
   readonly expectsChallenge?: boolean;
-  /** Replaces the limit, for a call during which the server works. */
+  /** Replaces the idle timeout, for a call that the server takes long to carry out. */
   readonly idleTimeoutMs?: number | undefined;
 };
 
@@ -51,7 +54,7 @@ export type CloudResponse = {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
-  /** Only of a download. Its bytes are never unpacked. */
+  /** Set only for a download. Its bytes are never unpacked. */
   readonly stream?: Readable;
 };
 
@@ -105,7 +108,8 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
     headersTimeout: idleTimeoutMs,
     bodyTimeout: idleTimeoutMs,
   });
-  // Its reader still gets the error. Without a listener, one that comes before the reader would end the process.
+  // The body's reader still gets the error. Without a listener, an error that comes before the reader would end the
+  // process.
   response.body.on("error", () => {});
   const status = response.statusCode;
   const headers = Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)]));
@@ -131,7 +135,7 @@ function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += SLICE_BYTES) yield bytes.subarray(at, at + SLICE_BYTES);
 }
 
-/** 200 for each object of a page. */
+/** Allows 200 values for each object of a page. */
 const MAX_VALUES = 200_000;
 
 async function readText(body: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {

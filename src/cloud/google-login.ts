@@ -6,7 +6,10 @@ import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { ExplainedError, verdictOnConnection } from "./cloud-failure.ts";
 import { awaitLogin, type CloudLimits } from "./cloud-transport.ts";
 
-/** Without one of the two, the application default credentials are used. Both are called for each request. */
+/**
+ * If neither `readAccessToken` nor `readCredentials` is set, the application default credentials are used. Both
+ * functions are called for each request.
+ */
 export type GcsLoginOptions = {
   readonly readAccessToken?: (() => Promise<Secret>) | undefined;
   /** Gives the JSON of a service account's key or of an external account. */
@@ -19,7 +22,7 @@ export type GcsLoginOptions = {
 /** The scope that every kind of login can have. The roles of the identity limit what its token may do. */
 const SCOPES = ["https://www.googleapis.com/auth/cloud-platform"];
 
-/** Google's libraries want a project, and would run `gcloud` to find one. Calls on objects name none. */
+/** Google's libraries want a project, and would run `gcloud` to find one. Calls on objects need no project. */
 export const ANY_PROJECT = "-";
 
 /** Returns the headers that authorise a request. A token is cached until it expires or the credentials change. */
@@ -43,7 +46,7 @@ export function createGcsLogin(
   };
 }
 
-/** Has Google's libraries send through this function, and leave the proxy variables to it. */
+/** Makes Google's libraries send through `send`, and leave the proxy variables to that function. */
 export function through(send: (url: URL, init: never) => Promise<unknown>) {
   return { transporterOptions: { fetchImplementation: send as unknown as typeof fetch, noProxy: [/./u] } };
 }
