@@ -12,9 +12,9 @@ import { openTunnel, proxyFor, type ProxyVariables } from "../../../lib/wire/pro
  * passes bytes on unread, so the server itself verifies the KMS's certificate.
  */
 export type Relay = {
-  /** The socket of an HTTP proxy. The server has no name service and no route, but Go's clients take a proxy. */
+  /** The socket of an HTTP proxy. The sandboxed server has no DNS and no route, but Go's clients can use a proxy. */
   readonly proxy: string;
-  /** Go uses no proxy for a loopback address, so each of those has a socket of its own. */
+  /** Go uses no proxy for a loopback address, so each loopback address has its own socket. */
   readonly loopback: readonly (Address & { readonly socket: string })[];
   readonly refused: () => readonly string[];
   readonly close: () => void;
@@ -23,7 +23,7 @@ export type Relay = {
 type Address = { readonly host: string; readonly port: number };
 
 type RelayOptions = {
-  /** Where the sockets are made. `Relay` names them without it. */
+  /** The directory in which the sockets are created. The names in `Relay` are relative to it. */
   readonly directory: string;
   readonly allow: readonly string[];
   /** sealwatch's own proxy settings. */
@@ -32,7 +32,7 @@ type RelayOptions = {
 
 const CONNECT_MS = 10_000;
 
-/** Limits the refused addresses that are remembered: a copy may request one with each of its leases. */
+/** Limits the refused addresses that are remembered, because a restored copy may request one for each of its leases. */
 const MAX_REFUSED = 20;
 
 export async function startRelay({ directory, allow, proxies }: RelayOptions): Promise<Relay> {

@@ -20,7 +20,10 @@ export type PodStreams = {
   readonly exec: (pod: string, command: readonly string[], signal: AbortSignal) => Promise<ExecResult>;
   /** One connection to a port of the Pod's loopback interface. */
   readonly forward: (pod: string, port: number) => Promise<Duplex>;
-  /** The log from that second on, each line after its time and a space. Ends with the container or the connection. */
+  /**
+   * The log from the second `since` on. Each line begins with its time and a space. The log ends with the container or
+   * the connection.
+   */
   readonly followLog: (pod: string, since: string | undefined, signal: AbortSignal) => AsyncIterable<string>;
 };
 
@@ -31,8 +34,8 @@ const EXEC_MS = 60_000;
 const PROTOCOL = "v4.channel.k8s.io";
 
 /**
- * The client library has classes for all three. They are not used, because they buffer a whole upload in memory, cannot
- * be aborted while they connect, and give the status of a refused WebSocket only as text.
+ * The client library has classes for all three streams. They are not used, because they buffer a whole upload in
+ * memory, cannot be aborted while they connect, and give the status of a refused WebSocket only as text.
  */
 export function createPodStreams(config: KubeConfig, namespace: string): PodStreams {
   const prepare = async (pod: string, subresource: string, query: readonly [string, string][]) => {
@@ -123,7 +126,7 @@ async function collect(socket: WebSocket, signal: AbortSignal): Promise<ExecResu
   return code === undefined ? { code, out, err: message } : { code: Number(code), out, err };
 }
 
-/** The channels of `portforward` are data and errors. The first two bytes of each repeat the port. */
+/** The channels of `portforward` are data and errors. The first two bytes on each channel repeat the port. */
 function asStream(socket: WebSocket): Duplex {
   const stream = new Duplex({
     read: () => socket.resume(),
