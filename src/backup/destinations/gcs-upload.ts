@@ -3,9 +3,12 @@ import { RESUME_INCOMPLETE, type CloudResponse, type Send } from "../../cloud/cl
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Part } from "./pages-and-parts.ts";
 
-/** A resumable upload that has begun. The SDK's own stream for it retries on timers that outlive an abort. */
+/**
+ * A resumable upload that has begun. The SDK's own upload stream is not used, because it retries on timers that outlive
+ * an abort.
+ */
 export type Upload = {
-  /** A credential: it is all that is needed to write the object. */
+  /** This URL is a credential: nothing else is needed to write the object. */
   readonly url: string;
   readonly send: Send;
   readonly signal: AbortSignal;

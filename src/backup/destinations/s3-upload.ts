@@ -16,7 +16,8 @@ const MARK = "sealwatch-upload";
  */
 export async function uploadObject(s3: S3Session, Key: string, content: AsyncIterable<Uint8Array>): Promise<void> {
   const { sdk, client, Bucket, sending } = s3;
-  // Unlike HEAD, a listing says why it fails, and that the bucket is missing: some servers would create it.
+  // Unlike HEAD, a listing says why it fails. It also shows that the bucket is missing, which some servers would create
+  // on an upload.
   const { Contents } = await client.send(new sdk.ListObjectsV2Command({ Bucket, Prefix: Key, MaxKeys: 1 }), sending);
   if (Contents?.[0]?.Key === Key) throw nameTaken();
   const mark = randomUUID();
@@ -60,7 +61,7 @@ function encryptionOf({ encryption, kmsKeyId }: S3Options) {
   return { ServerSideEncryption: encryption === "sse-kms" ? "aws:kms" : "AES256", SSEKMSKeyId: kmsKeyId } as const;
 }
 
-/** Only a warning: a snapshot's secrets are encrypted anyway, and no backup would be worse. */
+/** This only warns, because a snapshot's secrets are encrypted anyway, and having no backup would be worse. */
 async function checkEncryption(s3: S3Session, key: string): Promise<void> {
   const { name: destination, bucket, encryption, logger } = s3.options;
   if (encryption === undefined) return;
@@ -186,7 +187,8 @@ async function abortOnFailure({ sdk, client, limits }: S3Session, upload: Upload
   try {
     await run();
   } catch (error) {
-    // With a signal of its own, because the caller's may be the cause. If this fails too, `removeUnfinished` remains.
+    // The abort has its own signal, because the caller's signal may have caused the failure. If the abort fails too,
+    // `removeUnfinished` can still clean up.
     const abortSignal = timeoutSignal(limits.idleTimeoutMs);
     await client.send(new sdk.AbortMultipartUploadCommand(upload), { abortSignal }).catch(() => undefined);
     throw error;
