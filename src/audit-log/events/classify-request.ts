@@ -1,4 +1,7 @@
-/* Which requests alert. alerts/loki/audit-log.yaml has the same filters, and one test holds both to real logs. */
+/*
+ * Decides which requests raise an alert. alerts/loki/audit-log.yaml has the same filters, and one test checks both
+ * against real logs.
+ */
 import type { AuditEventKind } from "../../lib/audit-events.ts";
 import type { AuditedRequest } from "../activity/audited-request.ts";
 
@@ -18,7 +21,7 @@ export function administrativeEvent(request: AuditedRequest): AuditEventKind | u
   return AUTH_METHOD.test(path) ? "auth-method" : undefined;
 }
 
-/** Leaves out the reads that monitors repeat, sealwatch too when it lacks a right. */
+/** Leaves out the reads that monitors repeat, as sealwatch itself does when it lacks a permission. */
 export function isCountedDenial(request: AuditedRequest): boolean {
   const { operation, outcome, rawPath: path = request.path } = request;
   if (outcome !== "denied") return false;
@@ -30,7 +33,7 @@ export function isSecretRead({ operation, path, outcome }: AuditedRequest): bool
   return operation === "read" && outcome === "success" && !path.startsWith("sys/") && !path.startsWith("auth/");
 }
 
-/** Matches as a policy does. It also takes a folder, and a path as `vault kv` takes it, without `data/`. */
+/** Matches as a policy does. A pattern may also be a folder, or a path as `vault kv` takes it, without `data/`. */
 export function compilePaths(patterns: readonly string[]): RegExp | undefined {
   if (patterns.length === 0) return undefined;
   const sources = patterns.map((pattern) => {

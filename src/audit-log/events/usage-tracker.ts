@@ -16,7 +16,7 @@ type OutcomeCounts = Record<Exclude<Outcome, "forwarded" | "unanswered">, number
 
 /** How a cluster is used, and by whom. */
 export type Usage = {
-  /** Of the last day, the newest first. */
+  /** The events of the last day, the newest first. */
   readonly events: readonly AuditEvent[];
   readonly load: Load;
   /** Requests since this process started, by mount. */
@@ -36,7 +36,7 @@ export type UsageSettings = {
 export type UsageOptions = {
   readonly cluster: string;
   readonly clock: Clock;
-  /** Called for every request, because a reload may change them. */
+  /** Called for every request, because a reload may change the settings. */
   readonly settings?: (() => UsageSettings | undefined) | undefined;
 };
 
@@ -55,7 +55,7 @@ const WINDOW_MS = WINDOW_MINUTES * MINUTE_MS;
 /** Well below the alert's threshold, which a team may lower. */
 const LISTED_DENIALS = 20;
 
-/** Bounded summaries of one cluster's requests. It goes by the records' own times, in any order. */
+/** Bounded summaries of one cluster's requests. It uses the records' own times, and accepts them in any order. */
 export class UsageTracker {
   readonly #options: UsageOptions;
   readonly #startedAt: Timestamp;
@@ -87,7 +87,7 @@ export class UsageTracker {
     const { at } = request;
     if (at < this.#since) this.#since = at;
     if (at - this.#tickedAt >= TICK_MS || this.#tickedAt > now) this.#tick(at);
-    // The previous process has counted the older ones.
+    // The previous process has already counted older requests.
     if (at >= this.#startedAt) this.#countsOf(request.mount || "none")[outcome]++;
     this.#totals.requests.add(minuteOf(at));
     if (request.isLeased) this.#totals.leases.add(minuteOf(at));
@@ -99,7 +99,7 @@ export class UsageTracker {
   current(): Usage {
     const now = this.#options.clock.now();
     const denials = this.#denialsByTick.sum(Math.floor(now / TICK_MS), WINDOW_MS / TICK_MS);
-    // Five minutes reach into six calendar minutes.
+    // A window of five minutes overlaps six calendar minutes.
     const top = (measure: Measure) => this.#callers.top(measure, minuteOf(now), WINDOW_MINUTES + 1);
     if (denials >= LISTED_DENIALS)
       for (const ranked of top("denials").slice(0, 3)) this.#events.add(toCountedEvent("denials", ranked));
@@ -113,7 +113,10 @@ export class UsageTracker {
     };
   }
 
-  /** Exchanges events and baselines with other processes. Without `put` it only reads, and takes the server's load. */
+  /**
+   * Exchanges events and baselines with other processes. Without `put` it only reads, and uses the load that the server
+   * has measured.
+   */
   async sync(records: Records): Promise<void> {
     const { cluster, clock } = this.#options;
     const key = `audit-events:${cluster}`;
