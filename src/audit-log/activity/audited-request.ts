@@ -1,6 +1,9 @@
 import type { Timestamp } from "../../lib/clock.ts";
 
-/** `forwarded`: a standby passed it on, and the leader logs its outcome. `unanswered`: Vault logs no response to it. */
+/**
+ * `forwarded`: a standby passed the request on, and the leader logs its outcome. `unanswered`: Vault logs no response
+ * to the request.
+ */
 export type Outcome = "success" | "denied" | "not-found" | "error" | "forwarded" | "unanswered";
 
 /** One request, without its data. Names and paths are bounded and redacted, but clients choose them: show them as code. */
@@ -9,7 +12,9 @@ export type AuditedRequest = {
   readonly node: string;
   /** A role, service account, user or token name; empty if nothing identifies it. */
   readonly caller: string;
-  /** It has no credential that is known to have been valid, so anyone may have sent it. Its `caller` is empty. */
+  /**
+   * The request has no credential that is known to have been valid, so anyone may have sent it. Its `caller` is empty.
+   */
   readonly isAnonymous?: boolean;
   readonly address: string;
   readonly isRoot: boolean;
@@ -18,12 +23,12 @@ export type AuditedRequest = {
   readonly namespace: string;
   /** Within the namespace. */
   readonly path: string;
-  /** As it was logged, if that differs from `path`. It is only for matching: NEVER store or show it. */
+  /** The path as it was logged, if that differs from `path`. It is only for matching: NEVER store or show it. */
   readonly rawPath?: string | undefined;
-  /** With its namespace. Empty if no mount has the path, so a client cannot choose it. */
+  /** The mount, with its namespace. Empty if no mount has the path, so that a client cannot choose this value. */
   readonly mount: string;
   readonly mountType: string;
   readonly outcome: Outcome;
-  /** It created a lease, or a token that has one. */
+  /** The request created a lease, or a token that has a lease. */
   readonly isLeased: boolean;
 };

@@ -17,14 +17,14 @@ type StoredChanges = z.infer<typeof StoredChanges>;
 
 type Write = { readonly at: Timestamp; readonly fields: FieldDigests };
 
-/** Each kind has its own room, so that applications' writes do not push out an operator's. */
+/** Each kind has its own limit, so that applications' writes do not push out an operator's. */
 const LIMITS = { configuration: 300, deletion: ALWAYS_KEPT, routine: ALWAYS_KEPT } as const;
 const MAX_WRITES = 1000;
 const MAX_STORED_WRITES = 200;
 
 const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delete"]);
 
-/** Writes that use Vault, and configure nothing. By their path within the mount. */
+/** Matches the writes that only use Vault and configure nothing, by their path within the mount. */
 const USE =
   /^(?:(?:en|de)(?:crypt|code)|rewrap|sign|verify|hmac|cmac|hash|random|datakey|issue|creds|sts|code|acme|ocsp|lookup|renew|create|revoke-self|capabilities|audit-hash|wrapping|tools|internal|leases\/(?:renew|lookup)|mfa\/validate|oidc\/(?:auth_url|introspect|provider\/[^/]+\/\w+)|issuer\/[^/]+\/(?:issue|sign)|.+\/(?:lookup|check-in|check-out))(?:[/-]|$)/u;
 
@@ -58,7 +58,7 @@ export class ChangeLog {
       .toSorted((left, right) => right.at - left.at);
   }
 
-  /** Takes in what another process has stored, and returns what to store. */
+  /** Merges what another process has stored, and returns what to store. */
   merge(stored: StoredChanges, keptFrom: Timestamp): StoredChanges {
     for (const change of stored.changes) this.#keep(change);
     for (const [path, at, fields] of stored.writes)
@@ -82,7 +82,7 @@ export class ChangeLog {
   }
 }
 
-/** One application's routine writes must not push out another's rare one either. */
+/** One application's frequent routine writes must not push out another application's rare write. */
 function limit(newest: readonly Change[], kind: keyof typeof LIMITS): Change[] {
   return (kind === "routine" && newest.length > LIMITS[kind] ? rarestFirst(newest) : newest).slice(0, LIMITS[kind]);
 }
@@ -93,7 +93,7 @@ function isAdministrative(request: ParsedRequest): boolean {
   return holdsSecrets(mountType) || !USE.test(pathInMount(request));
 }
 
-/** Of two readings of one write, the one that knew the previous write stays. */
+/** If one write was read twice, the copy that was compared with the previous write is kept. */
 function newestFirst(changes: readonly Change[]): readonly Change[] {
   const byPath = (left: Change, right: Change): number =>
     Number(left.path > right.path) - Number(left.path < right.path);

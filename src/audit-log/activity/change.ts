@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** An administrative write that succeeded. It has no value. */
+/** An administrative write that succeeded. It contains no written value. */
 export const Change = z.object({
   at: z.number(),
   caller: z.string(),
@@ -11,21 +11,23 @@ export const Change = z.object({
   path: z.string(),
   mount: z.string(),
   mountType: z.string(),
-  /** Those that differ from the previous write to this path if `isCompared`, and otherwise all that were sent. */
+  /**
+   * If `isCompared`, the fields that differ from the previous write to this path. Otherwise all fields that were sent.
+   */
   fields: z.array(z.string()),
   isCompared: z.boolean(),
-  /** Those that only the previous write had. Some endpoints keep their values, and others reset them. */
+  /** The fields that only the previous write had. Some endpoints keep their values, and others reset them. */
   omitted: z.array(z.string()).optional(),
   /** The fields inside `fields`, such as `bound_claims.ref`. Without a previous write, all are `changed`. */
   nested: z
     .object({ added: z.array(z.string()), removed: z.array(z.string()), changed: z.array(z.string()) })
     .optional(),
-  /** The version of a KV secret that it has made. */
+  /** The version of a KV secret that the write has created. */
   version: z.number().optional(),
 });
 export type Change = z.infer<typeof Change>;
 
-/** Of fewer writes than this, none has been dropped. */
+/** While fewer writes than this are kept, none has been dropped. */
 export const ALWAYS_KEPT = 100;
 
 /** `role/shop` for `auth/approle/role/shop`. */

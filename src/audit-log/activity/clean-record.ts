@@ -1,4 +1,7 @@
-/* Version 1.2.0 stored key shares that reach across slashes, and the names in failed logins. This takes them out. */
+/*
+ * Version 1.2.0 stored key shares that span slashes, and the names in failed logins. This file removes them from stored
+ * records.
+ */
 import { z } from "zod";
 import { isRecord, parseJson } from "../../lib/json.ts";
 import { findLoginName, replaceLoginNames } from "../../lib/login-path.ts";
@@ -10,7 +13,7 @@ import { HIDDEN, redactName, toAddress, toLocation } from "./names.ts";
 type Get = (key: string) => Promise<string | undefined>;
 type Fields = Readonly<Record<string, unknown>>;
 
-/** In lower case. */
+/** User names in lower case. */
 type Users = ReadonlySet<string>;
 
 const CLEANERS: Readonly<Record<string, (record: unknown, users: Users) => unknown>> = {
@@ -23,7 +26,7 @@ const CLEANERS: Readonly<Record<string, (record: unknown, users: Users) => unkno
   "history-events": cleanHistory,
 };
 
-/** Each is followed by a cluster's name. */
+/** In a record's key, each prefix is followed by a cluster's name. */
 export const LOG_RECORD_PREFIXES: readonly string[] = Object.keys(CLEANERS).map((kind) => `${kind}:`);
 
 /** Returns the same text if there is nothing to take out. `get` reads the cluster's other records. */
@@ -46,7 +49,7 @@ const Successes = z.object({
   changes: z.array(Caller),
 });
 
-/** The callers of which the store shows that they had a token. */
+/** The callers that the store shows to have had a token. */
 export async function readUsers(cluster: string, get: Get): Promise<Users> {
   const stored = Successes.safeParse(parseJson((await get(`audit-log:${cluster}`)) ?? "")).data;
   const { flows = [], credentials = [], changes = [] } = stored ?? {};
@@ -58,7 +61,7 @@ function hasSucceeded(flow: unknown): boolean {
   return Series.safeParse(flow).data?.series.some(({ ok }) => ok !== undefined) === true;
 }
 
-/** Takes every text, so that no field can be forgotten. */
+/** Cleans every string in the record, so that no field can be forgotten. */
 function cleanNames(record: unknown): unknown {
   const located = mapObjects(record, (fields) => {
     const { namespace, path, mount } = fields;
@@ -73,7 +76,7 @@ function cleanNames(record: unknown): unknown {
   );
 }
 
-/** Takes a name, an error, or a sentence that has either in backticks. */
+/** Accepts a name, an error, or a sentence that has either in backticks. */
 function cleanText(text: string): string {
   return text
     .split("`")
@@ -81,7 +84,7 @@ function cleanText(text: string): string {
     .join("`");
 }
 
-/** Vault's metrics name mounts too, so only a share is taken out of one. */
+/** Only key shares are removed from a mount's name, because Vault's metrics show mount names anyway. */
 export function cleanMount(mount: string): string {
   return redactShares(mount, undefined, HIDDEN);
 }
@@ -106,10 +109,10 @@ function isKnown(name: string, users: Users): boolean {
   return name === "*" || users.has(name.toLowerCase());
 }
 
-/** The main path of a caller who tried one name in several spellings, or at several mounts. */
+/** Matches the main path of a caller who tried one name in several spellings, or at several mounts. */
 const VARYING = /^(?:\*|(?:.+\/)?auth\/.+\/\*)$/u;
 
-/** The caller of a login was the name in its path. */
+/** The caller of a login was stored as the name in the login's path, so it is removed too. */
 function withoutClaimedCaller(fields: Fields, users: Users): Fields {
   const { caller, path, operation = "update" } = fields;
   if (typeof caller !== "string" || typeof path !== "string") return fields;
@@ -118,7 +121,7 @@ function withoutClaimedCaller(fields: Fields, users: Users): Fields {
   return { ...fields, path: shown, caller: mayBeClaim && !isKnown(caller, users) ? "" : caller };
 }
 
-/** The other fields name nodes, problems and alerts. */
+/** The fields that may hold log text. The other fields name nodes, problems and alerts. */
 const HISTORY_TEXTS = ["text", "key", "says", "cause", "mount"];
 
 /** A path that stands for logins without showing their names. */
@@ -150,7 +153,7 @@ function findClaims(text: string, users: Users): readonly string[] {
   return [...names, ...callers].filter((name) => !isKnown(name, users));
 }
 
-/** A metric's label `caller` was a login's name too, or else an address. */
+/** A metric's label `caller` held either the name in a login, or an address. */
 export function cleanCaller(caller: string, users: Users): string {
   return toAddress(caller) !== "" || isKnown(caller, users) ? cleanText(caller) : HIDDEN;
 }

@@ -25,7 +25,7 @@ export type Activity = {
   readonly since: Timestamp | undefined;
 };
 
-/** A terminal only reads. */
+/** `put` is absent in a terminal, which only reads. */
 export type ActivityRecords = {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put?: (key: string, text: string) => Promise<unknown>;
@@ -53,10 +53,10 @@ const NOTHING: Stored = {
 const KEEP_MS = 7 * 86_400_000;
 const SYNC_EVERY_MS = 14_000;
 
-/** A record from the future would stay the newest for ever. */
+/** Records further in the future are ignored, because they would stay the newest for ever. */
 const MAX_AHEAD_MS = 600_000;
 
-/** Summarises the records of all nodes in bounded memory. They may arrive in any order between nodes. */
+/** Summarises the records of all nodes in bounded memory. Records of different nodes may arrive in any order. */
 export class ClusterActivity {
   readonly #options: ActivityOptions;
   readonly #credentials = new Credentials();
@@ -84,7 +84,10 @@ export class ClusterActivity {
     this.#forwards.add(request);
   }
 
-  /** Exchanges summaries with other processes. It needs no lock: each writes again what the other's write has lost. */
+  /**
+   * Exchanges summaries with other processes. No lock is needed, because each process writes again whatever another's
+   * write has overwritten.
+   */
   async sync(records: ActivityRecords): Promise<void> {
     const { cluster, clock } = this.#options;
     await this.#usage.sync(records);

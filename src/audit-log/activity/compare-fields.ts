@@ -1,12 +1,12 @@
 import type { Change } from "./change.ts";
 import { NESTED, type FieldDigests } from "./digest.ts";
 
-/** The digest of a field that another process saw in clear. */
+/** Replaces the digest of a field that another process saw in clear text, which cannot be compared here. */
 export const UNKNOWN = "?";
 
 type Comparison = Pick<Change, "fields" | "isCompared" | "omitted" | "nested">;
 
-/** Only a write that repeats every field of the previous one is known to have changed nothing. */
+/** A write is known to have changed nothing only if it repeats every field of the previous write. */
 export function compareFields(before: FieldDigests | undefined, sent: FieldDigests): Comparison {
   const names = outerNames(sent);
   if (before === undefined || before.size === 0 || sent.size === 0)
@@ -32,7 +32,7 @@ export function compareFields(before: FieldDigests | undefined, sent: FieldDiges
 
 type Nested = NonNullable<Change["nested"]>;
 
-/** Version 1.2.0 stored no inner fields, so an object without any may have had some. */
+/** Version 1.2.0 stored no inner fields, so a stored object without inner fields may have had some. */
 function compareNested(before: FieldDigests, sent: FieldDigests, differing: readonly string[]): Nested {
   const [old, now] = [innerNames(before), innerNames(sent)];
   const isKnown = (name: string): boolean => {

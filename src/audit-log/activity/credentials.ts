@@ -11,39 +11,39 @@ import { warningOf } from "./outcome.ts";
 
 const Kind = z.enum(["token", "secret-id", "lease", "login-field"]);
 
-/** Something that a client presents, and what the log has shown of it. */
+/** A credential that a client presents, and what the log has shown of it. */
 const Credential = z.object({
   kind: Kind,
-  /** Empty if several callers present it. */
+  /** Empty if several callers present the credential. */
   caller: z.string(),
   policies: z.array(z.string()).readonly(),
-  /** The path that issued it; empty if that was not seen. */
+  /** The path that issued the credential; empty if that was not seen. */
   origin: z.string(),
   firstAt: z.number(),
-  /** Its last success. */
+  /** The time of the credential's last successful use. */
   usedAt: z.number(),
   /** 0 if unknown, like `revokedAt`. */
   expiresAt: z.number(),
   revokedAt: z.number(),
   revokedBy: z.string(),
   usesLeft: z.number().optional(),
-  /** The namespace in which it was issued, and by whom. A login issues its own token. */
+  /** The namespace in which the credential was issued, and by whom. A login issues its own token. */
   namespace: z.string().optional(),
   issuedBy: z.string().optional(),
   issuedAt: z.number().optional(),
-  /** The lifetime with which it was issued. */
+  /** The lifetime with which the credential was issued. */
   ttlMs: z.number().optional(),
   renewedAt: z.number().optional(),
-  /** Its last renewal was cut short by its maximum lifetime. */
+  /** The credential's last renewal was cut short by its maximum lifetime. */
   isCapped: z.boolean().optional(),
-  /** Vault's warning when it was last issued or renewed. */
+  /** Vault's warning when the credential was last issued or renewed. */
   warning: z.string().optional(),
   isWrapping: z.boolean().optional(),
 });
-/** It ends with its `parent` token. */
+/** A credential ends when its `parent` token does. */
 export type Credential = z.infer<typeof Credential> & { parent?: Credential | undefined; grants?: Grants | undefined };
 
-/** A token's entity, and the policies that it has from there or from a group. They are not stored. */
+/** A token's entity, and the policies that the token has from that entity or from a group. They are not stored. */
 export type Grants = { readonly entity: string; readonly identityPolicies: readonly string[] };
 const NO_GRANTS: Grants = { entity: "", identityPolicies: [] };
 
@@ -66,7 +66,7 @@ export const CredentialHistory = Credential.pick({
 });
 export type CredentialHistory = z.infer<typeof CredentialHistory>;
 
-/** How a credential ended. `isInherited`: it was the token that had created it which did. */
+/** How a credential ended. `isInherited`: it ended because the token that had created it did. */
 export const Expiry = z.object({
   kind: Kind,
   how: z.enum(["expired", "revoked", "used-up"]),
@@ -79,10 +79,13 @@ export type Expiry = z.infer<typeof Expiry>;
 const MAX_KEPT = 15_000;
 const MAX_STORED = 300;
 
-/** Issue times are whole seconds, a busy leader revokes late, and its standbys learn of that later still. */
+/**
+ * Allows for imprecise end times: issue times are whole seconds, a busy leader revokes late, and its standbys learn of
+ * that later still.
+ */
 const SLACK_MS = 10_000;
 
-/** A lifetime begins before the response that states it is logged. */
+/** A credential may end this much earlier than expected, because its lifetime begins before the response is logged. */
 const EARLY_MS = 3000;
 
 /** A secret ID expires only when its mount is tidied, once a minute. */
@@ -91,13 +94,16 @@ const SECRET_ID_SLACK_MS = 70_000;
 /** The fields of a login that only their owner knows. A client certificate is not in the log. */
 const SECRET_FIELDS = ["password", "secret_id", "jwt", "token", "pkcs7", "signature", "iam_request_headers"];
 
-/** Whoever holds one is not who made it. */
+/** The caller of a wrapping token. Whoever holds such a token is not the one who created it. */
 export const WRAPPING_CALLER = "wrapping token";
 
 const RENEWAL = /^(?:auth\/token|sys(?:\/leases)?)\/renew/u;
 const REVOCATION = /^(?:auth\/token\/revoke|sys\/(?:leases\/)?revoke$|auth\/.+\/secret-id(?:-accessor)?\/destroy$)/u;
 
-/** Tokens, secret IDs, leases and the fields of logins, by digest. A refused request names nobody, but these do. */
+/**
+ * Tokens, secret IDs, leases and the fields of logins, by digest. A refused request names no caller, but its credential
+ * can identify one.
+ */
 export class Credentials {
   readonly #known = new BoundedMap<Digest, Credential>(MAX_KEPT, ({ firstAt, usedAt }) => worthOfUse(firstAt, usedAt));
 
@@ -105,7 +111,10 @@ export class Credentials {
     return digest ? this.#known.get(digest) : undefined;
   }
 
-  /** The token of a request. HashiCorp Vault logs two forms of it, and only the client's once it is invalid. */
+  /**
+   * The token of a request. HashiCorp Vault logs two forms of a token, but only the client's form once the token is
+   * invalid.
+   */
   tokenOf({ auth, request }: AuditEntry, at: Timestamp): Credential | undefined {
     const digest = digestOf(request?.client_token);
     const known = this.get(digest);
@@ -113,15 +122,15 @@ export class Credentials {
     const token = known ?? this.#token(auth, at);
     if (known === undefined) this.#known.set(digest, token);
     token.usedAt = Math.max(token.usedAt, at);
-    // A group or entity can change them at any time.
+    // A change to a group or an entity can change a token's policies at any time.
     if (token.grants === undefined || !isSameList(token.policies, auth.policies))
       [token.policies, token.grants] = [policiesOf(auth), grantsOf(auth)];
-    // The record has the count before this use.
+    // The record has the number of uses that were left before this use.
     if (auth.remaining_uses === 1 || auth.remaining_uses === -1) token.usesLeft = 0;
     return token;
   }
 
-  /** Who has sent the same fields in a login that succeeded. */
+  /** The caller who has sent the same fields in a login that succeeded. */
   callerOfLogin({ mount, address }: AuditedRequest, fields: FieldDigests): string {
     const callers = loginKeys(mount, address, fields).map((key) => this.get(key)?.caller);
     return callers.find(Boolean) ?? this.get(fields.get("secret_id"))?.caller ?? "";
@@ -180,7 +189,7 @@ export class Credentials {
       const granted = this.#addToken(response.auth, request, fields.has("no_parent") ? undefined : token);
       const form = response.auth.client_token;
       // A token that is refused from its first request on is known only by this form. But if a login was sent with a
-      // token, OpenBao logs that one here.
+      // token, OpenBao logs the sent token here, which must not be recorded as the new one.
       if (form !== undefined && form !== logged?.client_token) this.#known.set(digestOf(form), granted);
       return granted;
     }
@@ -189,7 +198,7 @@ export class Credentials {
     return isSecretId ? this.#addSecretId(response?.data, request) : undefined;
   }
 
-  /** Takes in what another process has stored, and returns what to store. */
+  /** Merges what another process has stored, and returns what to store. */
   merge(stored: z.infer<typeof StoredCredentials>): typeof stored {
     for (const [digest, credential] of stored) {
       const own = this.get(digest);
@@ -330,14 +339,17 @@ function after(at: Timestamp, seconds: unknown): Timestamp {
   return Number.isFinite(end) ? end : 0;
 }
 
-/** The field that selects a role if there is one. A login with a certificate may have only its address. */
+/**
+ * The keys that identify a login: the field that selects a role, or else all fields. A login with a certificate may
+ * have only its address.
+ */
 function loginKeys(mount: string, address: string, fields: FieldDigests): readonly string[] {
   const role = fields.get("role_id") ?? fields.get("role") ?? fields.get("name");
   const digests = role === undefined ? [...fields.values()] : [role];
   return (digests.length === 0 ? [address] : digests).map((digest) => `${digest} ${mount}`);
 }
 
-/** A password counts only for its user. */
+/** The key of a password includes the login's path, so that the password counts only for its user. */
 function secretKey({ path }: AuditedRequest, fields: FieldDigests): string | undefined {
   const digests = SECRET_FIELDS.flatMap((name) => fields.get(name) ?? []);
   if (digests.length === 0) return undefined;
@@ -345,7 +357,10 @@ function secretKey({ path }: AuditedRequest, fields: FieldDigests): string | und
   return digests.every(isPortable) ? key : digestOf(key);
 }
 
-/** Why a credential does not work at this time. An end that it has outlived was no end: the log missed a renewal. */
+/**
+ * Why a credential does not work at this time. An end time is ignored if the credential was used after it, because the
+ * log has then missed a renewal.
+ */
 export function expiryOf(credential: Credential | undefined, now: Timestamp): Expiry | undefined {
   if (credential === undefined) return undefined;
   const { kind, usedAt, usesLeft, parent } = credential;

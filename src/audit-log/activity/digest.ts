@@ -17,7 +17,7 @@ export const NO_FIELDS: FieldDigests = new Map();
 const LOCAL = "~";
 const SALT = randomBytes(16).toString("hex");
 
-/** A value in clear gets a salt of this process, so that nobody can guess a password from its digest. */
+/** A value in clear text is hashed with a salt of this process, so that nobody can guess a password from its digest. */
 export function digestOf(value: unknown): Digest {
   if (value === undefined) return "";
   if (isHashed(value)) return value.slice(-LENGTH);
@@ -49,7 +49,7 @@ export function digestFields(data: unknown): FieldDigests {
   return fields;
 }
 
-/** Joins the name of a field with that of one inside it. No name has this character. */
+/** Separates a field's name from the name of a field inside it. No name contains this character. */
 export const NESTED = "\n";
 
 /** The fields of the objects in `data`, such as those of `bound_claims`. */
@@ -62,7 +62,7 @@ export function digestNestedFields(data: unknown): FieldDigests {
   return fields ?? NO_FIELDS;
 }
 
-/** The fields that only one of them has, or whose values differ. */
+/** The fields that only one side has, or whose values differ. */
 export function differingFields(left: FieldDigests, right: FieldDigests): readonly string[] {
   const names: string[] = [];
   for (const [name, digest] of left) if (right.get(name) !== digest) names.push(name);

@@ -27,20 +27,20 @@ export const Flow = z.object({
   operation: z.string(),
   namespace: z.string(),
   path: z.string(),
-  /** The last that had the path. */
+  /** The last mount that had the path. */
   mount: z.string(),
   mountType: z.string(),
   isLeased: z.boolean(),
   series: z.array(Bucket).min(1),
-  /** `series` without the failures of anonymous requests; missing until there is one. */
+  /** `series` without the failures of anonymous requests; missing until such a request has failed. */
   verified: z.array(Bucket).optional(),
-  /** Those that failed last, with the time. */
+  /** The addresses that failed most recently, each with the time. */
   addresses: z.array(z.tuple([z.string(), z.number()])),
-  /** That of its last success. */
+  /** The address of the last success. */
   lastAddress: z.string().optional(),
-  /** When it was last refused by a lockout; 0 if never. */
+  /** When the flow was last refused by a lockout; 0 if never. */
   lockedOutAt: z.number(),
-  /** Its latest failure, and how many in a row were like it. The error may change while it fails. */
+  /** The latest failure, and how many failures in a row were like it. The error may change during an outage. */
   latest: z.object({ sample: Sample, isAnonymous: z.boolean(), count: z.number(), at: z.number() }).optional(),
   loss: KeyLoss.optional(),
 });
@@ -60,27 +60,30 @@ const MAX_FLOWS = 6000;
 const MAX_STORED = 300;
 export const MAX_ADDRESSES = 10;
 
-/** A client's first write to a path is a `create`. Vault's own operations and help requests are no client's. */
+/**
+ * A client's first write to a path is a `create`, which counts as `update`. Vault's internal operations and help
+ * requests are left out.
+ */
 const OPERATIONS: ReadonlyMap<string, string> = new Map(
   Object.entries({ read: "read", list: "list", create: "update", update: "update", patch: "update", delete: "delete" }),
 );
 
-/** Monitors and operators use the rest of `sys/`. */
+/** The paths under `sys/` that clients use. Monitors and operators use the rest. */
 const CLIENT_SYSTEM_PATH = /^sys\/(?:leases\/renew|renew|wrapping\/|internal\/ui\/mounts\/|tools\/)/u;
 
 const MONITORING_PATH = /^sys\/(?:metrics|storage\/raft\/autopilot\/state)$/u;
 
-/** Only such a flow can raise an alert. Any other counts its successes only once it has failed. */
+/** Only a flow on a client path can raise an alert. Other flows count their successes only once they have failed. */
 export function isClientPath(path: string): boolean {
   return !path.startsWith("sys/") || CLIENT_SYSTEM_PATH.test(path);
 }
 
-/** Its caller watches the cluster, as sealwatch does. */
+/** True if the flow's caller monitors the cluster, as sealwatch does. */
 export function isMonitoring({ path }: Pick<Flow, "path">): boolean {
   return MONITORING_PATH.test(path);
 }
 
-/** The same in every process. It names nobody. */
+/** A flow's id, which is the same in every process and names nobody. */
 export function idOf(flow: Flow): string {
   return toId(keyOf(flow));
 }
@@ -108,7 +111,8 @@ export class Flows {
     // An empty list is no failure.
     const isSuccess =
       outcome === "success" || (outcome === "not-found" && request.operation === "list" && mount !== "");
-    // Anyone can make a past of successes at an endpoint that needs no token.
+    // Anonymous successes are ignored, because anyone can build up a history of successes at an endpoint that needs no
+    // token.
     const flow = (isSuccess ? !isAnonymous : failure !== undefined) ? this.#open(request) : undefined;
     if (flow === undefined) return;
     if (mount !== "" && mount !== flow.mount) [flow.mount, flow.mountType] = [mount, request.mountType];
@@ -122,7 +126,7 @@ export class Flows {
     return [...flows.values()];
   }
 
-  /** Takes in what another process has stored, and returns what to store. */
+  /** Merges what another process has stored, and returns what to store. */
   merge(stored: readonly Flow[], keptFrom: Timestamp): Flow[] {
     this.#stored = stored;
     for (const flow of stored) {
@@ -178,8 +182,9 @@ export class Flows {
 }
 
 /**
- * One that has both failed and succeeded, or whose secret has lost keys, is worth more than any that is only busy. A
- * known caller that has only failed outlasts a flood of single successes, but not the clients that have a past.
+ * Ranks the flows to keep. A flow that has both failed and succeeded, or whose secret has lost keys, ranks above any
+ * flow that is only busy. A known caller that has only failed ranks above a flood of single successes, but below
+ * clients with a history.
  */
 function worthOf(flow: Flow): number {
   const { series, loss } = flow;
@@ -196,7 +201,7 @@ function addFailure(flow: OwnFlow, request: ParsedRequest, failure: FailedReques
   else if (flow.verified !== undefined) addOutcome(flow.verified, at, sample);
   addOutcome(flow.series, at, sample);
   if (failure.stage === "lockout") flow.lockedOutAt = Math.max(flow.lockedOutAt, at);
-  // While the caller itself fails, a stranger's address is not listed as one of its own.
+  // While the caller itself fails, the address of an anonymous request is not listed among the caller's addresses.
   if (isAnonymous && lastOf(verifiedOf(flow), "failed") > lastOf(flow.series, "ok")) return;
   flow.addresses = [...flow.addresses.filter(([each]) => each !== address).slice(1 - MAX_ADDRESSES), [address, at]];
   const { latest } = flow;
@@ -240,7 +245,10 @@ function addSuccess(flow: OwnFlow, request: ParsedRequest): void {
   flow.lastAddress = address;
 }
 
-/** A field whose value always varies may still be one that was never missing. */
+/**
+ * A varying value and a varying presence are recorded separately, because a field whose value always varies may never
+ * have been missing.
+ */
 function variationOf(name: string, left: FieldDigests, right: FieldDigests): string {
   return left.has(name) && right.has(name) ? name : `${name}\n`;
 }
@@ -258,7 +266,10 @@ function differenceOf(usual: Usual, { fields, policies, address }: ParsedRequest
   };
 }
 
-/** A replica may get the logs of only some nodes, and a terminal in a hurry skips a part of them. */
+/**
+ * Prefers whichever reader has seen more. A replica may get the logs of only some nodes, and a terminal that is short
+ * of time skips a part of them.
+ */
 function combine(own: OwnFlow | undefined, stored: Flow): Flow {
   if (own === undefined) return stored;
   const isStoredBetter =
@@ -275,7 +286,10 @@ function combine(own: OwnFlow | undefined, stored: Flow): Flow {
   };
 }
 
-/** Whether the first has clearly more requests in the time that both cover. The counts at its ends are estimates. */
+/**
+ * Whether the first series has clearly more requests in the time that both cover. The counts at the ends of that time
+ * are estimates.
+ */
 function hasSeenMore(one: readonly Bucket[], other: readonly Bucket[]): boolean {
   const from = Math.max(startOf(one[0] ?? {}), startOf(other[0] ?? {}));
   const to = Math.min(endOf(one.at(-1) ?? {}), endOf(other.at(-1) ?? {}));
@@ -292,7 +306,7 @@ function combineSeries(best: readonly Bucket[], other: readonly Bucket[]): Bucke
   );
 }
 
-/** Only a process that has read a credential's issue knows who issued it, and why it ended. */
+/** Only a process that has seen a credential being issued knows who issued it, and why it ended. */
 function withBetterSample(bucket: Bucket, other: readonly Bucket[]): Bucket {
   const same = bucket.failed && other.find(({ failed }) => failed?.from === bucket.failed?.from);
   const known = ({ first }: Bucket): number =>

@@ -8,10 +8,10 @@ import type { AuditEntry, EntryAuth } from "../audit-entry.ts";
 const MAX_LENGTH = 160;
 const MAX_READ = 1024;
 
-/** `REDACTED`, in the characters that a name may have. */
+/** The equivalent of `REDACTED`, using only characters that a name may have. */
 export const HIDDEN = "?redacted?";
 
-/** Unlike a server's message, a name needs no short random words. */
+/** Shorter random words are redacted in a name than in a server's message, because a name does not need them. */
 const MIN_RANDOM_LENGTH = 16;
 
 /** Only a name with a strange character, a token's prefix or a word as long as a token needs the slow redaction. */
@@ -22,7 +22,7 @@ const LONG_WORD = /\b\w{20}/u;
 /** The rest of a word with hyphens may belong to the secret. */
 const WORD_WITH_SECRET = /(?<![\w+-])[\w+-]*(?:<redacted>[\w+-]*)+/gu;
 
-/** Most names come again and again. Sharing them saves the check, and memory. */
+/** Most names recur often. Caching them saves the check, and sharing the strings saves memory. */
 const checked = new Map<string, string>();
 
 /** Makes a name or path that a client chose safe to keep, and to show as code. */
@@ -45,7 +45,7 @@ function needsCare(text: string): boolean {
   return STRANGE.test(text) || TOKEN_PREFIX.test(text) || (LONG_WORD.test(text) && !readsAsWords(text));
 }
 
-/** Those that may reach across slashes. */
+/** Finds the secrets that may span slashes. */
 function findSecrets(text: string): readonly Span[] {
   const tokens = findPersonalTokens(text).map((token) => {
     const start = text.indexOf(token);
@@ -56,7 +56,7 @@ function findSecrets(text: string): readonly Span[] {
 
 function sanitize(value: string): string {
   const redacted = redactName(value, HIDDEN).replaceAll(/[^\p{L}\p{N}_./@:+=, -]|:(?=\/)/gu, "?");
-  // The copy lets go of the long original.
+  // Copying the string lets the long original be garbage-collected.
   return Buffer.from(redacted.length > MAX_LENGTH ? `${redacted.slice(0, MAX_LENGTH)}…` : redacted).toString();
 }
 
@@ -74,7 +74,7 @@ export function redactName(value: string, mark: string): string {
   return whole === value ? value : whole.replaceAll(/<redacted[\w ]{0,24}>/gu, mark);
 }
 
-/** A part without a secret keeps its spaces, so that it is not taken for another name. */
+/** A part without a secret keeps its spaces, so that it is not mistaken for another name. */
 function redactPart(part: string): string {
   const redacted = redactServerMessage(part);
   return redacted.includes("<redacted") ? redacted : part;
@@ -83,7 +83,7 @@ function redactPart(part: string): string {
 /** Where a request went. `mount` has the namespace, and `path` is within it. */
 export type Location = { readonly namespace: string; readonly path: string; readonly mount: string };
 
-/** The names of all three, without a secret that begins in one of them and ends in another. */
+/** Makes namespace, path and mount safe to keep. Also hides a secret that begins in one of them and ends in another. */
 export function toLocation({ namespace, path, mount }: Location, name: (text: string) => string = toName): Location {
   const full = namespace + path;
   const shown = name(full);
@@ -103,7 +103,7 @@ export function toLocation({ namespace, path, mount }: Location, name: (text: st
   return { namespace: space, path: point + rest, mount: second > first ? space + point : name(mount) };
 }
 
-/** As it was logged, and NOT REDACTED. */
+/** The location as it was logged, NOT REDACTED. */
 export function loggedLocation({ request }: AuditEntry): Location {
   const [namespace, path, point] = [
     textOf(request?.namespace?.path),
@@ -123,12 +123,12 @@ export function toAddress(value: unknown): string {
 
 const ID_SEGMENT = /\/(?:\d{3,}|[\da-f:-]{16,}|(?=[a-z]*\d)[\da-z]{20,})(?=\/|$)/giu;
 
-/** Puts `*` for the segments that are numbers, UUIDs, serials or random ids. */
+/** Replaces the segments that are numbers, UUIDs, serials or random ids by `*`. */
 export function pathPattern(path: string): string {
   return /\d/u.test(path) ? path.replaceAll(ID_SEGMENT, "/*") : path;
 }
 
-/** Whom a token stands for. Its `display_name` alone would be `approle` for every AppRole client. */
+/** The caller that a token stands for. Its `display_name` alone would be `approle` for every AppRole client. */
 export function callerOf(auth: EntryAuth | null | undefined): string {
   if (typeof auth?.display_name !== "string") return "";
   const name = nameOf(auth, auth.display_name);
@@ -139,7 +139,7 @@ export function callerOf(auth: EntryAuth | null | undefined): string {
 function nameOf(auth: EntryAuth, name: string): string {
   const { service_account_name: account, service_account_namespace: namespace } = metadataOf(auth);
   if (typeof account === "string") return toName(`${textOf(namespace)}/${account}`);
-  // People share an OIDC role, whatever their mount is called.
+  // People share an OIDC role, so the role does not identify a person, whatever the mount is called.
   const isPerson = name.startsWith("oidc-") || (emailOf(auth) !== "" && isOpaque(toName(name)));
   const known = usernameOf(auth) || (isPerson ? "" : roleOf(auth));
   if (known !== "") return known;
@@ -175,7 +175,7 @@ function metadataOf(auth: EntryAuth | null | undefined): Readonly<Record<string,
   return isRecord(auth?.metadata) ? auth.metadata : {};
 }
 
-/** Their clients are often people, who mistype. The user's name is in the path. */
+/** The clients of these auth methods are often people, who mistype. The user's name is in the path. */
 export function takesPassword(mountType: string): boolean {
   return ["userpass", "ldap", "okta", "radius"].includes(mountType);
 }

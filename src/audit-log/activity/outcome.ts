@@ -15,7 +15,7 @@ const SENTINELS: readonly (readonly [string, Outcome])[] = [
   ["please forward to the active node", "forwarded"],
   ["unsupported path", "not-found"],
 ];
-/** At the start of an error, because a database's may contain the same words. */
+/** Matches only at the start of an error, because a database's error may contain the same words. */
 const PERMISSION_DENIED = /(?:^|\* )permission denied$/mu;
 
 const MAX_ERROR_LENGTH = 240;
@@ -39,7 +39,7 @@ function classify(error: string): Outcome {
   return known ?? (PERMISSION_DENIED.test(error) ? "denied" : "error");
 }
 
-/** Some reads of `sys/` stream their response past the audit device. */
+/** Some reads of `sys/` stream their response without the audit device seeing it, so they are logged without data. */
 function expectsData(request: AuditEntry["request"]): boolean {
   return (request?.operation === "read" || request?.operation === "list") && request.mount_type !== "system";
 }
@@ -50,7 +50,7 @@ function statusOf({ response }: AuditEntry): number {
   return typeof status === "number" ? status : 0;
 }
 
-/** SAFETY: a secret of KV version 1 may have a key `error`. */
+/** SAFETY: a secret of KV version 1 may have a key `error`, whose value must not be quoted as an error. */
 function detailOf({ error, request, response }: AuditEntry): string | undefined {
   const data = response?.data;
   if (!isRecord(data) || typeof data["error"] !== "string" || Object.keys(data).length > 1) return undefined;
@@ -62,8 +62,8 @@ export function holdsSecrets(mountType: unknown): boolean {
 }
 
 /**
- * The error of a failed request, or its status code. `hashedError` is what the client got, if the device hashed that.
- * `shownPath` is its path as that is kept.
+ * The error of a failed request, or its status code. `hashedError` is the error that the client got, if the device
+ * hashed it. `shownPath` is the request's redacted path.
  */
 export function errorOf(
   entry: AuditEntry,
@@ -86,7 +86,7 @@ export function warningOf(entry: AuditEntry, shownPath: string): string | undefi
   return typeof first === "string" && first !== "" ? toQuote(withoutValues(first, entry, shownPath)) : undefined;
 }
 
-/** An error may repeat what the request has sent. */
+/** Removes the request's own values from a text, because an error may repeat what the request has sent. */
 function withoutValues(text: string, { request }: AuditEntry, shownPath: string): string {
   const values = [...clearValues([request?.data, request?.client_token]), ...hiddenParts(request?.path, shownPath)];
   if (values.length === 0) return text;
@@ -99,7 +99,10 @@ function withoutValues(text: string, { request }: AuditEntry, shownPath: string)
     .replaceAll("\0", REDACTED);
 }
 
-/** Also word by word, because a directory escapes the name that it quotes. */
+/**
+ * The hidden parts of a path. They are also listed word by word, because a directory server escapes the name that it
+ * quotes.
+ */
 function hiddenParts(path: unknown, shownPath: string): readonly string[] {
   if (typeof path !== "string" || !shownPath.includes(HIDDEN)) return [];
   const shown = shownPath.split("/");

@@ -21,7 +21,7 @@ import { errorOf, holdsSecrets, outcomeOf } from "./outcome.ts";
 
 /** What one failed request shows of its cause. */
 export const FailedRequest = z.object({
-  /** Who refused it: the check of its token, a policy, the router for lack of a mount, a lockout, or the mount. */
+  /** What refused the request: the token check, a policy, the router for lack of a mount, a lockout, or the mount. */
   stage: z.enum(["token", "policy", "router", "lockout", "mount"]),
   isNotFound: z.boolean(),
   error: z.string(),
@@ -29,7 +29,7 @@ export const FailedRequest = z.object({
   role: z.string(),
   entity: z.string(),
   policies: z.array(z.string()).readonly(),
-  /** The path that issued its lease or token; empty if unknown. */
+  /** The path that issued the request's lease or token; empty if unknown. */
   origin: z.string(),
   expiry: Expiry.optional(),
   /** The token, secret ID or lease that was refused. */
@@ -37,10 +37,13 @@ export const FailedRequest = z.object({
   /** The request's own path and operation, of which a flow has only the pattern. */
   path: z.string().optional(),
   operation: z.string().optional(),
-  /** Only for a denial by a policy: the names of its parameters unless they are a secret's, and its token's namespace. */
+  /**
+   * Only for a denial by a policy: the names of the request's parameters, unless they are a secret's keys, and the
+   * token's namespace.
+   */
   parameters: z.array(z.string()).readonly().optional(),
   tokenNamespace: z.string().optional(),
-  /** Its policies allowed it, and the endpoint itself denied it. */
+  /** The token's policies allowed the request, and the endpoint itself denied it. */
   isAllowed: z.literal(true).optional(),
   lacksToken: z.literal(true).optional(),
 });
@@ -53,9 +56,9 @@ export type ParsedRequest = { -readonly [K in keyof AuditedRequest]: AuditedRequ
   readonly port: number;
   readonly fields: FieldDigests;
   readonly nestedFields: FieldDigests;
-  /** The keys of the secret that it has read. */
+  /** The keys of the secret that the request has read. */
   readonly shape: SecretShape | undefined;
-  /** The version of a KV secret that it has written. */
+  /** The version of a KV secret that the request has written. */
   readonly version: number | undefined;
   policies: readonly string[];
   grants: Grants | undefined;
@@ -66,7 +69,9 @@ const NO_POLICIES: readonly string[] = [];
 const MAX_RAW_PATH = 1024;
 const LOCKS_OUT: ReadonlySet<string> = new Set(["approle", "userpass", "ldap"]);
 
-/** Reduces a record to what may be kept, and teaches `credentials` what it shows. Undefined if it is no request. */
+/**
+ * Reduces a record to what may be kept, and updates `credentials` from it. Undefined if the record is not a request.
+ */
 export function parseRequest(
   entry: AuditEntry,
   node: string,
@@ -152,7 +157,7 @@ function secretDataOf({ request, response }: AuditEntry, location: Location, out
   };
 }
 
-/** Leaves out a secret's content, of which its keys are a part. */
+/** Leaves out a secret's content, including the names of its keys. */
 function parametersOf({ operation, data }: NonNullable<AuditEntry["request"]>, path: string): unknown {
   if (operation === "read" || isKvSetting(path)) return data;
   return isRecord(data) && isRecord(data["options"]) ? { options: data["options"] } : undefined;
@@ -163,7 +168,7 @@ function createsLease(path: string, response: AuditEntry["response"]): boolean {
   return Boolean(response?.secret?.lease_id) && !path.startsWith("sys/");
 }
 
-/** A login goes by its user or role, because that is all that a failed one can be matched by. */
+/** A login is identified by its user or role, because a failed login can be matched by nothing else. */
 function identify({ auth }: AuditEntry, request: ParsedRequest, credentials: Credentials, token?: Credential): void {
   const { isLogin, outcome, fields } = request;
   const user = isLogin ? userOf(request) : undefined;
@@ -174,7 +179,7 @@ function identify({ auth }: AuditEntry, request: ParsedRequest, credentials: Cre
   else if (user === undefined) request.caller = credentials.callerOfLogin(request, fields);
 }
 
-/** A request for help at a login's path succeeds too. */
+/** A request for help at a login's path succeeds too, but is not a valid login. */
 function isValidLogin({ response }: AuditEntry, request: ParsedRequest, credentials: Credentials): boolean {
   if (request.outcome !== "success") return credentials.hasBeenValid(request, request.fields);
   return Boolean(response?.auth ?? response?.wrap_info) || (request.operation === "update" && request.caller !== "");
@@ -194,7 +199,7 @@ function describeFailure(
   const { at, outcome, policies, isLogin, caller, claimedName } = request;
   const stage = stageOf(entry, request);
   const sent = sentCredentialOf(entry, request, credentials);
-  // A new token would not bring back a lease that has ended with the old one.
+  // An ended lease is reported in preference to the token, because a new token would not bring that lease back.
   const presented = stage === "token" && expiryOf(sent, at) === undefined ? token : sent;
   return {
     stage,
@@ -213,7 +218,7 @@ function describeFailure(
   };
 }
 
-/** The credential that a request is about, which its token is not unless that is a wrapping token. */
+/** The credential that a request is about. That is not the request's own token, unless it is a wrapping token. */
 function sentCredentialOf(entry: AuditEntry, request: ParsedRequest, credentials: Credentials): Credential | undefined {
   const { path, fields, isLogin } = request;
   if (path.startsWith("sys/wrapping/"))

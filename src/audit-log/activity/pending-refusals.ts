@@ -7,8 +7,8 @@ const HOLD_MS = 7000;
 const MAX_HELD = 2000;
 
 /**
- * Requests whose own record has an error. Most get a response, which says more and counts instead. Some get none, such
- * as one with an invalid wrapping token.
+ * Holds requests whose own record has an error. Most of them get a response, which says more and is counted instead.
+ * Some get no response, such as a request with an invalid wrapping token.
  */
 export class PendingRefusals {
   readonly #emit: (request: ParsedRequest) => void;
@@ -25,12 +25,12 @@ export class PendingRefusals {
     this.#held.set(id, request);
   }
 
-  /** Takes the response of a request. */
+  /** Drops the held request that this response belongs to. */
   drop(entry: AuditEntry): void {
     if (this.#held.size > 0) this.#held.delete(idOf(entry) ?? "");
   }
 
-  /** Passes on those that have waited long enough. */
+  /** Passes on the requests that have waited long enough. */
   release(now: Timestamp): void {
     for (const [id, request] of this.#held) {
       if (now - request.at < HOLD_MS) continue;

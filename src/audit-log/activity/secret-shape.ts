@@ -1,4 +1,4 @@
-/* A reader of a KV secret gets 200 also when the key that it needs is gone. Only the keys' names show that. */
+/* A reader of a KV secret gets 200 even if the key that it needs is gone. Only the names of the keys show that. */
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { isRecord } from "../../lib/json.ts";
@@ -11,24 +11,24 @@ export type SecretRead = SecretShape & { readonly path: string; readonly at: Tim
 /** The keys that a secret has lost between two reads by one caller. Only these names are ever stored. */
 export const KeyLoss = z.object({
   path: z.string(),
-  /** The last read that had them, and the first that did not. */
+  /** The times of the last read that had the keys, and of the first read that did not. */
   goodAt: z.number(),
   at: z.number(),
   lost: z.array(z.string()).readonly(),
-  /** What it has got in the same step. */
+  /** The keys that the secret has gained in the same change. */
   gained: z.array(z.string()).readonly(),
   goodVersion: z.number().optional(),
-  /** Since when the caller gets all of them again. */
+  /** Since when the caller gets all the lost keys again. */
   restoredAt: z.number().optional(),
 });
 export type KeyLoss = z.infer<typeof KeyLoss>;
 
-/** A secret with more is not compared. */
+/** A secret with more keys is not compared. */
 const MAX_KEYS = 100;
 
 const SAME_MISTAKE_MS = 3_600_000;
 
-/** Takes the `data` of a response. That of a very long one is empty, and says nothing. */
+/** Takes the `data` of a response. The `data` of a very long response is empty, and gives no shape. */
 export function secretShapeOf(data: unknown): SecretShape | undefined {
   if (!isRecord(data)) return undefined;
   const version = versionOf(data["metadata"]);
@@ -57,7 +57,7 @@ export function updateLoss(
   return { path: read.path, goodAt: before.at, at: read.at, lost, gained, goodVersion: before.version };
 }
 
-/** A process that has not read the loss can still see its end. */
+/** A process that has not seen the loss can still see that the keys are back. */
 export function mergeLosses(
   own: KeyLoss | undefined,
   stored: KeyLoss | undefined,
@@ -69,7 +69,10 @@ export function mergeLosses(
   return own === undefined || own.at <= stored.at || isPartOf(current, own) ? current : own;
 }
 
-/** A repair takes the wrong keys out again, and a second mistake must not hide the last good version. */
+/**
+ * Whether a later loss belongs to the same incident. A repair removes the wrong keys again, and a second mistake must
+ * not hide the last good version.
+ */
 function isPartOf({ path, at, restoredAt }: KeyLoss, later: Pick<KeyLoss, "path" | "at">): boolean {
   return path === later.path && (restoredAt === undefined ? later.at - at < SAME_MISTAKE_MS : later.at <= restoredAt);
 }

@@ -4,13 +4,13 @@ import { FailedRequest } from "./parse-request.ts";
 
 const Names = z.array(z.string()).readonly();
 
-/** What a failed request has that its caller's last good one had not. Whatever always varies is left out. */
+/** How a failed request differs from its caller's last good request. Whatever always varies is left out. */
 const Difference = z.object({
   fields: Names,
   lostPolicies: Names,
   gainedPolicies: Names,
   address: z.string(),
-  /** Set if it had a lost policy from its entity or a group: that entity's id. */
+  /** Set if a lost policy came from the caller's entity or from a group: the id of that entity. */
   formerEntity: z.string().optional(),
 });
 export type Difference = z.infer<typeof Difference>;
@@ -19,7 +19,7 @@ export type Difference = z.infer<typeof Difference>;
 export const Sample = FailedRequest.extend({ difference: Difference.optional() });
 export type Sample = z.infer<typeof Sample>;
 
-/** So many requests, from the first to the last. */
+/** A number of requests, with the times of the first and the last. */
 const Span = z.object({ count: z.number(), from: z.number(), to: z.number() });
 export type Span = z.infer<typeof Span>;
 
@@ -30,7 +30,7 @@ export type Bucket = z.infer<typeof Bucket>;
 const BUCKET_MS = 5000;
 const MAX_BUCKETS = 20;
 
-/** The newest are not merged, because another node's records may still fall between them. */
+/** The newest buckets are not merged, because another node's records may still fall between them. */
 const OPEN_BUCKETS = 3;
 
 export function startOf({ ok, failed }: Bucket): Timestamp {
@@ -41,7 +41,7 @@ export function endOf({ ok, failed }: Bucket): Timestamp {
   return Math.max(ok?.to ?? 0, failed?.to ?? 0);
 }
 
-/** 0 if there was none. */
+/** The time of the last request with this outcome; 0 if there was none. */
 export function lastOf(series: readonly Bucket[], outcome: "ok" | "failed"): Timestamp {
   return series.findLast((bucket) => bucket[outcome] !== undefined)?.[outcome]?.to ?? 0;
 }
@@ -50,7 +50,7 @@ export function countSince(series: readonly Bucket[], outcome: "ok" | "failed", 
   return total(between(series, since, Infinity))[outcome]?.count ?? 0;
 }
 
-/** The part of a series in a period, with both of its ends. */
+/** The part of a series in a period, including both ends of the period. */
 export function between(series: readonly Bucket[], from: Timestamp, to: Timestamp): readonly Bucket[] {
   return series.flatMap((bucket) => {
     const [ok, failed] = [clip(bucket.ok, from, to), clip(bucket.failed, from, to)];
@@ -77,7 +77,7 @@ export function addOutcome(series: Bucket[], at: Timestamp, sample?: () => Sampl
   while (series.length > MAX_BUCKETS) compact(series);
 }
 
-/** A failure that arrives late must not spoil a long run of successes. */
+/** Splits a long bucket of successes, so that a failure that arrives late does not make the whole bucket look mixed. */
 function splitAt(series: Bucket[], at: Timestamp): void {
   const index = series.findLastIndex((each) => startOf(each) <= at);
   const { ok, failed } = series[index] ?? {};
@@ -95,7 +95,7 @@ function compact(series: Bucket[]): void {
   if (least === 0 || series.length > MAX_BUCKETS) series.splice(index, 2, total(series.slice(index, index + 2)));
 }
 
-/** An unusual pause is worth keeping too. */
+/** The information that merging two buckets would lose. An unusual pause between them is worth keeping too. */
 function lossOf(left: Bucket, right: Bucket): number {
   const count = (left.ok?.count ?? 0) + (left.failed?.count ?? 0);
   const usual = count > 1 ? (endOf(left) - startOf(left)) / (count - 1) : 60_000;
@@ -103,7 +103,7 @@ function lossOf(left: Bucket, right: Bucket): number {
   return contrast(left, right) + (isPause ? 0.5 : 0);
 }
 
-/** How unlikely it is that both have the same share of failures, as a log-likelihood ratio. */
+/** How unlikely it is that both buckets have the same share of failures, as a log-likelihood ratio. */
 export function contrast(left: Bucket, right: Bucket): number {
   const [ok, failed] = [left.ok?.count ?? 0, left.failed?.count ?? 0];
   const [moreOk, moreFailed] = [right.ok?.count ?? 0, right.failed?.count ?? 0];
@@ -138,7 +138,7 @@ export function extend(series: readonly Bucket[], other: readonly Bucket[]): Buc
   return extended;
 }
 
-/** The requests are taken to be evenly spaced. */
+/** Assumes that the requests are evenly spaced. */
 function clip(span: Span | undefined, start: Timestamp, end: Timestamp): Span | undefined {
   if (span === undefined || span.to < start || span.from > end) return undefined;
   const { count, from, to } = span;
